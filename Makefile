@@ -74,7 +74,7 @@ lint: venv ## Style and Ansible's production profile
 	ruff check .
 	ruff format --check .
 	yamllint --strict .
-	shellcheck tools/clean-images tools/molecule-all tools/prerequisites tools/sanity .ci/run roles/drbd/files/cibadmin roles/stack_drbd/files/pgsql roles/stack_pacemaker/files/pgsql roles/stack_pacemaker/files/runuser
+	shellcheck tools/clean-images tools/molecule-all tools/prerequisites tools/sanity .ci/run roles/drbd/files/cibadmin roles/stack_drbd/files/pgsql roles/stack_pacemaker/files/pgsql roles/stack_pacemaker/files/ocf-shellfuncs
 	ansible-lint --offline --profile production --strict
 
 .PHONY: types

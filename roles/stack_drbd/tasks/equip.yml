@@ -7,6 +7,13 @@
     public: true
   when: not (__stack_drbd_unit | bool)
 
+# Before the agent, which fails without it.
+- name: Watch PostgreSQL, and let the agent run its commands whatever shell postgres has
+  ansible.builtin.include_role:
+    name: pgha.cluster.stack_pacemaker
+    tasks_from: watch
+  when: not (__stack_drbd_unit | bool)
+
 - name: Place the resource agent, and a pg_ctl that says when a start has failed
   pgha.cluster.place:
     files:
@@ -17,12 +24,6 @@
       - path: "{{ __stack_drbd_pg_ctl }}"
         mode: "0755"
         content: "{{ lookup('ansible.builtin.template', 'pgha-pg-ctl.j2') }}"
-  when: not (__stack_drbd_unit | bool)
-
-- name: Watch PostgreSQL, and let the agent run its commands whatever shell postgres has
-  ansible.builtin.include_role:
-    name: pgha.cluster.stack_pacemaker
-    tasks_from: watch
   when: not (__stack_drbd_unit | bool)
 
 - name: Install the unit

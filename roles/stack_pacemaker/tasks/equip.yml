@@ -17,7 +17,7 @@
 - name: Place the resource agent, a pg_ctl that waits and asks before a primary goes on alone, and what runs beside them
   pgha.cluster.place:
     files: >-
-      {{ __stack_pacemaker_agent_files + __stack_pacemaker_runuser_files + __stack_pacemaker_program_files.watch
+      {{ __stack_pacemaker_library_files + __stack_pacemaker_agent_files + __stack_pacemaker_program_files.watch
       + __stack_pacemaker_program_files.guard }}
 
 - name: Watch PostgreSQL, and guard the cluster against what one server remembers

@@ -4,7 +4,7 @@
 # files are known.
 - name: Place the watch of PostgreSQL
   pgha.cluster.place:
-    files: "{{ __stack_pacemaker_runuser_files + __stack_pacemaker_program_files.watch }}"
+    files: "{{ __stack_pacemaker_library_files + __stack_pacemaker_program_files.watch }}"
 
 - name: Watch PostgreSQL
   ansible.builtin.include_tasks: program.yml

@@ -29,11 +29,12 @@ __stack_pacemaker_agent_files:
   - path: /etc/systemd/system/pacemaker.service.d/pgha-data.conf
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-data.conf.j2') }}"
-__stack_pacemaker_runuser_files:
+# Placed before the agent that reads it: a running cluster asks that one each second, and takes an error for the death of PostgreSQL.
+__stack_pacemaker_library_files:
   - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
-  - path: /usr/local/lib/pgha/runuser
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.file', 'runuser', rstrip=false) }}"
+  - path: /usr/local/lib/pgha/ocf-shellfuncs
+    mode: "0644"
+    content: "{{ lookup('ansible.builtin.file', 'ocf-shellfuncs', rstrip=false) }}"
 # Programs that need nothing but Python's standard library, so that a file is all of each. And their units.
 __stack_pacemaker_program_files:
   watch:
