@@ -41,6 +41,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: See it follow the primary
       ansible.builtin.include_role:

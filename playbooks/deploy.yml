@@ -15,6 +15,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: See all of them
       ansible.builtin.import_tasks: tasks/all_servers.yml

@@ -8,6 +8,7 @@
   gather_subset: ["!all", "!min", distribution]
   ignore_unreachable: true
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: See all of them
       ansible.builtin.import_tasks: tasks/all_servers.yml

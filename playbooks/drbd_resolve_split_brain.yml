@@ -12,6 +12,7 @@
   gather_subset: ["!all", "!min", distribution]
   any_errors_fatal: true
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: See all of them
       ansible.builtin.import_tasks: tasks/all_servers.yml
@@ -42,6 +43,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   vars:
     pgha_split_brain: "{{ hostvars['localhost']['pgha_split_brain'] }}"
   tasks:

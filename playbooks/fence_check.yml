@@ -14,6 +14,7 @@
   gather_facts: false
   ignore_unreachable: true
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: See all of them
       ansible.builtin.import_tasks: tasks/all_servers.yml
@@ -56,6 +57,7 @@
   gather_facts: false
   any_errors_fatal: true
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Leave out all servers but the one that powers off
       ansible.builtin.meta: end_host

@@ -33,6 +33,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Leave the other servers alone
       ansible.builtin.meta: end_host

@@ -47,6 +47,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   vars:
     pgha_removal: "{{ hostvars['localhost']['pgha_removal'] }}"
   tasks:

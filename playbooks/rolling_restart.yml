@@ -15,6 +15,7 @@
   gather_subset: ["!all", "!min", distribution]
   ignore_unreachable: true
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: See all of them
       ansible.builtin.import_tasks: tasks/all_servers.yml
@@ -57,6 +58,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Restart
       ansible.builtin.include_role:
@@ -76,6 +78,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Restart
       ansible.builtin.include_role:

@@ -6,6 +6,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
   tasks:
@@ -49,6 +50,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: End here where there is nothing to do
       ansible.builtin.meta: end_play
@@ -64,6 +66,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
     # What a deploy begins with may have brought files of its own, of a database that is taken over or was moved out of the way.
@@ -104,6 +107,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: End here where nothing was
       ansible.builtin.meta: end_play

@@ -11,6 +11,7 @@
   # The answer of one server must not wait for another one that hangs.
   strategy: ansible.builtin.free
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   tasks:
     - name: See all of them
       ansible.builtin.import_tasks: tasks/all_servers.yml

@@ -31,6 +31,7 @@
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
   vars:
     pgha_switchover: "{{ hostvars['localhost']['pgha_switchover'] }}"
   tasks:

@@ -20,6 +20,9 @@ pgha_secrets: "{{ hostvars['localhost']['secrets_values'] }}"
 # Not left to an ansible.cfg, which an installed collection does not bring along: a user who is not root could not hand the files
 # of a task over to postgres, and the first deploy would end where PostgreSQL's tasks begin.
 ansible_pipelining: true
+# Where the role host has placed what keeps modules compiled (docs/adr/bytecode.md). Until then, Python finds nothing there.
+pgha_module_environment:
+  PYTHONPATH: /usr/local/lib/pgha/python
 
 # PostgreSQL, the same under every stack.
 postgresql_managed: true

@@ -36,8 +36,8 @@ OPTIONS = frozenset(
 OWN = frozenset(
     {
         "addition", "checked", "compared", "data_plan", "due", "expected", "failover", "leaving", "leaving_slot",
-        "play", "rebuild_order", "reload", "reloaded", "removal", "restart_order", "secrets", "servers", "since",
-        "split_brain", "status", "switchover", "topology", "verify",
+        "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal", "restart_order", "secrets",
+        "servers", "since", "split_brain", "status", "switchover", "topology", "verify",
     }
 )  # fmt: skip
 """What the playbooks hand on to each other, without the prefix."""

@@ -11,13 +11,6 @@
     # A container's hosts file is a mount that cannot be replaced, only written.
     unsafe_writes: true
 
-- name: Keep updates that stop the cluster's services for an hour that somebody chooses
-  pgha.cluster.place:
-    files:
-      - path: "{{ __host_held_back_file }}"
-        mode: "0644"
-        content: "{{ __host_held_back }}"
-
 # `netplan apply` and `networkctl reconfigure` take away what is not their own, and cut clients off until the cluster has looked again. Seen with
 # systemd 252. Read when systemd-networkd starts, or is told to load its files.
 - name: Let systemd-networkd keep the addresses that move

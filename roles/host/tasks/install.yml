@@ -1,5 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+# First: each later task is faster by it.
+- name: Keep Ansible's modules compiled, and updates that stop the cluster's services for an hour that somebody chooses
+  pgha.cluster.place:
+    files:
+      - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
+      - {path: /usr/local/lib/pgha/python, state: directory, mode: "0755"}
+      - path: /usr/local/lib/pgha/python/usercustomize.py
+        mode: "0644"
+        content: "{{ lookup('ansible.builtin.file', 'usercustomize.py', rstrip=false) }}"
+      - path: "{{ __host_held_back_file }}"
+        mode: "0644"
+        content: "{{ __host_held_back }}"
+
 # Looking once is quicker than letting every role ask the package manager and systemd: they skip what is there.
 - name: See what is there
   pgha.cluster.host_info:

@@ -37,6 +37,9 @@
     ownca_not_after: "+{{ postgresql_tls_days }}d"
   delegate_to: localhost
   become: false
+  # The controller's own, and not what a play gives to the servers.
+  environment:
+    PYTHONPATH: "{{ lookup('ansible.builtin.env', 'PYTHONPATH') }}"
   register: __postgresql_signed
   changed_when: false
   no_log: true

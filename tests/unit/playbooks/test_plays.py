@@ -41,6 +41,13 @@ def test_the_first_play_on_servers_sees_all_of_them(verb: str) -> None:
     assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/all_servers.yml"
 
 
+@pytest.mark.parametrize("verb", VERBS)
+def test_servers_keep_modules_compiled_and_the_controller_keeps_its_own_python(verb: str) -> None:
+    for play in plays(f"{verb}.yml"):
+        wanted = None if play["hosts"] == "localhost" else "{{ pgha_module_environment }}"
+        assert play.get("environment") == wanted, play["name"]
+
+
 def said(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:
     """Run a playbook that reaches no server and has to refuse; return what it says."""
     nobody = {"ansible_host": "127.0.0.1", "ansible_port": 1, "pgha_target": "n1"}

@@ -80,3 +80,22 @@ def test_the_agent_still_does_nothing_where_it_is_not_asked(clients: Cluster) ->
         found = re.search(r"^pgsql_notify\(\) \{.*?^\}\n", text, re.DOTALL | re.MULTILINE)
         assert found, "nobody knows where it does that"
         assert hashlib.sha256(found.group().encode()).hexdigest() == KNOWN_RULES, found.group()
+
+
+def test_the_helpers_of_the_agent_answer_as_those_of_its_library(clients: Cluster) -> None:
+    versions = "'' 9.3 10 12 15 17 18beta1 3.1 3.1.0 3.2.0 3.10.0 3.16.2"
+    ask = f'for a in {versions}; do for b in {versions}; do ocf_version_cmp "$a" "$b"; echo "$a,$b,$?"; done; done'
+    server = clients.primary()
+    ours, theirs = (
+        server.ssh("sh", stdin=f". {place}/ocf-shellfuncs; {ask}").stdout.split()
+        for place in ("/usr/local/lib/pgha", "/usr/lib/ocf/lib/heartbeat")
+    )
+    assert "15,9.3,2" in theirs
+    assert ours == theirs
+
+
+def test_modules_are_kept_compiled_where_only_root_writes(clients: Cluster) -> None:
+    clients.status()
+    for server in clients.servers():
+        found = server.must("find /run/pgha-bytecode -printf '%u:%m '")
+        assert set(found.split()) == {"root:755", "root:644"}
