@@ -21,6 +21,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.names import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import system_refused
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 
+# Ansible loads an action once, before it forks, and filters in the fork of each task that uses one. It keeps no
+# bytecode of a collection: each of those tasks would compile forty files, for a sixth of a second.
+for _used_by_filters in ("cluster.topology", "fencing.device", "vrrp.plan"):
+    import_module(f"ansible_collections.pgha.cluster.plugins.module_utils.{_used_by_filters}")
+
 
 class ActionModule(ActionBase):  # type: ignore[misc]
     """Runs on the controller."""
