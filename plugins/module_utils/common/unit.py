@@ -118,7 +118,8 @@ def steps_of(unit: Unit, newer: Sequence[str], on_change: str) -> list[str]:
     # moment ago, in none of its lists yet, said that there was nothing new, and started the unit without them.
     steps = ["daemon-reload"] if unit.outdated or not unit.loaded or not unit.active else []
     if not unit.enabled:
-        steps.append("enable")
+        # That has systemd read everything anew by itself.
+        steps = ["enable"]
     if not unit.active:
         steps.append("start")
     elif newer:

@@ -47,17 +47,19 @@
 
 # The interpreter's options (no environment, no site packages) halve the time until a fencing device gets its answer.
 - name: Place the power buttons
-  ansible.builtin.copy:
-    content: |
-      #!/usr/bin/python3 -ES
-      {{ lookup('ansible.builtin.file', __lab_program.source) }}
-    dest: "{{ __lab_directory }}/{{ __lab_program.name }}"
-    mode: "0755"
-  loop:
-    - {name: machine.py, source: machine.py}
-    - {name: server, source: server.py}
-    - {name: bmc, source: bmc.py}
-    - {name: hull, source: hull.py}
-  loop_control:
-    loop_var: __lab_program
-    label: "{{ __lab_program.name }}"
+  pgha.cluster.place:
+    files:
+      - path: "{{ __lab_directory }}/machine.py"
+        mode: "0755"
+        content: "{{ __lab_interpreter ~ lookup('ansible.builtin.file', 'machine.py', rstrip=false) }}"
+      - path: "{{ __lab_directory }}/server"
+        mode: "0755"
+        content: "{{ __lab_interpreter ~ lookup('ansible.builtin.file', 'server.py', rstrip=false) }}"
+      - path: "{{ __lab_directory }}/bmc"
+        mode: "0755"
+        content: "{{ __lab_interpreter ~ lookup('ansible.builtin.file', 'bmc.py', rstrip=false) }}"
+      - path: "{{ __lab_directory }}/hull"
+        mode: "0755"
+        content: "{{ __lab_interpreter ~ lookup('ansible.builtin.file', 'hull.py', rstrip=false) }}"
+  vars:
+    __lab_interpreter: "#!/usr/bin/python3 -ES\n"

@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One database server that holds nothing of the cluster yet: the packages that its roles are about to ask for.
+# One database server that holds nothing of the cluster yet: the packages that its roles are about to ask for. But for the fence agents, which
+# come in the 20 seconds that a new cluster takes to agree on who leads.
 - name: Know the packages of corosync
   ansible.builtin.include_role:
     name: pgha.cluster.corosync
@@ -10,15 +11,6 @@
   ansible.builtin.include_role:
     name: pgha.cluster.pacemaker
     tasks_from: preflight
-
-- name: Know the packages of the fence agents
-  ansible.builtin.include_role:
-    name: pgha.cluster.fencing
-    tasks_from: preflight
-    public: true
-  vars:
-    fencing_devices: "{{ __stack_pacemaker_topology.fence_devices }}"
-    fencing_self: "{{ inventory_hostname }}"
 
 - name: Keep PostgreSQL's from making a cluster
   ansible.builtin.include_role:
@@ -30,6 +22,4 @@
   ansible.builtin.set_fact:
     __stack_pacemaker_packages: >-
       {{ __corosync_packages + (__corosync_qdevice_packages if __stack_pacemaker_topology.vote else []) + __pacemaker_packages
-      + __postgresql_early_packages + __fencing_wanted }}
-  vars:
-    fencing_devices: "{{ __stack_pacemaker_topology.fence_devices }}"
+      + __postgresql_early_packages }}

@@ -54,7 +54,7 @@ def test_what_it_has_not_read_is_read_by_a_restart_or_by_a_reload() -> None:
 
 
 def test_a_unit_that_systemd_does_not_know_yet() -> None:
-    assert steps_of(Unit.of("x", MISSING), [], RESTARTED) == ["daemon-reload", "enable", "start"]
+    assert steps_of(Unit.of("x", MISSING), [], RESTARTED) == ["enable", "start"]
 
 
 def test_systemd_reads_the_changed_file_of_a_unit_first() -> None:
