@@ -114,12 +114,14 @@ def steps_of(unit: Unit, newer: Sequence[str], on_change: str) -> list[str]:
     :param newer: what it cannot have read yet.
     :param on_change: what lets it read them: `RESTARTED` or `RELOADED`.
     """
-    # What is about to start is read anew in any case. Seen on Debian 12: systemd had a directory of settings, made a
-    # moment ago, in none of its lists yet, said that there was nothing new, and started the unit without them.
-    steps = ["daemon-reload"] if unit.outdated or not unit.loaded or not unit.active else []
+    steps = []
     if not unit.enabled:
         # That has systemd read everything anew by itself.
-        steps = ["enable"]
+        steps.append("enable")
+    elif unit.outdated or not unit.loaded or not unit.active:
+        # What is about to start is read anew in any case. Seen on Debian 12: systemd had a directory of settings, made
+        # a moment ago, in none of its lists yet, said that there was nothing new, and started the unit without them.
+        steps.append("daemon-reload")
     if not unit.active:
         steps.append("start")
     elif newer:

@@ -63,7 +63,6 @@ class Payload(zipimport.zipimporter):
         return compiled(self.get_data(self.get_filename(fullname)), self._member(fullname))
 
 
-if __name__ == "usercustomize":
-    sys.path_hooks.insert(0, Payload)
-    # Not for the programs that a module starts.
-    os.environ.pop("PYTHONPATH", None)
+sys.path_hooks.insert(0, Payload)
+# Not for the programs that a module starts.
+os.environ.pop("PYTHONPATH", None)

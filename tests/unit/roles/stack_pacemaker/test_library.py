@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
 OURS = PROJECT / "roles/stack_pacemaker/files/ocf-shellfuncs"
 THEIRS = "action=$1; ocf_version_cmp() { return 9; }; ocf_local_nodename() { echo asked; }"
@@ -21,7 +22,7 @@ def said(place: Path, script: str, **environment: str) -> str:
     library = place / "lib/heartbeat/ocf-shellfuncs"
     library.parent.mkdir(parents=True, exist_ok=True)
     library.write_text(THEIRS)
-    given = {"PATH": f"{place}:{os.environ['PATH']}", "OCF_ROOT": str(place), **environment}
+    given = {"PATH": os.environ["PATH"], "OCF_ROOT": str(place), **environment}
     argv = ["/bin/sh", "-c", f". {OURS}; {script}", "pgsql", "monitor"]
     return subprocess.check_output(argv, env=given, text=True, timeout=60).strip()
 
@@ -50,10 +51,10 @@ def test_the_name_is_asked_for_only_where_pacemaker_has_not_said_it(tmp_path: Pa
 @pytest.mark.parametrize(
     ("call", "run"), [("runuser postgres -c true", "--shell /bin/sh postgres -c true"), ("sleep 2", "2")]
 )
-def test_what_reaches_the_programs_of_the_same_name(tmp_path: Path, call: str, run: str) -> None:
-    program = tmp_path / call.split(maxsplit=1)[0]
-    program.write_text('#!/bin/sh\necho "$*"\n')
-    program.chmod(0o755)
+def test_what_reaches_the_programs_of_the_same_name(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, call: str, run: str
+) -> None:
+    FakePrograms(tmp_path / "bin", monkeypatch).add(call.split(maxsplit=1)[0], 'echo "$*"')
     assert said(tmp_path, call) == run
 
 
