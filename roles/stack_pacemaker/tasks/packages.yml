@@ -12,6 +12,13 @@
     name: pgha.cluster.pacemaker
     tasks_from: preflight
 
+- name: Refuse a fence agent that could not be installed then
+  ansible.builtin.include_role:
+    name: pgha.cluster.fencing
+    tasks_from: preflight
+  vars:
+    fencing_devices: "{{ __stack_pacemaker_topology.fence_devices }}"
+
 - name: Keep PostgreSQL's from making a cluster
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql

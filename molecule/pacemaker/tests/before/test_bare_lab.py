@@ -26,3 +26,13 @@ def test_the_death_of_servers_leaves_the_others_their_network(cluster: Cluster) 
         assert gateway("v1") == before
     with faults.power_cut(cluster.lab["v1"]):
         assert gateway("n1") == before
+
+
+def test_a_fence_agent_of_no_known_package_is_refused_before_anything_is_installed(cluster: Cluster) -> None:
+    """Its packages come last, when corosync and pacemaker run."""
+    options = {"ip": "{{ inventory_hostname }}-ilo.example"}
+    device = {"name": "fence-{{ inventory_hostname }}", "agent": "fence_ilo2", "options": options}
+    refused = cluster.playbooks.run("deploy", pgha_fence_devices=[device])
+    assert refused.rc != 0
+    assert "Name the packages of fence_ilo2" in refused.output, refused.output[-3000:]
+    assert not [server.name for server in cluster.servers() if server.ssh("command -v corosync").rc == 0]
