@@ -29,7 +29,8 @@ options:
   state:
     description:
       - V(cleaned) clears failures, and changes nothing where there are none.
-      - V(moved) lets the resource run on O(node). It fails if the cluster starts it elsewhere, or stops it.
+      - V(moved) lets the resource run on O(node). It fails if the cluster starts it elsewhere, stops it, or has not
+        begun to move it within 45 seconds.
       - V(promoted) waits until it is promoted on any server, and lets its agent look at it on this server until then.
         Nothing else is done about it, and it is no change. An agent that gives the right to be promoted after several
         looks alike would otherwise take several intervals of its monitor for them.
@@ -87,6 +88,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway imp
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import Failure
 
 _PATIENCE = 30
+_NEXT_LOOK = 45
+"""Seconds in which the agents have looked again: twice the longest interval of a monitor that gives a score."""
 
 
 def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
@@ -138,18 +141,26 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     }
     if not result["changed"] or module.check_mode:
         return result
+
+    def not_moved() -> PghaError:
+        return PghaError(
+            f"{name} did not move to {node}: it is on {', '.join(places()) or 'no server'}.",
+            next_step="run the status playbook, or see 'crm_mon -1rf', for what keeps it from there",
+        )
+
     gateway.move(name, node, wait)
     try:
         gateway.settle(wait)
+        if places() == before:
+            # A disk that has just caught up may be promoted only when its agent has looked at it again.
+            gateway.wait_until(lambda: places() != before, min(wait, _NEXT_LOOK), not_moved)
+            gateway.settle(wait)
     finally:
         # Left behind it would bind the resource to that server in the next fault, too.
         gateway.clear(name, node)
     gateway.settle(wait)
     if places() != [node]:
-        raise PghaError(
-            f"{name} did not move to {node}: it is on {', '.join(places()) or 'no server'}.",
-            next_step="run the status playbook, or see 'crm_mon -1rf', for what keeps it from there",
-        )
+        raise not_moved()
     return result
 
 

@@ -64,15 +64,20 @@ NODES = {"2.1": ("pm-b1", "pm-b2"), "3.0": ("pm-t2", "pm-t1")}
 
 
 class Moving(FakePacemaker):
-    """A healthy cluster whose group moves when it is told to, unless something keeps it where it is."""
+    """A healthy cluster whose group moves when it is told to, unless something keeps it where it is.
 
-    def __init__(self, version: str, *, able: bool = True) -> None:
+    :ivar looks: at the cluster after it was told, until it can.
+    """
+
+    def __init__(self, version: str, *, looks: int = 0) -> None:
         super().__init__(fixture(version, "cib-healthy.xml"), fixture(version, "crm_mon-healthy.xml"))
-        self.able = able
+        self.looks, self.told = looks, False
         self.free, self.taken = NODES[version]
 
     def __call__(self, argv: Any, **rest: Any) -> Any:
-        if "--move" in argv and self.able and self.monitor:
+        self.told = "--move" in argv or (self.told and "--clear" not in argv)
+        self.looks -= self.told and argv[0] == "crm_mon"
+        if self.told and self.looks <= 0 and self.monitor:
             start, end = self.monitor.index('<group id="pair"'), self.monitor.index("</group>")
             group = self.monitor[start:end].replace(self.taken, self.free)
             self.monitor = self.monitor[:start] + group + self.monitor[end:]
@@ -80,8 +85,9 @@ class Moving(FakePacemaker):
 
 
 def _move(cluster: Moving, node: str = "", name: str = "pair", *, check_mode: bool = False) -> dict[str, Any]:
-    params = {"name": name, "node": node or cluster.free, "state": "moved", "wait": 5}
-    return crm_resource.move(module_with(check_mode, **params), Gateway(cluster))
+    params = {"name": name, "node": node or cluster.free, "state": "moved", "wait": 120}
+    gateway = Gateway(cluster, clock=iter(range(1000)).__next__, pause=lambda _seconds: None)
+    return crm_resource.move(module_with(check_mode, **params), gateway)
 
 
 def test_a_move_leaves_no_constraint_behind(version: str) -> None:
@@ -96,8 +102,12 @@ def test_a_move_leaves_no_constraint_behind(version: str) -> None:
     assert not _move(cluster)["changed"]
 
 
+def test_a_move_waits_until_the_cluster_has_learnt_that_it_can(version: str) -> None:
+    assert _move(Moving(version, looks=20))["changed"]
+
+
 def test_a_move_that_does_not_happen_fails_and_leaves_no_constraint_either(version: str) -> None:
-    cluster = Moving(version, able=False)
+    cluster = Moving(version, looks=1000)
     with pytest.raises(PghaError, match=f"did not move to {cluster.free}: it is on {cluster.taken}"):
         _move(cluster)
     assert cluster.ran("crm_resource")[-1][1] == "--clear"
