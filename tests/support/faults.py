@@ -11,7 +11,7 @@ for the test to bring about by documented commands and to prove.
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from .lab import Server, wait_until
 
@@ -67,43 +67,38 @@ def cables_cut(server: Server, *networks: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def bmc_dead(*servers: Server) -> Iterator[None]:
-    """Take the management controllers away: who asks is refused at once."""
+def _bmc_broken(breaks: Callable[[Server], None], servers: Sequence[Server]) -> Iterator[None]:
+    """Break the management controllers in one way; afterwards they work again."""
     with contextlib.ExitStack() as undo:
         for server in servers:
             undo.callback(server.bmc_start)
-            server.bmc_stop()
+            breaks(server)
         yield
 
 
-@contextlib.contextmanager
-def bmc_silent(*servers: Server) -> Iterator[None]:
+def bmc_dead(*servers: Server) -> contextlib.AbstractContextManager[None]:
+    """Take the management controllers away: their ports are closed, and ipmitool tries for half a minute."""
+    return _bmc_broken(Server.bmc_stop, servers)
+
+
+def bmc_silent(*servers: Server) -> contextlib.AbstractContextManager[None]:
     """Let the management controllers fall silent: who asks waits until its own timeout."""
-    with contextlib.ExitStack() as undo:
-        for server in servers:
-            undo.callback(server.bmc_start)
-            server.bmc_hang()
-        yield
+    return _bmc_broken(Server.bmc_hang, servers)
 
 
-@contextlib.contextmanager
-def bmc_refusing(*servers: Server) -> Iterator[None]:
+def bmc_refusing(*servers: Server) -> contextlib.AbstractContextManager[None]:
     """Let the management controllers answer and switch nothing."""
-    with contextlib.ExitStack() as undo:
-        for server in servers:
-            undo.callback(server.bmc_start)
-            server.bmc_refuse()
-        yield
+    return _bmc_broken(Server.bmc_refuse, servers)
 
 
-@contextlib.contextmanager
-def bmc_lying(*servers: Server) -> Iterator[None]:
+def bmc_blind(*servers: Server) -> contextlib.AbstractContextManager[None]:
+    """Let the management controllers prove nothing, and say so at once: for a test of what comes after that."""
+    return _bmc_broken(Server.bmc_blind, servers)
+
+
+def bmc_lying(*servers: Server) -> contextlib.AbstractContextManager[None]:
     """Let the management controllers say that they have switched what they were told to, and switch nothing."""
-    with contextlib.ExitStack() as undo:
-        for server in servers:
-            undo.callback(server.bmc_start)
-            server.bmc_lie()
-        yield
+    return _bmc_broken(Server.bmc_lie, servers)
 
 
 @contextlib.contextmanager

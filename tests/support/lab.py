@@ -199,6 +199,10 @@ class Server:
         """Let the management controller answer and carry out nothing."""
         self._do("bmc", "refuse")
 
+    def bmc_blind(self) -> None:
+        """Let the management controller answer that it can neither tell the power nor switch it."""
+        self._do("bmc", "blind")
+
     def bmc_lie(self) -> None:
         """Let the management controller say that it has done what it was told, and do nothing."""
         self._do("bmc", "lie")

@@ -48,7 +48,7 @@ def back_alone(cluster: Cluster) -> Iterator[tuple[Server, Server, str]]:
     with faults.power_cut(new):
         wait_until(lambda: not cluster.followers(old), 60, "the primary is alone")
         row = written(cluster, old)
-        with faults.bmc_dead(old), faults.power_cut(old):
+        with faults.bmc_blind(old), faults.power_cut(old):
             boot_and_vouch(cluster, new, old, 120)
             wait_until(lambda: cluster.roles()[new.name] in ("standby", "primary"), 120, "its PostgreSQL runs")
             yield old, new, row

@@ -172,7 +172,7 @@ def lost_with_its_device(clients: Cluster, lost: Server, deadline: float) -> Ite
     server = clients.other(lost)
     # An earlier fencing that failed would be taken for the one that is to come.
     server.must(f"stonith_admin --history {lost.name} --cleanup")
-    with faults.bmc_dead(lost), faults.power_cut(lost):
+    with faults.bmc_blind(lost), faults.power_cut(lost):
         vouch(clients, server, lost, deadline)
         yield
 

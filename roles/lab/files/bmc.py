@@ -7,9 +7,10 @@
 ``bmc NAME stop``     dead: its port is closed, whoever asks is told so at once
 ``bmc NAME hang``     silent: requests vanish, as behind a cut management cable
 ``bmc NAME refuse``   it answers, and refuses to switch anything
+``bmc NAME blind``    it answers, and can neither tell the power nor switch it
 ``bmc NAME lie``      it says that it has switched what it was told to, and has not
 ``bmc NAME resume``   end of the silence
-``bmc NAME status``   on, off, silent, refusing, lying, or stale (it runs, but with an older configuration)
+``bmc NAME status``   on, off, silent, refusing, blind, lying, or stale (it runs, but with an older configuration)
 """
 
 from __future__ import annotations
@@ -52,7 +53,7 @@ class Bmc:
         return int(text)
 
     def behave(self, mode: str) -> None:
-        """Let it refuse, lie, or do its work (no mode)."""
+        """Let it refuse, be blind, lie, or do its work (no mode)."""
         for path in (self.mode, self.claimed):
             with contextlib.suppress(FileNotFoundError):
                 os.unlink(path)
@@ -86,7 +87,7 @@ class Bmc:
             raise TimeoutError(f"the BMC process {pid} did not die within {DEATH_SECONDS:g} seconds")
 
     def status(self) -> str:
-        """Return on, off, silent, refusing, lying or stale."""
+        """Return on, off, silent, refusing, blind, lying or stale."""
         pid = self.pid()
         if pid is None:
             return "off"
@@ -94,7 +95,7 @@ class Bmc:
             return "stale"
         if is_stopped(read(f"/proc/{pid}/stat")):
             return "silent"
-        return {"refuse": "refusing", "lie": "lying"}.get(read(self.mode), "on")
+        return {"refuse": "refusing", "blind": "blind", "lie": "lying"}.get(read(self.mode), "on")
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -106,7 +107,7 @@ def main(arguments: Sequence[str]) -> int:
             Bmc(name).send(signal.SIGKILL)
         case [name, "hang"]:
             Bmc(name).send(signal.SIGSTOP)
-        case [name, "refuse" | "lie" as mode]:
+        case [name, "refuse" | "blind" | "lie" as mode]:
             Bmc(name).behave(mode)
         case [name, "resume"]:
             Bmc(name).send(signal.SIGCONT)

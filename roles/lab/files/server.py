@@ -88,7 +88,7 @@ class Server:
     def answered(self, what: str, value: str) -> bool:
         """Return whether a management controller that does not work (see the program bmc) has dealt with a request."""
         mode = read(self.directory, "bmc", "mode")
-        if mode == "refuse":
+        if mode in ("refuse", "blind"):
             raise RefusedError(f"the management controller of {self.name} refuses")
         if mode == "lie" and what == "power":
             with open(os.path.join(self.directory, "bmc", "claimed"), "w", encoding="utf-8") as file:
@@ -259,16 +259,16 @@ def describe(server: Server) -> str:
 def obey(server: Server, words: Sequence[str]) -> None:
     """Carry out one request; what ipmi_sim reads goes to standard output."""
     match list(words):
+        case ["get", "power"] if read(server.directory, "bmc", "mode") == "blind":
+            raise RefusedError(f"the management controller of {server.name} does not see its server")
         case ["get", "power"]:
             print(f"power:{read(server.directory, 'bmc', 'claimed') or int(server.is_on())}")
         case ["set", what, value] if server.answered(what, value):
             pass
         case ["set", "power", level] if level in ("0", "1"):
             power(server, "press" if level == "1" else "off")
-        case ["set", "reset", "1"]:
-            power(server, "reset")
-        case ["set", "shutdown", "1"]:
-            power(server, "shutdown")
+        case ["set", "reset" | "shutdown" as wanted, "1"]:
+            power(server, wanted)
         case ["on" | "off" | "reset" as wanted]:
             power(server, wanted)
         case ["status"]:

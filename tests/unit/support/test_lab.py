@@ -180,6 +180,7 @@ BMC_FAULTS = [
     (faults.bmc_dead, "bmc stop"),
     (faults.bmc_silent, "bmc hang"),
     (faults.bmc_refusing, "bmc refuse"),
+    (faults.bmc_blind, "bmc blind"),
     (faults.bmc_lying, "bmc lie"),
 ]
 

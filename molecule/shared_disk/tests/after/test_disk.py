@@ -57,7 +57,7 @@ def test_nothing_is_mounted_before_the_lost_server_is_proven_off(clients: Cluste
     """The power is off, and the management controller with it: the cluster cannot know, and waits for a person."""
     with book.trial(clients, "power cut, and no proof of it") as trial:
         primary, standby = trial.primary, trial.standby
-        with faults.bmc_dead(primary), faults.power_cut(primary):
+        with faults.bmc_blind(primary), faults.power_cut(primary):
             trial.strike()
             wait_until(lambda: clients.stack.fencing_failed(standby, primary), 240, "fencing has failed")
             clients.stack.settle([standby])

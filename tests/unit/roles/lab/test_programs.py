@@ -166,13 +166,24 @@ def test_a_management_controller_that_refuses_switches_nothing_and_tells_the_tru
     assert capsys.readouterr().out.strip() == "power:0"
 
 
+def test_a_blind_management_controller_does_not_call_a_server_off(
+    n1: tuple[ModuleType, ModuleType], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    bmc, server = n1
+    monkeypatch.setattr(server, "power", lambda *_words: pytest.fail("the power was switched"))
+    bmc.main(["n1", "blind"])
+    assert server.main(["n1", "set", "power", "1"]) == 1
+    assert server.main(["n1", "get", "power"]) == 1
+    assert capsys.readouterr().out == ""
+
+
 def test_the_power_cord_asks_no_management_controller(
     n1: tuple[ModuleType, ModuleType], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     bmc, server = n1
     pulled: list[str] = []
     monkeypatch.setattr(server, "power", lambda _server, wanted: pulled.append(wanted))
-    for mode in ("lie", "refuse"):
+    for mode in ("lie", "refuse", "blind"):
         bmc.main(["n1", mode])
         assert server.main(["n1", "off"]) == 0
-    assert pulled == ["off", "off"]
+    assert pulled == ["off"] * 3
