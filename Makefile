@@ -100,7 +100,7 @@ molecule: venv ## Every stack with every fault on Debian 12, the most telling on
 	tools/molecule-all
 
 molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
-	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(patsubst default,pacemaker,$(patsubst web,drbd,$(patsubst shared_disk,shared,$*))); \
+	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(patsubst default,pacemaker,$(patsubst web,drbd,$(patsubst shared_disk,shared,$(*:_operations=)))); \
 	molecule destroy -s $* && molecule test -s $*
 
 .PHONY: bench

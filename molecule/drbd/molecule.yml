@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The drbd stack on two lab servers with kernels of their own: deploys that die in the middle, one that ends, a second one
-# that changes nothing, faults under load, and what only a disk can have: one that fails, one that is still catching up, two
-# that have parted. PGHA_STACK=drbd has to be set for it, as `make molecule-drbd` does.
+# The drbd stack on two lab servers with kernels of their own: a deploy, a second one that changes nothing, switchovers and
+# faults under load, and what only a disk can have: one that fails, one that is still catching up, two that have parted.
+# The rest is in drbd_operations. PGHA_STACK=drbd has to be set for it, as `make molecule-drbd` does.
 ansible:
   executor:
     args:
@@ -11,14 +11,13 @@ ansible:
         - --extra-vars=lab_name=${PGHA_LAB:-molecule}
         - --extra-vars=lab_prefix=${PGHA_PREFIX:-10.86}
         - --extra-vars=lab_release=${PGHA_RELEASE:-bookworm}
+        - --extra-vars=lab_shares=${PGHA_SHARES:-8192}
 scenario:
   test_sequence:
     - create
-    - verify tests/before
-    - verify ../shared/before
     - converge
     - idempotence
-    - verify ../shared/every ../shared/one_disk ../shared/corosync tests/after
+    - verify ../shared/every ../shared/one_disk/switchover tests/after
     - destroy
 verifier:
   name: testinfra

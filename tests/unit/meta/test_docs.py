@@ -15,6 +15,7 @@ from . import house
 ADR = house.ROOT / "docs" / "adr"
 PAGES = [path for path in house.files("*.md") if "tests/fixtures" not in str(path)]
 RULES = sorted(ADR.glob("S*.md"))
+PROOF = re.compile(r"`((?:tests|molecule)/[\w/]+\.py)(?:::(\w+))?`")
 
 
 @pytest.mark.parametrize("number", range(1, 7))
@@ -25,12 +26,15 @@ def test_every_safety_rule_has_a_page_in_the_index(number: int) -> None:
 
 
 @pytest.mark.parametrize("page", RULES, ids=house.name_of)
-def test_a_safety_rule_names_its_danger_its_decision_and_tests_that_exist(page: Path) -> None:
+def test_a_safety_rule_names_its_danger_its_decision_and_tests(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     assert re.findall(r"^## (.*)", text, re.MULTILINE) == ["Danger", "Decision", "Proof"]
-    proofs = re.findall(r"`((?:tests|molecule)/[\w/]+\.py)(?:::(\w+))?`", text.split("## Proof")[1])
-    assert proofs
-    for path, test in proofs:
+    assert PROOF.findall(text.split("## Proof")[1])
+
+
+@pytest.mark.parametrize("page", sorted(set(ADR.glob("*.md")) - {ADR / "template.md"}), ids=house.name_of)
+def test_the_tests_that_a_decision_names_exist(page: Path) -> None:
+    for path, test in PROOF.findall(page.read_text(encoding="utf-8")):
         source = house.ROOT / path
         assert source.exists(), f"{path} does not exist"
         assert f"def {test or 'test_'}" in source.read_text(encoding="utf-8"), f"{path} has no {test}"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What only a disk can have: it fails, it is still catching up, it differs unseen."""
+"""What only a disk can have: it answers with errors, it is still catching up, it has parted from the other one."""
 
 from __future__ import annotations
 
@@ -9,11 +9,12 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support.client import DATABASE
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.disks import Worn, is_barred, on_the_primary, part
 from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.strikes import (
-    as_it_is,
     full_only,
     must_refuse_switchover,
 )
@@ -22,17 +23,37 @@ from ansible_collections.pgha.cluster.tests.support.trial import Book
 pytestmark = [pytest.mark.usefixtures("healed"), full_only]
 
 
-def test_a_service_whose_disk_is_taken_off_moves_to_the_other_one(clients: Cluster, book: Book) -> None:
-    """DRBD does the same with a disk that answers with an error: it lets go of it."""
-    with book.trial(clients, "primary's disk taken off") as trial:
-        primary = trial.primary
-        trial.strike()
-        primary.must("drbdadm detach --force pgha")
-        trial.primary_is(trial.standby, 180)
-        told = clients.status()
-        assert not told["redundant"]
-        assert f"{primary.name} works without its own disk" in str(told["problems"]), told
-        primary.must("drbdadm attach pgha")
+@contextlib.contextmanager
+def wearing(cluster: Cluster) -> Iterator[Worn]:
+    """Let the service run on a disk that can be let fail; DRBD gets it by hand, while it is the standby's."""
+    cluster.wait_whole()
+    worn = Worn(cluster, cluster.other(cluster.primary()))
+    server = worn.server
+    server.must("drbdadm detach pgha")
+    try:
+        worn.create()
+        other = f"drbdadm dump pgha | sed 's,{worn.usual[server.name]},{worn.name},' >/run/worn.res"
+        server.must(f"umask 077 && {other} && drbdadm --config-file=/run/worn.res attach pgha")
+        cluster.wait_whole()
+        worn.bear_the_service()
+        yield worn
+    finally:
+        # After an error DRBD has let go of it already.
+        server.ssh("drbdadm detach pgha")
+        server.must("dmsetup remove --retry worn && drbdadm attach pgha")
+
+
+def test_a_disk_that_answers_with_errors_is_let_go_of(clients: Cluster, book: Book) -> None:
+    with contextlib.ExitStack() as mended:
+        worn = mended.enter_context(wearing(clients))
+        with book.trial(clients, "primary's disk answers with errors") as trial:
+            trial.strike()
+            worn.become(sound=False)
+            trial.primary_is(trial.standby, 180)
+            told = clients.status()
+            assert not told["redundant"]
+            assert f"{trial.primary.name} works without its own disk" in str(told["problems"]), told
+            mended.close()
 
 
 @contextlib.contextmanager
@@ -57,67 +78,35 @@ def test_a_disk_that_is_catching_up_does_not_take_over(clients: Cluster) -> None
         clients.stack.settle([primary])
         assert clients.roles()[primary.name] == "primary"
         standby.must("crm_resource --clear --resource service")
+    # The disk is whole, and the cluster learns that up to 20 seconds later.
+    clients.playbooks.must("switchover")
+    assert clients.primary().name == standby.name
 
 
-VERIFY = "pgha-drbd-verify"
-
-
-def test_the_timer_compares_where_the_service_runs_and_both_servers_know_it(clients: Cluster) -> None:
-    clients.wait_whole()
-    primary, standby = clients.primary(), clients.other(clients.primary())
-    for server in (primary, standby):
-        assert server.must(f"systemctl is-enabled {VERIFY}.timer; systemctl is-active {VERIFY}.timer").split() == [
-            "enabled",
-            "active",
-        ]
-    standby.ssh(f"systemctl start {VERIFY}.service")
-    # Left out, which is no failure.
-    assert standby.must(f"systemctl show --property ActiveState --value {VERIFY}.service") == "inactive"
-    assert standby.must("drbdadm cstate pgha") == "Connected"
-    primary.must(f"systemctl start {VERIFY}.service")
-    assert primary.must("drbdadm cstate pgha") == "VerifyS"
-    wait_until(lambda: primary.must("drbdadm cstate pgha") == "Connected", 240, "every block is compared")
-    told = clients.status()
-    assert told["redundant"], told
-    assert len(told["disks"]) == 2 and all("compared 20" in line for line in told["disks"]), told["disks"]
-
-
-def spoil(cluster: Cluster, standby: Server) -> None:
-    """Change blocks of the standby's disk below DRBD, which knows nothing of it: as a disk does that lies."""
-    size = int(cluster.primary().must("blockdev --getsize64 /dev/drbd0"))
-    standby.must(f"crm node standby {standby.name} && crm_resource --wait", timeout=120)
+def asked_of_the_copy(server: Server, *asked: str) -> list[str]:
+    """Return what a PostgreSQL on the kept copy of a disk answers to each, word for word as the runbook starts it."""
+    rows = "/var/lib/postgresql/given-up"
+    server.must(
+        f"""disk=$(losetup --find --show --read-only $(ls -t /var/lib/pgha-copies/split-brain-*.img | head -1))
+        mount -t ext4 -o ro,noload $disk /mnt && cp -a /mnt/main {rows} && umount /mnt && losetup --detach $disk
+        cd {rows} && rm -f postmaster.pid && touch postgresql.conf && echo "local all all peer" >pg_hba.conf
+        runuser -u postgres -- /usr/lib/postgresql/*/bin/pg_ctl start -w -D {rows} \\
+            -o "-p 5999 -k /tmp -c listen_addresses=" -l /tmp/given-up.log""",
+        timeout=120,
+    )
     try:
-        wait_until(lambda: "ro:" not in standby.must("cat /proc/drbd"), 120, "its disk is down")
-        # A mebibyte before the end of the data, behind which DRBD keeps its own.
-        place = f"of=$(drbdadm sh-ll-dev pgha) bs=4096 count=16 seek={size // 4096 - 256}"
-        standby.must(f"dd if=/dev/urandom {place} oflag=direct conv=notrunc,fsync")
+        ask = f"cd / && runuser -u postgres -- psql -XAtqh /tmp -p 5999 {DATABASE}"
+        return [server.must(f'{ask} -c "{sql}"') for sql in asked]
     finally:
-        standby.must(f"crm node online {standby.name}")
-    cluster.wait_whole(240)
+        server.must(f"runuser -u postgres -- /usr/lib/postgresql/*/bin/pg_ctl stop -w -D {rows}; rm -r {rows}")
 
 
-def test_blocks_that_differ_are_found_and_given_the_primary_s(clients: Cluster) -> None:
+def test_a_split_brain_is_reported_and_ended_with_a_copy_of_what_is_given_up(clients: Cluster) -> None:
+    old, new, old_has, new_has = part(clients, broken_off=True)
+    wrong = clients.playbooks.run("drbd_resolve_split_brain", pgha_victim=new.name)
+    assert wrong.rc != 0 and "runs the service on its disk" in wrong.output, wrong.output[-3000:]
+    clients.playbooks.must("drbd_resolve_split_brain", pgha_victim=old.name)
     clients.wait_whole()
-    primary, standby = clients.primary(), clients.other(clients.primary())
-    spoil(clients, standby)
-    assert clients.status()["redundant"], "nobody can know it before the disks are compared"
-    found = clients.playbooks.run("drbd_verify")
-    assert found.rc != 0 and "bytes of the disks differ" in found.output, found.output[-3000:]
-    told = clients.status()
-    assert "of the two disks differ" in str(told["problems"]) and not told["redundant"], told
-    assert f"rebuild_standby.yml -e pgha_target={standby.name}" in str(told["next"]), told
-    must_refuse_switchover(clients, as_it_is, "", [f"bytes of the disk of {standby.name} differ"])
-    clients.playbooks.must("rebuild_standby", pgha_target=standby.name)
-    clients.wait_whole()
-    assert clients.primary().name == primary.name
-    again = clients.playbooks.must("drbd_verify")
-    assert "the disks are the same" in again.output, again.output[-3000:]
-    told = clients.status()
-    assert told["redundant"] and not told["problems"], told
-
-
-def test_a_rebuild_that_copies_all_leaves_the_service_alone(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "whole disk copied") as trial:
-        trial.strike()
-        clients.playbooks.must("rebuild_standby", pgha_target=trial.standby.name, pgha_rebuild="clone")
-        trial.must_stay()
+    assert on_the_primary(clients, old_has, new_has) == ["f", "t"]
+    assert not is_barred(new), "the bar goes by itself"
+    assert asked_of_the_copy(old, old_has, new_has) == ["t", "f"]

@@ -12,6 +12,7 @@ from collections.abc import Iterator
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.disks import is_barred
 from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.strikes import (
@@ -19,18 +20,12 @@ from ansible_collections.pgha.cluster.tests.support.strikes import (
     boot_and_vouch,
     each,
     full_only,
-    lost_with_its_device,
     must_survive,
     must_survive_both_power_cuts,
 )
 from ansible_collections.pgha.cluster.tests.support.trial import Book, Trial
 
 pytestmark = pytest.mark.usefixtures("healed")
-
-
-def is_barred(server: Server) -> bool:
-    """Return whether the cluster's configuration bars every disk but one, as DRBD's fence handler writes it."""
-    return "drbd-fence-by-handler" in server.must("cibadmin --query --scope constraints")
 
 
 def bars(server: Server) -> int:
@@ -94,7 +89,7 @@ def test_a_disk_that_comes_back_alone_is_not_promoted(clients: Cluster, book: Bo
         trial.strike()
         with faults.power_cut(standby):
             trial.writes_return(120)
-            with faults.bmc_dead(primary), faults.power_cut(primary):
+            with faults.bmc_blind(primary), faults.power_cut(primary):
                 trial.strike()
                 boot_and_vouch(clients, standby, primary, 180)
                 wait_until(lambda: disk_state(standby).startswith("Consistent/"), 240, "the standby's disk is there")
@@ -114,33 +109,11 @@ def test_the_disk_that_has_every_commit_comes_back_alone_and_goes_on(clients: Cl
         with faults.power_cut(standby):
             trial.writes_return(120)
             # It is about to come back: its power was cut and given for the proof that it is down.
-            with faults.bmc_dead(standby), faults.power_cut(standby, primary):
+            with faults.bmc_blind(standby), faults.power_cut(standby, primary):
                 trial.strike()
                 boot_and_vouch(clients, primary, standby, 180)
                 trial.writes_return(240)
                 trial.primary_is(primary)
-
-
-@full_only
-def test_a_disk_that_was_barred_is_not_called_complete(clients: Cluster, book: Book) -> None:
-    """The disks lose each other, the primary goes on, and then it is lost. The standby was up all the time.
-
-    Its disk calls itself UpToDate, and lacks all that was acknowledged since. The bar alone tells.
-    """
-    with book.trial(clients, "barred, then the primary lost") as trial:
-        primary, standby = trial.primary, trial.standby
-        trial.strike()
-        with faults.cables_cut(primary, "replication"):
-            trial.writes_return(120)
-            with lost_with_its_device(clients, primary, 180):
-                trial.strike()
-                clients.stack.settle([standby])
-                assert disk_state(standby) == "UpToDate/DUnknown"
-                trial.nobody_takes_writes()
-                refused = clients.playbooks.run("failover", pgha_target=standby.name)
-                assert refused.rc != 0, refused.output[-3000:]
-                assert f"its data is recorded as older than that of {primary.name}" in refused.output
-        trial.writes_return(240)
 
 
 @full_only
