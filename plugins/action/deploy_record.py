@@ -53,7 +53,8 @@ def names() -> list[str]:
     """Return the variables that the roles take, by their specifications, and those of an inventory."""
     # Where the secrets lie is another place for each controller. They count themselves.
     found = ({PREFIX + name for name in INVENTORY} | set(FURTHER)) - {"pgha_secrets_file"}
-    for path in HERE.glob("roles/*/meta/argument_specs.yml"):
+    # No deploy runs the role lab.
+    for path in set(HERE.glob("roles/*/meta/argument_specs.yml")) - {HERE / "roles/lab/meta/argument_specs.yml"}:
         entries = yaml_load(path.read_text("utf-8"))["argument_specs"].values()
         found.update(name for entry in entries for name in entry.get("options") or ())
     return sorted(found)

@@ -31,7 +31,7 @@ def differences(place: Path, **variables: Any) -> list[str]:
     ("variables", "same"),
     [
         ({"postgresql_port": 5001}, True),
-        ({"postgresql_port": "{{ 5001 }}", "pgha_accept": "restart", "somebody_elses": 1}, True),
+        ({"postgresql_port": "{{ 5001 }}", "pgha_accept": "restart", "somebody_elses": 1, "lab_shares": 2}, True),
         ({"postgresql_port": 5002}, False),
         ({}, False),
         ({"postgresql_port": 5001, "pgha_firewall": True}, False),
