@@ -11,7 +11,9 @@ from ansible_collections.pgha.cluster.tests.support.strikes import data_of
 INSTALL = """
 export DEBIAN_FRONTEND=noninteractive
 apt-get -qq update && apt-get -qq install --yes --no-install-recommends postgresql >/dev/null 2>&1
-[ -n "$(pg_lsclusters --no-header)" ] || pg_createcluster "$(ls /usr/lib/postgresql)" main
+# As the package makes one: with these defaults, which the image lacks, it reads conf.d, where later tests put settings.
+defaults=/usr/share/postgresql-common/createcluster.conf
+[ -n "$(pg_lsclusters --no-header)" ] || pg_createcluster --createclusterconf=$defaults "$(ls /usr/lib/postgresql)" main
 systemctl restart postgresql && pg_lsclusters --no-header | grep online
 """
 
