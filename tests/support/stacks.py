@@ -34,7 +34,7 @@ class Stack(abc.ABC):
     :cvar variables: what the tests deploy beside the inventory.
     :cvar tablespace: SQL that makes a tablespace for the clients.
     :cvar reads_on_standbys: whether a standby answers queries.
-    :cvar back: takes the server ``{}`` back into service, which a failed test may have taken out of it.
+    :cvar back: takes the server ``{0}`` back into service after a test, and forgets that its fencing has failed.
     """
 
     name: ClassVar[str]
@@ -98,7 +98,7 @@ class Pacemaker(Stack):
     )
     shown: ClassVar[tuple[str, ...]] = ("ps -eo args", "crm configure show", "cibadmin -Q")
     places: ClassVar[tuple[str, ...]] = ("/etc/pgha", "/etc/corosync", "/etc/postgresql")
-    back = "crm_attribute --type nodes --node {} --name standby --delete"
+    back = "crm_attribute --type nodes --node {0} --name standby --delete; stonith_admin --history {0} --cleanup"
 
     def unsettled(self, servers: Sequence[Server], primary: Server) -> str:
         """Ask the primary's manager."""
