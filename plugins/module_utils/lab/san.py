@@ -64,8 +64,10 @@ for class in /run/sysfs/class/iscsi_* /run/sysfs/class/scsi_*; do
     mountpoint --quiet $place || mount --bind $class $place
 done
 """
+# A power cut right after a boot leaves the target's record empty, and iscsiadm replaces none that it cannot read.
 # 15 is a session that is there already.
 _LOGIN = """\
+rm -rf /etc/iscsi/nodes/{target} /var/lib/iscsi/nodes/{target}
 iscsiadm --mode node --op new --targetname {target} --portal {portal},1
 iscsiadm --mode node --targetname {target} --portal {portal},1 --login || test $? = 15
 udevadm wait --timeout=60 {device}
