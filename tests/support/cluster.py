@@ -151,8 +151,7 @@ class Cluster:
 
     def broken(self) -> str:
         """Return what is missing for the cluster to be whole; nothing when it is."""
-        # Each server is asked once, and all of them at the same time: this is asked often, and while much is under way.
-        with ThreadPoolExecutor() as pool:
+        with ThreadPoolExecutor() as pool:  # All at the same time: this is asked often, and while much is under way.
             looks = dict(zip(self.database, pool.map(self.look, self.servers()), strict=True))
         roles = {name: look.role for name, look in looks.items()}
         if sorted(roles.values()) != ["primary", *["standby"] * (len(self.database) - 1)]:
@@ -212,9 +211,10 @@ class Cluster:
             for verb, name in advised:
                 played = self.playbooks.must(verb, pgha_target=name)
                 commands.append(" ".join(filter(None, (verb, name, played.decision))))
-            # The last of them ends with the status, which has to tell the truth.
             advised = wait_until(self.advice, WHOLE_SECONDS, "the cluster is whole, or status says what else to do")
-            assert advised != [()] or "; redundant" in played.output, played.output[-3000:]
+        # The last of them ends with the status, which has to tell the truth; a failover waits for no standby before.
+        told = not commands or (self.status()["redundant"] if verb == "failover" else "; redundant" in played.output)
+        assert told, played.output[-3000:]
         return commands
 
     def advice(self) -> list[tuple[str, ...]]:

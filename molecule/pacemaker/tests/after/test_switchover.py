@@ -9,6 +9,7 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.handover import WINDOW
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
@@ -74,6 +75,9 @@ def test_the_primary_loses_power_in_the_middle(clients: Cluster, book: Book) -> 
         with faults.power_cut(trial.primary):
             trial.writes_return(60)
             trial.primary_is(trial.standby)
+    # Struck after the promotion, the rest may run out and leave its mark, which the next test would take for its own.
+    trial.standby.must(f"""cibadmin -D -o crm_config --xml-text '<cluster_property_set id="{WINDOW}"/>'""")
+    assert not clients.stack.resting(trial.standby)
 
 
 @full_only
