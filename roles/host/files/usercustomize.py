@@ -10,7 +10,9 @@ runs is always what was sent. Arguments, and with them secrets, are no part of t
 
 from __future__ import annotations
 
+import atexit
 import contextlib
+import gc
 import hashlib
 import importlib.util
 import marshal
@@ -64,5 +66,7 @@ class Payload(zipimport.zipimporter):
 
 
 sys.path_hooks.insert(0, Payload)
+# No search for garbage in a process that ends: a tenth of what a small task takes.
+atexit.register(gc.freeze)
 # Not for the programs that a module starts.
 os.environ.pop("PYTHONPATH", None)
