@@ -192,7 +192,9 @@ def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[
     }
     if not plan.empty:
         configure.check(gateway, wanted, plan)
-        result["diff"] = configure.difference(gateway, wanted, plan)
+        # Only for somebody who reads it: crmsh takes most of a second for each side.
+        if module._diff:
+            result["diff"] = configure.difference(gateway, wanted, plan)
         warn = module.warn if module.check_mode else None
         result["lines"] = [str(one) for one in foretell(gateway, adopt.without(plan, adopted), kept, warn)]
     if module.check_mode:
