@@ -31,9 +31,9 @@ options:
       - V(cleaned) clears failures, and changes nothing where there are none.
       - V(moved) lets the resource run on O(node). It fails if the cluster starts it elsewhere, stops it, or has not
         begun to move it within 45 seconds.
-      - V(promoted) waits until it is promoted on any server, and lets its agent look at it on this server until then.
-        Nothing else is done about it, and it is no change. An agent that gives the right to be promoted after several
-        looks alike would otherwise take several intervals of its monitor for them.
+      - V(promoted) waits until it is promoted on any server, and lets its agent look at it on this server from its start
+        until then. Nothing else is done about it, and it is no change. An agent that gives the right to be promoted
+        after several looks alike would otherwise take several intervals of its monitor for them.
     type: str
     choices: [cleaned, moved, promoted]
     default: cleaned
@@ -168,15 +168,18 @@ def see_promoted(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Let the agent look until somebody is promoted."""
     name, wait = module.params["name"], module.params["wait"] or _PATIENCE
 
-    def promoted() -> list[str]:
-        monitor = parse.parse_monitor(gateway.must_monitor())
-        ours = plan_node.members_of(monitor, name)
-        return sorted({place for one in ours if one.role == "Promoted" for place in one.nodes})
+    def places(role: str) -> list[str]:
+        ours = plan_node.members_of(parse.parse_monitor(gateway.must_monitor()), name)
+        # Pacemaker names the role as soon as it has asked for it.
+        there = [one for one in ours if one.role == role and one.pending not in ("Starting", "Promoting")]
+        return sorted({place for one in there for place in one.nodes})
 
     def looked() -> bool:
-        if promoted():
+        if places("Promoted"):
             return True
-        gateway.check(name)
+        # Not beside its start: the agent would note that it is down, and might do so last.
+        if places("Unpromoted"):
+            gateway.check(name)
         return False
 
     def nobody() -> PghaError:
@@ -188,7 +191,7 @@ def see_promoted(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
     if not module.check_mode:
         gateway.wait_until(looked, wait, nobody)
-    return {"changed": False, "nodes": promoted()}
+    return {"changed": False, "nodes": places("Promoted")}
 
 
 def main() -> None:

@@ -51,7 +51,7 @@
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
     attributes: "{{ __stack_pacemaker_news }}"
-    wait: "{{ stack_pacemaker_wait_seconds if 'pgha-data' in __stack_pacemaker_news else 0 }}"
+    wait: 0
   when: __stack_pacemaker_news | length > 0
 
 - name: See one server promoted

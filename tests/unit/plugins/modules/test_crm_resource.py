@@ -155,6 +155,21 @@ def test_the_agent_looks_until_somebody_is_promoted(version: str) -> None:
     assert len(cluster.ran("crm_resource")) == 3
 
 
+@pytest.mark.parametrize("state", ['role="Stopped"', 'role="Unpromoted" pending="Starting"'])
+def test_the_agent_does_not_look_at_what_is_still_to_start(version: str, state: str) -> None:
+    cluster = Looking(version, 1)
+    cluster.monitor = (cluster.monitor or "").replace('role="Unpromoted"', state)
+    with pytest.raises(PghaError, match="was not promoted"):
+        _see_promoted(cluster, "postgresql")
+    assert cluster.ran("crm_resource") == []
+
+
+def test_a_promotion_that_has_only_begun_is_none(version: str) -> None:
+    cluster = Looking(version, 1000)
+    cluster.monitor = cluster.promoted.replace('role="Promoted"', 'role="Promoted" pending="Promoting"')
+    assert _see_promoted(cluster, "postgresql", check_mode=True)["nodes"] == []
+
+
 def test_nobody_is_promoted_for_ever(version: str) -> None:
     with pytest.raises(PghaError, match="was not promoted on any server within 20 seconds"):
         _see_promoted(Looking(version, 1000), "postgresql")
