@@ -99,8 +99,14 @@ docs: venv ## Check the modules' and roles' documentation and the changelog
 molecule: venv ## Every stack with every fault on Debian 12, the most telling ones on Debian 13
 	tools/molecule-all
 
+# The inventory that a scenario runs on, where it is not of the scenario's name.
+STACK_OF_default = pacemaker
+STACK_OF_drbd_operations = drbd
+STACK_OF_web = drbd
+STACK_OF_shared_disk = shared
+
 molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
-	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(patsubst default,pacemaker,$(patsubst web,drbd,$(patsubst shared_disk,shared,$(*:_operations=)))); \
+	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(or $(STACK_OF_$*),$*); \
 	molecule destroy -s $* && molecule test -s $*
 
 .PHONY: bench
