@@ -76,7 +76,8 @@ def ask(disk: str) -> Registrations | None:
             )
         except (OSError, subprocess.TimeoutExpired):
             return None
-        if done.returncode != 0:
+        # Where the way to the disk breaks under a question, it ends with success and says that there are no keys.
+        if done.returncode != 0 or "transport:" in done.stderr:
             return None
         said.append(done.stdout)
     return registrations(*said)

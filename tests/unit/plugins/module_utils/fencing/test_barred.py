@@ -96,6 +96,17 @@ def test_a_disk_is_opened_for_reading_and_its_silence_is_no_answer(
     assert barred.ask("/dev/disk") is None
 
 
+def test_a_way_that_breaks_for_a_moment_takes_no_key_away(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """What sg_persist 1.46 said over iSCSI when the cable was pulled; and it is back for the second question."""
+    broken = (
+        "echo 'Persistent reservation in: transport: Host_status=0x0e [DID_TRANSPORT_DISRUPTED]' >&2; "
+        "echo '  PR generation=0x0, there are NO registered reservation keys'"
+    )
+    programs = FakePrograms(tmp_path / "bin", monkeypatch)
+    programs.add("sg_persist", f"case $* in *--read-keys*) {broken};; *) echo '{HELD.format(OTHER)}';; esac")
+    assert not barred.is_barred(barred.ask("/dev/disk"), OWN)
+
+
 def test_a_server_restarts_without_waiting_for_its_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(barred, "SYSRQ", tmp_path / "sysrq-trigger")
     barred.restart()
