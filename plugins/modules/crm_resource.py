@@ -31,9 +31,9 @@ options:
       - V(cleaned) clears failures, and changes nothing where there are none.
       - V(moved) lets the resource run on O(node). It fails if the cluster starts it elsewhere, stops it, or has not
         begun to move it within 45 seconds.
-      - V(promoted) waits until it is promoted on any server, and lets its agent look at it on this server from its start
-        until then. Nothing else is done about it, and it is no change. An agent that gives the right to be promoted
-        after several looks alike would otherwise take several intervals of its monitor for them.
+      - V(promoted) waits until it is promoted on any server, and lets its agent look at it on this server from its
+        start until then. Nothing else is done about it, and it is no change. An agent that gives the right to be
+        promoted after several looks alike would otherwise take several intervals of its monitor for them.
     type: str
     choices: [cleaned, moved, promoted]
     default: cleaned
