@@ -50,14 +50,19 @@ def is_barred(server: Server) -> bool:
     return "drbd-fence-by-handler" in server.must("cibadmin --query --scope constraints")
 
 
+def has_score(server: Server) -> bool:
+    """Return whether DRBD's agent has told the cluster that a server's disk is good to be promoted."""
+    score = f"crm_attribute --node={server.name} --name=master-disk --lifetime=reboot --query --quiet"
+    return server.ssh(score).stdout.strip() in ("1000", "10000")
+
+
 def break_off_failover(cluster: Cluster, target: Server) -> None:
     """Lose the controller when the disk has been vouched for; fail if the cluster promotes it before it is claimed."""
     wanted = {"pgha_target": target.name, "pgha_accept_loss": target.name}
     assert cluster.playbooks.interrupted("failover", "Let no lost server take the service back", **wanted)
     assert disk_state(target).startswith("UpToDate/")
     # Only then the cluster would.
-    score = f"crm_attribute --node={target.name} --name=master-disk --lifetime=reboot --query --quiet"
-    wait_until(lambda: target.ssh(score).stdout.strip() in ("1000", "10000"), 120, "the cluster knows of the disk")
+    wait_until(lambda: has_score(target), 120, "the cluster knows of the disk")
     cluster.stack.settle([target])
     assert cluster.roles()[target.name] != "primary", cluster.stack.show(target)
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.disks import Worn
+from ansible_collections.pgha.cluster.tests.support.disks import Worn, has_score
 from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.strikes import full_only
@@ -62,10 +62,13 @@ def test_a_standby_that_left_before_does_not_take_over_from_a_disk_that_died(
         trial.writes_return(60)
         worn.become(sound=False)
         wait_until(lambda: disk_state(primary).startswith("Diskless"), 120, "the disk is let go of")
+        # As a primary it would turn the other one away, and for good.
+        wait_until(lambda: primary.must("drbdadm role pgha").startswith("Secondary"), 120, "it is demoted")
         # From here on nobody has the data that counts.
         trial.strike()
         standby.must(f"crm node online {standby.name}")
         wait_until(lambda: "UpToDate" in disk_state(standby), 240, "DRBD calls its disk up to date")
+        wait_until(lambda: has_score(standby), 120, "the cluster knows of the disk")
         clients.stack.settle([standby])
         trial.nobody_takes_writes()
         refused = clients.playbooks.run("failover", pgha_target=standby.name)
