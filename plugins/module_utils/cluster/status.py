@@ -81,7 +81,12 @@ def _judge_fencing(
 
 
 def _judge_let_in(report: Report, view: Mapping[str, Any]) -> None:
-    """Name the members that the cluster could not let back to their disk: it starts nothing on them."""
+    """Name the members that the cluster could not let back to their disk.
+
+    It starts nothing anywhere before it has asked them what they run, and asks only after that. Told to leave in order,
+    they are asked and do not answer, and the service is stopped on the healthy server. What has died meanwhile is
+    forgotten after the failure's timeout, and counts as running until the cluster looks anew.
+    """
     newest: dict[str, str] = {}
     for event in view.get("unfencing", []):
         if event["status"] != "pending":
@@ -89,8 +94,8 @@ def _judge_let_in(report: Report, view: Mapping[str, Any]) -> None:
     for name, node in members(view).items():
         if newest.get(name) == "failed" and node.get("online"):
             report.add(
-                f"{name} has no key on the disk, and could not put one there: nothing is started on it",
-                f"on {name}: mend its way to the disk, then: systemctl restart pacemaker",
+                f"{name} has no key on the disk, and could not put one there: nothing is started anywhere",
+                f"on another server: stonith_admin --reboot {name} && crm_resource --refresh --resource service",
             )
 
 

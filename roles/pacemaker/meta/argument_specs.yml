@@ -20,6 +20,10 @@ argument_specs:
         type: list
         elements: str
         default: []
+      pacemaker_waits_for:
+        description: A command that has to succeed before pacemaker starts. It is tried every second, for as long as that takes.
+        type: str
+        default: ""
       pacemaker_before_stop:
         description: A command, with the full path of its program, that runs before pacemaker stops, for ten minutes at most.
         type: str

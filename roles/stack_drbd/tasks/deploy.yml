@@ -47,4 +47,5 @@
     name: pgha.cluster.pacemaker
   vars:
     pacemaker_upholds: "{{ ['corosync-qdevice.service'] if __stack_drbd_topology.vote else [] }}"
+    pacemaker_waits_for: "{{ __stack_drbd_waits_for }}"
     pacemaker_before_stop: "{{ __stack_drbd_before_stop }}"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.barred import Registrations, read_argv, registrations
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import reservation_key
+from ansible_collections.pgha.cluster.plugins.module_utils.lab.san import NETWORK
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
@@ -33,6 +34,12 @@ def asked(server: Server, what: str) -> str:
         return said.stdout if said.rc == 0 else ""
 
     return wait_until(answer, 30, f"the disk answers {server.name}")
+
+
+def take_key(server: Server, by: Server) -> None:
+    """Take a server's key off the disk, as fencing does."""
+    done = by.ssh("fence_scsi", stdin=f"devices={DISK}\nkey={reservation_key(server.name)}\naction=off\n")
+    assert done.rc == 0, done.stderr
 
 
 def told(server: Server) -> Registrations:
@@ -74,9 +81,7 @@ def test_the_disk_refuses_a_server_whose_key_is_gone_and_that_one_restarts(clien
         before = standby.must(BOOT)
         standby.must(f"systemctl stop {WATCH}")
         trial.strike()
-        words = f"devices={DISK}\nkey={reservation_key(standby.name)}\naction=off\n"
-        done = primary.ssh("fence_scsi", stdin=words)
-        assert done.rc == 0, done.stderr
+        take_key(standby, primary)
         assert told(standby).keys == keys_of(primary)
         refused = standby.ssh(SAME)
         assert refused.rc != 0
@@ -86,6 +91,39 @@ def test_the_disk_refuses_a_server_whose_key_is_gone_and_that_one_restarts(clien
         wait_until(lambda: standby.ssh(BOOT, timeout=10).stdout.strip() not in ("", before), 120, "it has started anew")
         trial.must_stay()
     wait_let_in(clients)
+
+
+def test_a_server_that_cannot_reach_the_disk_stays_out_and_holds_up_nothing(clients: Cluster, book: Book) -> None:
+    """As a member it would have to be asked what runs there before anything starts anywhere, and could not be."""
+    with book.trial(clients, "kill -9 while the standby cannot be let in") as trial:
+        primary, standby = trial.primary, trial.standby
+        standby.must("systemctl stop pacemaker")
+        with faults.cables_cut(standby, NETWORK):
+            standby.must("systemctl start --no-block pacemaker")
+            # It has joined, or its first start has run out.
+            tried = "crmadmin -D -t 5s || test $(systemctl show --property NRestarts --value pacemaker) != 0"
+            wait_until(lambda: standby.ssh(tried).rc == 0, 90, "it has tried to join")
+            trial.strike()
+            with faults.killed(primary, "postgres"):
+                wait_until(lambda: len(trial.traffic.reigns_since(0)) > 1, 20, "PostgreSQL is started anew")
+            trial.writes_return(10)
+            assert DISK in standby.must("journalctl --boot --unit pacemaker --grep 'Waiting until'")
+        wait_let_in(clients)
+        trial.primary_is(primary)
+
+
+def test_a_member_that_could_not_be_let_in_is_whole_by_what_the_status_says(clients: Cluster, book: Book) -> None:
+    """Not by a restart of its pacemaker, which leaves questions unanswered: the service is stopped for each of them."""
+    with book.trial(clients, "the standby's key cannot be put on the disk") as trial:
+        primary, standby = trial.primary, trial.standby
+        trial.strike()
+        standby.must("systemctl stop pacemaker && mount --bind /bin/false /usr/bin/sg_persist")
+        standby.must("systemctl start pacemaker")
+        command = f"stonith_admin --reboot {standby.name} && crm_resource --refresh --resource service"
+        wait_until(lambda: command in " ".join(clients.status()["next"]), 90, "the status says what to do")
+        primary.must(command, timeout=180)
+        wait_let_in(clients)
+        trial.must_stay()
 
 
 def test_the_reservation_takes_the_place_of_a_dead_management_controller(clients: Cluster, book: Book) -> None:
