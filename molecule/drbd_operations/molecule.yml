@@ -9,6 +9,7 @@ scenario:
     - verify tests/before
     - verify ../shared/before
     - converge
+    - verify ../shared/every
     - verify ../shared/one_disk/operations ../shared/corosync tests/after
     - destroy
 verifier:
