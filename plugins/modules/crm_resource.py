@@ -168,17 +168,17 @@ def see_promoted(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Let the agent look until somebody is promoted."""
     name, wait = module.params["name"], module.params["wait"] or _PATIENCE
 
-    def places(role: str) -> list[str]:
+    def roles() -> dict[str, str]:
         ours = plan_node.members_of(parse.parse_monitor(gateway.must_monitor()), name)
         # Pacemaker names the role as soon as it has asked for it.
-        there = [one for one in ours if one.role == role and one.pending not in ("Starting", "Promoting")]
-        return sorted({place for one in there for place in one.nodes})
+        return {place: one.role for one in ours if one.pending not in ("Starting", "Promoting") for place in one.nodes}
 
     def looked() -> bool:
-        if places("Promoted"):
+        held = roles().values()
+        if "Promoted" in held:
             return True
         # Not beside its start: the agent would note that it is down, and might do so last.
-        if places("Unpromoted"):
+        if "Unpromoted" in held:
             gateway.check(name)
         return False
 
@@ -191,7 +191,7 @@ def see_promoted(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
     if not module.check_mode:
         gateway.wait_until(looked, wait, nobody)
-    return {"changed": False, "nodes": places("Promoted")}
+    return {"changed": False, "nodes": sorted(place for place, role in roles().items() if role == "Promoted")}
 
 
 def main() -> None:

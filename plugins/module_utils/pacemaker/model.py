@@ -120,7 +120,10 @@ class Monitor:
 
     @property
     def promoted(self) -> frozenset[str]:
-        """The servers with the role of the primary. Of two that share a disk that is the one which has it mounted."""
+        """The servers with the role of the primary. Of two that share a disk that is the one which has it mounted.
+
+        One whose promotion has only begun counts: it must not be fenced for a test, nor another one promoted beside it.
+        """
         ours = (one for one in self.resources if one.role == "Promoted" and one.id in PRIMARY)
         active = frozenset(name for one in ours for name in one.nodes)
         return active or frozenset(name for one in self.resources if one.id == "filesystem" for name in one.nodes)
