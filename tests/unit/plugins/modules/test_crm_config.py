@@ -58,6 +58,12 @@ def test_the_quartet(cluster: FakePacemaker) -> None:
     assert len([argv for argv in cluster.calls if "--patch" in argv]) == 1
 
 
+def test_a_diff_that_nobody_reads_is_not_made(cluster: FakePacemaker) -> None:
+    done = _run(cluster, diff=False)
+    assert done["changed"] and done["diff"] == {"before": "", "after": ""}
+    assert KEY in cib.objects(cib.read(cluster.cib))
+
+
 def test_only_what_it_owned_is_removed(cluster: FakePacemaker) -> None:
     before = set(cib.objects(cib.read(cluster.cib)))
     _run(cluster)
