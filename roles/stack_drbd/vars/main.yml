@@ -19,10 +19,11 @@ __stack_drbd_runs_unit: "{{ 'application' in pgha_data_plan.resources }}"
 # Its name, while it knows no data: only then it asks whose they are that it finds.
 __stack_drbd_new_cluster: "{{ pgha_cluster_name if pgha_data_plan.first else '' }}"
 __stack_drbd_pg_ctl: /usr/local/sbin/pgha-pg-ctl
+__stack_drbd_reserved: "{{ fencing_primitives | selectattr('unfences') | list | length > 0 }}"
 # A member that cannot put its key on the disk keeps the cluster from starting anything, on the healthy server too. A read
 # past the cache, as sg_persist ends with success where the way to the disk has just broken.
 __stack_drbd_waits_for: >-
-  {{ 'dd iflag=direct bs=4096 count=1 status=none if=' ~ __stack_drbd_device if fencing_primitives | selectattr('unfences') | list else '' }}
+  {{ 'dd iflag=direct bs=4096 count=1 status=none if=' ~ __stack_drbd_device if __stack_drbd_reserved | bool else '' }}
 # What a stop would have to write, while clients go on, as with the stack pacemaker.
 __stack_drbd_before_stop: >-
   {{ '' if __stack_drbd_unit | bool else '/usr/sbin/runuser -u postgres -- /usr/bin/psql -Xq -h /var/run/postgresql -p '
