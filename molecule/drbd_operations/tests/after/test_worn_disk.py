@@ -62,8 +62,8 @@ def test_a_standby_that_left_before_does_not_take_over_from_a_disk_that_died(
         trial.writes_return(60)
         worn.become(sound=False)
         wait_until(lambda: disk_state(primary).startswith("Diskless"), 120, "the disk is let go of")
-        # As a primary it would turn the other one away, and for good.
-        wait_until(lambda: primary.must("drbdadm role pgha").startswith("Secondary"), 120, "it is demoted")
+        # As a primary it would turn the other one away, and for good. A demotion that fails takes the device down.
+        wait_until(lambda: "ro:Primary" not in primary.must("cat /proc/drbd"), 120, "it is demoted")
         # From here on nobody has the data that counts.
         trial.strike()
         standby.must(f"crm node online {standby.name}")
