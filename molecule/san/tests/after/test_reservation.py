@@ -36,12 +36,6 @@ def asked(server: Server, what: str) -> str:
     return wait_until(answer, 30, f"the disk answers {server.name}")
 
 
-def take_key(server: Server, by: Server) -> None:
-    """Take a server's key off the disk, as fencing does."""
-    done = by.ssh("fence_scsi", stdin=f"devices={DISK}\nkey={reservation_key(server.name)}\naction=off\n")
-    assert done.rc == 0, done.stderr
-
-
 def told(server: Server) -> Registrations:
     """Return what the disk says to a server of who may write."""
     return registrations(asked(server, "keys"), asked(server, "reservation"))
@@ -81,7 +75,8 @@ def test_the_disk_refuses_a_server_whose_key_is_gone_and_that_one_restarts(clien
         before = standby.must(BOOT)
         standby.must(f"systemctl stop {WATCH}")
         trial.strike()
-        take_key(standby, primary)
+        taken = primary.ssh("fence_scsi", stdin=f"devices={DISK}\nkey={reservation_key(standby.name)}\naction=off\n")
+        assert taken.rc == 0, taken.stderr
         assert told(standby).keys == keys_of(primary)
         refused = standby.ssh(SAME)
         assert refused.rc != 0
