@@ -27,7 +27,6 @@ verifier:
     PGHA_TEST_PATIENCE: "3"
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
     # Not under options: molecule hands numbers on as numbers there, and fails over them.
-    # Two long tests of what all stacks share are left to drbd_operations: this scenario has 20 minutes.
-    PYTEST_ADDOPTS: --maxfail=6 --durations=15 -k "not powered_off_for_real and not looks_at_everything"
+    PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

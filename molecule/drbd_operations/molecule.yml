@@ -9,8 +9,7 @@ scenario:
     - verify tests/before
     - verify ../shared/before
     - converge
-    - verify ../shared/every
-    - verify ../shared/one_disk/operations ../shared/corosync tests/after
+    - verify ../shared/every_long ../shared/one_disk/operations ../shared/corosync tests/after
     - destroy
 verifier:
   name: testinfra

@@ -69,22 +69,6 @@ def test_deploy_in_check_mode_has_nothing_to_change(clients: Cluster) -> None:
     assert not played.changed, played.changes
 
 
-@full_only
-def test_a_deploy_looks_at_everything_as_soon_as_anything_has_changed(clients: Cluster) -> None:
-    """And puts it back; where nothing has, it ends before any role."""
-    clients.playbooks.must("deploy")
-    idle = clients.playbooks.must("deploy")
-    assert "Nothing to do" in idle.output, idle.output
-    assert "Install" not in idle.output
-    server = clients.servers()[1]
-    path = server.must("ls /etc/postgresql/*/main/start.conf").strip()
-    server.must(f"sed -i s/manual/auto/ {path}")
-    played = clients.playbooks.must("deploy")
-    assert f"{server.name}: not as the last deploy left it: {path}" in played.output.replace("\n", "")
-    assert "auto" not in server.must(f"grep -v '^#' {path}")
-    assert "Nothing to do" in clients.playbooks.must("deploy").output
-
-
 @pytest.mark.parametrize(
     ("wrong", "said"),
     [
