@@ -11,6 +11,13 @@ from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.stacks import Agents, Drbd, chosen_stack
 
+# Not between two packages: one of which only a part is there cannot be configured, it has to be unpacked again.
+IN_A_PACKAGE = """
+until pkill -STOP -x dpkg && dpkg-query --show --showformat='${db:Status-Status}\\n' | grep -qx half-installed; do
+    pkill -CONT -x dpkg; sleep 0.01
+done
+"""
+
 
 def cut_in_a_deploy(cluster: Cluster, server: Server, sign: str, halt: str) -> None:
     """Halt what a deploy does as soon as there is a sign of it, and cut the server's power in its middle.
@@ -49,7 +56,7 @@ def test_servers_that_a_firewall_keeps_apart_stay_on(cluster: Cluster) -> None:
 @pytest.mark.skipif(isinstance(chosen_stack(), Drbd), reason="its servers have their packages in their image")
 def test_packages_that_a_power_cut_ends_are_completed(cluster: Cluster) -> None:
     first = cluster.servers()[0]
-    cut_in_a_deploy(cluster, first, "/var/lib/dpkg/updates/0*", "pkill -STOP -x dpkg")
+    cut_in_a_deploy(cluster, first, "/var/lib/dpkg/updates/0*", IN_A_PACKAGE)
     assert "dpkg was interrupted" in first.ssh("apt-get check").stderr
     # When all packages are there.
     point = "Install PostgreSQL"

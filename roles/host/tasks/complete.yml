@@ -13,8 +13,16 @@
   retries: 60
   delay: 5
   changed_when: true
-  # 1: some wait for others that are still to be unpacked, which is for the installation that follows.
+  # 1: some wait for others that are still to be unpacked, which is for the next task.
   failed_when: __host_completed.rc not in [0, 1]
+
+# Whichever role's installation it was. Ansible's module does this only together with a package that is still missing.
+- name: Install what is there in part, and what others wait for
+  ansible.builtin.command:
+    argv: "{{ __host_fix_packages }}"
+  environment:
+    DEBIAN_FRONTEND: noninteractive
+  changed_when: true
 
 - name: Let packages start services again
   ansible.builtin.file:

@@ -57,8 +57,6 @@
 - name: Install the tools
   ansible.builtin.apt:
     name: "{{ __host_wanted }}"
-    # Packages may be there whose own needs an interrupted installation has not come to.
-    state: "{{ 'fixed' if __host_there.interrupted else 'present' }}"
     install_recommends: false
     policy_rc_d: 101
     cache_valid_time: 3600

@@ -19,6 +19,9 @@ __host_filter_probe: [/usr/sbin/nft, --check, add table inet pgha_probe]
 __host_list_packages: [dpkg-query, --show, "--showformat=${db:Status-Status}:${Package} "]
 __host_package_journal: /var/lib/dpkg/updates/[0-9]*
 __host_complete_packages: [dpkg, --force-confdef, --force-confold, --configure, --pending]
+# Without --no-remove it may end a conflict by removing what somebody needs.
+__host_fix_packages: [apt-get, --fix-broken, install, --yes, --no-remove, --no-install-recommends,
+                      -oDPkg::Lock::Timeout=60, -oDPkg::Options::=--force-confdef, -oDPkg::Options::=--force-confold]
 __host_start_policy: /usr/sbin/policy-rc.d
 # unattended-upgrades does all servers in the same hour of the night.
 __host_held_back_file: /etc/apt/apt.conf.d/52pgha
