@@ -11,9 +11,9 @@ from typing import Any, cast
 from ansible.module_utils.basic import AnsibleModule
 
 
-def module_with(check_mode: bool = False, *, diff: bool = True, **params: Any) -> AnsibleModule:
-    """Return what a module's work sees of Ansible: its parameters, and the options --check and --diff."""
-    return cast(AnsibleModule, SimpleNamespace(params=params, check_mode=check_mode, _diff=diff, warn=_unexpected))
+def module_with(check_mode: bool = False, **params: Any) -> AnsibleModule:
+    """Return what a module's work sees of Ansible: its parameters and whether it may change anything."""
+    return cast(AnsibleModule, SimpleNamespace(params=params, check_mode=check_mode, _diff=True, warn=_unexpected))
 
 
 def _unexpected(text: str) -> None:

@@ -59,7 +59,9 @@ def test_the_quartet(cluster: FakePacemaker) -> None:
 
 
 def test_a_diff_that_nobody_reads_is_not_made(cluster: FakePacemaker) -> None:
-    done = _run(cluster, diff=False)
+    module = module_with(config=TEXT, name="demo", without_restart={}, keep_running=[], wait=10)
+    module._diff = False
+    done = crm_config.work(module, Gateway(cluster), cluster)
     assert done["changed"] and done["diff"] == {"before": "", "after": ""}
     assert KEY in cib.objects(cib.read(cluster.cib))
 
