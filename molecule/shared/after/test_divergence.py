@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.topology import slot_name
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
@@ -16,6 +18,29 @@ from ansible_collections.pgha.cluster.tests.support.strikes import data_of, full
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.usefixtures("healed"), full_only]
+# As a copy leaves the slot that has failed.
+PAST_THE_FORK = """
+SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots;
+SELECT pg_create_physical_replication_slot('{slot}', true);
+SELECT pg_switch_wal();
+SELECT pg_logical_emit_message(true, 'test', 'in the next file');
+SELECT pg_replication_slot_advance('{slot}', pg_current_wal_flush_lsn());
+"""
+
+
+@contextlib.contextmanager
+def little_wal(clients: Cluster) -> Iterator[None]:
+    """Let the primary keep no WAL but for its slots, and little for those."""
+    limits = {"max_slot_wal_keep_size": "64MB", "wal_keep_size": "0"}
+    little = "".join(f"ALTER SYSTEM SET {name} = '{value}';\n" for name, value in limits.items())
+    usual = "".join(f"ALTER SYSTEM RESET {name};\n" for name in limits)
+    clients.must_sql(clients.primary(), f"{little}SELECT pg_reload_conf();")
+    try:
+        yield
+    finally:
+        # A copy has brought them to the other server.
+        for server in clients.servers():
+            clients.must_sql(server, f"{usual}SELECT pg_reload_conf();")
 
 
 def test_a_server_is_rewound_again_and_again(clients: Cluster, book: Book) -> None:
@@ -50,6 +75,23 @@ def test_without_the_wal_of_the_fork_all_is_copied(clients: Cluster, book: Book)
         done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
         assert "it cannot be rewound: its WAL before" in done.output, done.output[-3000:]
         clients.wait_whole()
+
+
+def test_a_rewind_under_which_the_primary_removes_the_fork_ends_in_a_copy(clients: Cluster, book: Book) -> None:
+    """The server would replay its own WAL beyond the fork, and then wait for ever for the primary's."""
+    with book.trial(clients, "WAL of the fork goes") as trial:
+        trial.strike()
+        old = lose_the_primary(clients)
+        primary = clients.other(old)
+        # The one after the promotion is spread over a while, and would remove it before anybody asks.
+        clients.must_sql(primary, "CHECKPOINT", timeout=60)
+        with little_wal(clients):
+            # It is there until the next checkpoint, which is the one that a rewind asks for.
+            clients.must_sql(primary, PAST_THE_FORK.format(slot=slot_name(old.name)))
+            done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
+            assert "a rewind failed (After pg_rewind the WAL from" in done.output, done.output[-3000:]
+            assert done.decision == "(clone)"
+            clients.wait_whole()
 
 
 def test_a_server_that_diverged_and_stopped_in_order_is_rewound(clients: Cluster, book: Book) -> None:
@@ -110,11 +152,7 @@ def test_a_copy_follows_however_much_is_written_while_it_is_checked(clients: Clu
             wait_until(lambda: clients.sql(primary, has_it) == "t", 30, f"{old.name} has the WAL up to {written}")
             clients.must_sql(primary, "CHECKPOINT", timeout=60)
 
-        limits = {"max_slot_wal_keep_size": "64MB", "wal_keep_size": "0"}
-        usual = "".join(f"ALTER SYSTEM RESET {name};\n" for name in limits)
-        undo.callback(clients.must_sql, primary, f"{usual}SELECT pg_reload_conf();")
-        little = "".join(f"ALTER SYSTEM SET {name} = '{value}';\n" for name, value in limits.items())
-        clients.must_sql(primary, f"{little}SELECT pg_reload_conf();")
+        undo.enter_context(little_wal(clients))
         undo.callback(old.ssh, "pkill -CONT -x pg_verifybackup")
         done = pool.submit(clients.playbooks.must, "rebuild_standby", pgha_target=old.name, pgha_rebuild="clone")
         old.must("until pkill -STOP -x pg_verifybackup; do :; done", timeout=300)

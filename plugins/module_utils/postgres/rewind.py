@@ -194,12 +194,14 @@ class Rewinder:
         if control is None or not label.exists():
             raise PghaError("pg_rewind left no backup label.", said=str(label))
         place = parse.label_start(label.read_text(encoding="utf-8")).segment_start(control.segment_bytes)
-        timelines = [past.timeline, *(fork.timeline for fork in past.forks)]
         while place < control.min_recovery_end:
-            name = place.file_name(control.segment_bytes)
-            if not any((self.data / "pg_wal" / f"{timeline:08X}{name}").exists() for timeline in timelines):
+            end = Lsn(place.value + control.segment_bytes)
+            # Of the timeline that goes on to the file's end. Without it PostgreSQL takes the server's own, replays what
+            # was to be undone, and waits for ever. A checkpoint on the primary may have removed it since we asked.
+            timeline = min((fork.timeline for fork in past.forks if end <= fork.lsn), default=past.timeline)
+            if not (self.data / "pg_wal" / f"{timeline:08X}{place.file_name(control.segment_bytes)}").exists():
                 raise PghaError(f"After pg_rewind the WAL from {place} on is missing.")
-            place = Lsn(place.value + control.segment_bytes)
+            place = end
 
 
 def _cost(said: str) -> int | None:

@@ -27,12 +27,14 @@ CONTROL = parse.control(CRASHED)
 SEGMENT = 16 * 2**20
 FORK = Lsn(0x3000000 + 5000)
 PAST = History(2, (Fork(1, FORK),))
+WITH_FORK = "000000020000000000000003"
 PARTED = replace(CONTROL, timeline=1)
 PRIMARY = Source(True, CONTROL.system_identifier, PAST, Lsn(0x9000000), 15)
 # The copy: what pg_rewind prints, and what it does to the directory that stands in for the real one.
 REWIND = """#!/bin/sh
 for word in "$@"; do case "$word" in --target-pgdata=*) data="${{word#--target-pgdata=}}";; esac; done
 cp "{label}" "$data/backup_label"
+touch "$data/pg_wal/{copied}"
 cat "{said}" >&2
 exit {status}
 """
@@ -108,9 +110,9 @@ def _rewinder(tmp_path: Path, tools: Tools, wal: bytes) -> Rewinder:
     return Rewinder(data, binaries, login, "/etc/postgresql/15/main/postgresql.conf", 60, 1, tools)
 
 
-def script(binaries: Path, status: int, said: str = "rewind-dry-run.txt") -> None:
-    path = binaries / "pg_rewind"
-    path.write_text(REWIND.format(label=FIXTURES / "backup_label-rewound.txt", status=status, said=FIXTURES / said))
+def script(binaries: Path, status: int, said: str = "rewind-dry-run.txt", copied: str = WITH_FORK) -> None:
+    path, label = binaries / "pg_rewind", FIXTURES / "backup_label-rewound.txt"
+    path.write_text(REWIND.format(label=label, status=status, said=FIXTURES / said, copied=copied))
     path.chmod(0o755)
 
 
@@ -249,7 +251,8 @@ def test_a_rewind_that_fails_leaves_its_mark(rewinder: Rewinder, asked: dict[str
     elif failing == "rewind":
         script(rewinder.binaries, 1)
     else:
-        (rewinder.data / "pg_wal" / "000000010000000000000003").unlink()
+        # The primary has removed the file with the fork meanwhile. The server's own of that place is no substitute.
+        script(rewinder.binaries, 0, copied="000000020000000000000004")
     with pytest.raises(PghaError):
         rewind(rewinder)
     assert asked["checkpoints"] == 1

@@ -47,7 +47,7 @@ def situations(timeline: int) -> dict[str, str]:
         "clone-not-started": PRINTED["clone-not-started"],
         "rewound": crashed.replace("in production", "in archive recovery")
         .replace(f"TimeLineID:       {timeline}", f"TimeLineID:       {timeline + 1}")
-        .replace("ending location:     0/0", "ending location:     0/3000100")
+        .replace("ending location:     0/0", "ending location:     0/5000100")
         .replace("loc's timeline:     0", f"loc's timeline:     {timeline + 1}"),
     }
 
@@ -75,6 +75,7 @@ def _parted(given: dict[str, Any], primary: Primary, monkeypatch: pytest.MonkeyP
     scripts = {
         "pg_controldata": f'#!/bin/sh\ncat "{binaries}/$(cat "$2/situation").txt"\n',
         "pg_rewind": REWIND,
+        "pg_waldump": "#!/bin/sh\n",
         "postgres": SINGLE,
     }
     for name, script in scripts.items():
@@ -83,10 +84,11 @@ def _parted(given: dict[str, Any], primary: Primary, monkeypatch: pytest.MonkeyP
     wal = data / "pg_wal"
     wal.mkdir()
     place = fork.segment_start(control.segment_bytes)
-    for number in range(2):
+    # From the last common checkpoint, which the label names, to beyond the fork.
+    for number in range(-2, 2):
         name = Lsn(place.value + number * control.segment_bytes).file_name(control.segment_bytes)
         (wal / f"{control.timeline:08X}{name}").write_bytes(b"x" * 64)
-    (wal / f"{control.timeline + 1:08X}{Lsn(0x3000028).file_name(control.segment_bytes)}").touch()
+    (wal / f"{control.timeline + 1:08X}{place.file_name(control.segment_bytes)}").touch()
     own = wal / f"{control.timeline:08X}{place.file_name(control.segment_bytes)}"
     digest = hashlib.sha256(own.read_bytes()).hexdigest()
     monkeypatch.setattr(gateway, "digests", lambda login, names, length: [digest])
