@@ -62,6 +62,7 @@ def must_accept_a_loss_by_name(cluster: Cluster) -> None:
         assert re.search(r"n. is known to have is \d+ seconds old", other.output), other.output[-3000:]
         cluster.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
         assert cluster.roles()[new.name] == "primary"
+        assert new.ssh("test -e /var/lib/pgha/PGSQL.lock").rc == 0, "lost in its turn, it would come back as a standby"
         assert cluster.must_sql(new, lost, DATABASE) == "f"
         kept = written(cluster, new)
     # The old primary is back, with commits that nobody else has: it may not have its way.

@@ -33,10 +33,6 @@
   ansible.builtin.include_tasks: recover.yml
   when: stack_pacemaker_discovered.postgres.role in ['stopped', 'not answering']
 
-- name: Lift what keeps this server's data from being used
-  ansible.builtin.include_tasks: lift.yml
-  when: not ansible_check_mode
-
 - name: Let the cluster start PostgreSQL there
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"

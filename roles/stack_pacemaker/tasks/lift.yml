@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The agent's guard against an old primary's data. Only now is the directory proven to be a standby's, or a person has decided.
+# Only where PostgreSQL is kept down: a standby that runs may be promoted at any moment, and would be a primary without its guard.
 - name: Lift the guard of the resource agent
   ansible.builtin.file:
     path: "{{ __stack_pacemaker_state }}/PGSQL.lock"

@@ -47,3 +47,7 @@
   become: true
   become_user: postgres
   changed_when: true
+
+- name: Lift what keeps this server's data from being used
+  ansible.builtin.include_tasks: lift.yml
+  when: not ansible_check_mode
