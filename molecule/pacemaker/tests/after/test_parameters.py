@@ -22,11 +22,14 @@ NEXT = "/usr/local/sbin/pgha-pg-ctl-next"
 def test_a_newer_release_may_call_another_program_without_a_restart(clients: Cluster, book: Book) -> None:
     with book.trial(clients, "another pg_ctl") as trial:
         trial.strike()
-        with clients.deployed(__stack_pacemaker_pg_ctl=NEXT):
+        # A deploy would see a release by its files; a role's private variable is none of what it compares.
+        with clients.deployed(__stack_pacemaker_pg_ctl=NEXT, pgha_thorough=True):
             trial.must_stay()
             assert NEXT in trial.primary.must("crm configure show postgresql")
             clients.playbooks.must("switchover")
             trial.primary_is(trial.standby)
+        clients.playbooks.must("deploy", pgha_thorough=True)
+        assert NEXT not in trial.primary.must("crm configure show postgresql")
         for server in clients.servers():
             server.must(f"rm {NEXT}")
 
