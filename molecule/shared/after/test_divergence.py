@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.tests.support.strikes import data_of, full
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.usefixtures("healed"), full_only]
-# As a copy leaves the slot that has failed.
+# A slot that keeps nothing of the fork any more, as after a copy that has failed.
 PAST_THE_FORK = """
 SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots;
 SELECT pg_create_physical_replication_slot('{slot}', true);
