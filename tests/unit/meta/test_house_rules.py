@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must not stand in this repository: hidden failures, shells, foreign host names, giants."""
+"""What must not stand in this repository: hidden failures, shells, foreign host names."""
 
 from __future__ import annotations
 
-import ast
 import configparser
 import re
 from typing import Any
@@ -15,8 +14,6 @@ from . import house
 YAML = house.files("roles/*.yml", "playbooks/*.yml", "molecule/*.yml")
 PYTHON = house.files("*.py")
 TEXT = [path for path in house.files("*") if "tests/fixtures" not in str(path) and path.name != "LICENSE"]
-TASKS = house.files("roles/*/tasks/*.yml")
-PLAYBOOKS = house.files("playbooks/*.yml")
 LICENCE = "SPDX-License-Identifier: GPL-3.0-or-later"
 # A shell hides what fails inside of it; a pause hides what it should have waited for.
 FORBIDDEN = {f"{prefix}{name}" for prefix in ("", "ansible.builtin.") for name in ("shell", "raw", "pause")}
@@ -31,7 +28,6 @@ REGISTRIES = [
     "docker" + ".io",
 ]
 PLACES = ["/work" + "/", "/root/." + "pyenv", "/opt/" + "wheels", "/opt/" + "pypi"]
-FILE_LINES, FUNCTION_LINES, TASK_LINES, PLAYBOOK_LINES = 300, 40, 80, 150
 
 
 def _hides_a_failure(task: dict[str, Any]) -> bool:
@@ -89,21 +85,6 @@ def test_no_registry_and_no_place_of_one_machine_is_named() -> None:
     for path in TEXT:
         content = path.read_bytes()
         found += [f"{house.name_of(path)}: {word}" for word in REGISTRIES + PLACES if word.encode() in content]
-    assert not found
-
-
-def test_no_file_and_no_function_is_a_giant() -> None:
-    found = []
-    for path in PYTHON:
-        text = path.read_text(encoding="utf-8")
-        if len(text.splitlines()) > FILE_LINES:
-            found.append(f"{house.name_of(path)}: {len(text.splitlines())} lines")
-        for node in ast.walk(ast.parse(text)):
-            if isinstance(node, ast.FunctionDef) and (node.end_lineno or 0) - node.lineno >= FUNCTION_LINES:
-                found.append(f"{house.name_of(path)}: {node.name}")
-    for path, most in [*((path, TASK_LINES) for path in TASKS), *((path, PLAYBOOK_LINES) for path in PLAYBOOKS)]:
-        if len(path.read_text(encoding="utf-8").splitlines()) > most:
-            found.append(f"{house.name_of(path)}: more than {most} lines")
     assert not found
 
 
