@@ -33,6 +33,7 @@ EXAMPLES: |
 RETURN:
   _value:
     description: >-
-      One dictionary a device with the keys C(name), C(server), C(agent), C(level), C(params) and C(unfences).
+      One dictionary a device with the keys C(name), C(server), C(agent), C(level), C(params), C(unfences) and
+      C(off_means_no_power). The last is false where the fence agent may report a suspended node as off, and for unknown agents.
     type: list
     elements: dict

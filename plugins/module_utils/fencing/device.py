@@ -36,6 +36,24 @@ RESERVING = "fence_scsi"
 _FROM_SCRIPT = frozenset({"password", "snmp_priv_passwd"})
 # What says which server is meant: left to a person, two servers could get one key, and each would bar itself.
 _WHO = frozenset({"key", "key_value", "nodename", "plug", "port"})
+# Agents that report "off" only for a machine that has lost its memory.
+_BMCS = IPMITOOL_AGENTS | frozenset(
+    f"fence_{name}"
+    for name in (
+        *("alom", "bladecenter", "cisco_ucs", "drac", "drac5", "hpblade", "ibmblade", "intelmodular", "ipmilanplus"),
+        *("ilo", "ilo2", "ilo_mp", "ilo_ssh", "ilo3_ssh", "ilo4_ssh", "ilo5_ssh", "redfish", "rsa", "rsb"),
+    )
+)
+_PDUS = frozenset(
+    f"fence_{name}"
+    for name in (
+        *("apc", "apc_snmp", "cdu", "cyberpower_ssh", "eaton_snmp", "emerson", "eps", "ipdu", "lindypdu", "netio"),
+        *("raritan", "raritan_px3", "tripplite_snmp", "wti"),
+    )
+)
+# Only "Halted" is off; a paused or suspended VM is on. The other hypervisor agents report a suspended, saved or hibernated
+# VM as off (VMware, libvirt, VirtualBox, Proxmox, the clouds), or one that they cannot find (oVirt, KubeVirt).
+_HYPERVISORS = frozenset({"fence_xenapi"})
 
 
 @dataclass(frozen=True)
@@ -112,6 +130,11 @@ def reservation_key(server: str) -> str:
     return "a" + hashlib.sha256(server.encode()).hexdigest()[:7]
 
 
+def off_means_no_power(agent: str) -> bool:
+    """Whether "off" from this fence agent proves that the node's memory is gone. False for every unknown agent."""
+    return agent in _BMCS | _PDUS | _HYPERVISORS
+
+
 def uses_ipmitool(device: Device, ipmitool_agents: Sequence[str]) -> bool:
     """Whether the device's password would end on ipmitool's command line."""
     return device.agent in ipmitool_agents and "password" in device.secrets
@@ -139,6 +162,7 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
         "level": device.level,
         "params": params,
         "unfences": device.agent == RESERVING,
+        "off_means_no_power": off_means_no_power(device.agent),
     }
 
 

@@ -156,3 +156,16 @@ def test_levels_are_tried_in_their_order_and_all_devices_of_one_must_succeed() -
         {"server": "n1", "levels": [["ilo-n1"], ["pdu-n1-a", "pdu-n1-b"]]},
         {"server": "n2", "levels": [["ilo-n2"]]},
     ]
+
+
+@pytest.mark.parametrize(
+    ("agent", "proof"),
+    [
+        *((agent, True) for agent in ("fence_ipmilan", "fence_redfish", "fence_apc_snmp", "fence_xenapi")),
+        *((agent, False) for agent in ("fence_vmware_rest", "fence_vmware_soap", "fence_pve", "fence_virsh")),
+        *((agent, False) for agent in ("fence_amt", "fence_aws", "fence_scsi", "fence_home_made")),
+    ],
+)
+def test_off_proves_power_loss_only_for_listed_agents(agent: str, *, proof: bool) -> None:
+    (one,) = fence_primitives([_device(agent=agent)], "/etc/x", _IPMI)
+    assert one["off_means_no_power"] is proof
