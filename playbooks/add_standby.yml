@@ -21,8 +21,8 @@
   tasks:
     - name: Judge whether the server may be added
       pgha.cluster.cluster_add_check:
-        target: "{{ pgha_target | default('') }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        target: "{{ __pgha_target }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
         vote: "{{ pgha_expected.vote }}"
         fenced: "{{ pgha_expected.fenced }}"
         accept_split_brain: "{{ pgha_expected.accept_split_brain }}"
@@ -45,9 +45,9 @@
   tasks:
     - name: See it follow the primary
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: joined
-      when: inventory_hostname == pgha_target
+      when: inventory_hostname == __pgha_target
 
 - name: (5/5) Show what is true now
   ansible.builtin.import_playbook: status.yml

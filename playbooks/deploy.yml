@@ -32,13 +32,13 @@
       ansible.builtin.assert:
         that: ansible_facts | pgha.cluster.interface_of(item) | length > 0
         quiet: true
-      loop: "{{ pgha_addresses.values() | list }}"
+      loop: "{{ __pgha_addresses.values() | list }}"
       # A minimal server has no program yet that tells them.
       when: inventory_hostname in groups['pgha_database'] and ansible_facts.interfaces | default([]) | length > 0
 
     - name: Look at the database servers
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
       when: inventory_hostname in groups['pgha_database']
 
@@ -58,10 +58,10 @@
   tasks:
     - name: Decide what each data directory needs
       pgha.cluster.cluster_data_plan:
-        primary: "{{ pgha_primary }}"
-        cluster: "{{ pgha_cluster_name }}"
+        primary: "{{ __pgha_primary }}"
+        cluster: "{{ __pgha_cluster_name }}"
         leaving: "{{ pgha_leaving | default('') }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, __pgha_stack) }}"
       register: pgha_data_plan
 
     - name: Show what happens to the data
@@ -74,7 +74,7 @@
       vars:
         secrets_file: "{{ pgha_secrets_file }}"
         secrets_new_cluster: "{{ pgha_data_plan.first | length > 0 }}"
-        secrets_cluster_name: "{{ pgha_cluster_name }}"
+        secrets_cluster_name: "{{ __pgha_cluster_name }}"
 
 - name: (4/5) Set up
   ansible.builtin.import_playbook: set_up.yml

@@ -15,7 +15,7 @@
 
     - name: Look at the database servers
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
       # A server that cannot be reached says nothing, and that is no failure of this run.
       when: ansible_facts['distribution'] is defined

@@ -19,7 +19,7 @@
 
     - name: Look at the database servers
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
 
 - name: (2/4) Refuse
@@ -27,11 +27,12 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
+  vars_files: [vars/cluster.yml]
   tasks:
     - name: Judge what the victim would lose
       pgha.cluster.cluster_split_brain_check:
-        victim: "{{ pgha_victim | default('') }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        victim: "{{ __pgha_victim }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_split_brain
 
     - name: Show what will happen

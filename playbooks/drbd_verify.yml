@@ -20,7 +20,7 @@
 
     - name: Look at the database servers
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
 
 - name: (2/5) Refuse
@@ -28,10 +28,11 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
+  vars_files: [vars/cluster.yml]
   tasks:
     - name: Judge whether the disks may be compared
       pgha.cluster.cluster_verify_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_verify
 
     - name: Show what will happen
@@ -61,6 +62,7 @@
   hosts: localhost
   become: false
   gather_facts: false
+  vars_files: [vars/cluster.yml]
   tasks:
     - name: Refuse to call them alike
       ansible.builtin.assert:

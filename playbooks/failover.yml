@@ -16,12 +16,13 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
+  vars_files: [vars/cluster.yml]
   tasks:
     - name: Judge whether the server may become primary
       pgha.cluster.cluster_failover_check:
-        target: "{{ pgha_target | default('') }}"
-        accept_loss: "{{ pgha_accept_loss | default('') }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        target: "{{ __pgha_target }}"
+        accept_loss: "{{ __pgha_accept_loss }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_failover
 
     - name: Show what will happen
@@ -37,11 +38,11 @@
   tasks:
     - name: Leave the other servers alone
       ansible.builtin.meta: end_host
-      when: inventory_hostname != pgha_target
+      when: inventory_hostname != __pgha_target
 
     - name: Fail over
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: failover
 
 - name: (4/4) Show what is true now

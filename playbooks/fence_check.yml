@@ -25,7 +25,7 @@
 
     - name: Observe
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: observe
       when: ansible_facts['distribution'] is defined
 
@@ -37,7 +37,7 @@
   tasks:
     - name: Join what they said
       pgha.cluster.cluster_status:
-        servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], __pgha_stack) }}"
         expected: "{{ pgha_expected }}"
       register: pgha_status
 
@@ -50,7 +50,7 @@
       loop_control:
         label: "{{ item.key }}"
       # What a test proves is judged before it and after it; that nobody has proven the other devices yet is no reason against it.
-      when: pgha_fence_test is not defined
+      when: __pgha_fence_test == ''
 
 - name: (4/4) Test one device for real, if that is wanted
   hosts: pgha_database
@@ -61,14 +61,14 @@
   tasks:
     - name: Leave out all servers but the one that powers off
       ansible.builtin.meta: end_host
-      when: pgha_fence_test is not defined or inventory_hostname != groups['pgha_database'] | difference([pgha_fence_test]) | first
+      when: __pgha_fence_test == '' or inventory_hostname != groups['pgha_database'] | difference([__pgha_fence_test]) | first
 
     - name: Refuse the name of no database server
       ansible.builtin.assert:
-        that: pgha_fence_test in groups['pgha_database']
-        fail_msg: "{{ pgha_fence_test }} is no database server. They are: {{ groups['pgha_database'] | join(', ') }}."
+        that: __pgha_fence_test in groups['pgha_database']
+        fail_msg: "{{ __pgha_fence_test }} is no database server. They are: {{ groups['pgha_database'] | join(', ') }}."
 
     - name: Power off and see it come back
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: fence_test

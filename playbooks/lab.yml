@@ -15,7 +15,7 @@
   roles:
     - role: pgha.cluster.lab
       vars:
-        lab_networks: "{{ pgha_networks }}"
+        lab_networks: "{{ pgha_networks | pgha.cluster.normalise('networks') }}"
         # Besides the cluster's own, what stands around it, such as a SAN.
         lab_servers: >-
           {{ hostvars | pgha.cluster.lab_servers(groups['pgha_database'] + groups['pgha_vote'] | default([])

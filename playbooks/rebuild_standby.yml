@@ -14,13 +14,14 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
+  vars_files: [vars/cluster.yml]
   tasks:
     - name: Judge whether the server may be rebuilt
       pgha.cluster.cluster_rebuild_check:
-        target: "{{ pgha_target | default('') }}"
-        how: "{{ pgha_rebuild | default('cheapest') }}"
-        max_rate: "{{ pgha_clone_max_rate | default(0) }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        target: "{{ __pgha_target }}"
+        how: "{{ __pgha_rebuild }}"
+        max_rate: "{{ __pgha_clone_max_rate }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_rebuild_order
 
     - name: Show what will happen
@@ -41,7 +42,7 @@
 
     - name: Rebuild
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: rebuild_standby
 
 - name: (4/4) Show what is true now

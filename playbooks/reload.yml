@@ -21,7 +21,7 @@
   tasks:
     - name: Judge whether the servers may load what has changed
       pgha.cluster.cluster_reload_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_reload
 
     - name: Show what will happen
@@ -44,12 +44,12 @@
   tasks:
     - name: Reload
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: reload
 
     - name: Look again
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
 
 - name: (5/5) Show what is in force now
@@ -61,7 +61,7 @@
   tasks:
     - name: Ask what waits for a restart
       pgha.cluster.cluster_reload_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
         command: "{{ pgha_expected.command }}"
       register: pgha_reloaded
 

@@ -7,7 +7,7 @@
 - name: (1/5) Refuse what could not stay
   ansible.builtin.import_playbook: refuse.yml
   vars:
-    pgha_leaving: "{{ pgha_target | default('') }}"
+    pgha_leaving: "{{ __pgha_target }}"
 
 - name: (2/5) Discover
   ansible.builtin.import_playbook: discover.yml
@@ -23,8 +23,8 @@
   tasks:
     - name: Judge whether the server may be removed
       pgha.cluster.cluster_remove_check:
-        target: "{{ pgha_target | default('') }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        target: "{{ __pgha_target }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
         vote: "{{ pgha_expected.vote }}"
         fenced: "{{ pgha_expected.fenced }}"
         accept_split_brain: "{{ pgha_expected.accept_split_brain }}"
@@ -53,22 +53,22 @@
   tasks:
     - name: Leave the other servers alone
       ansible.builtin.meta: end_host
-      when: inventory_hostname not in [pgha_removal.primary, pgha_target if pgha_removal.reached else '']
+      when: inventory_hostname not in [pgha_removal.primary, __pgha_target if pgha_removal.reached else '']
 
     - name: Release it
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: release
       when: inventory_hostname == pgha_removal.primary
 
     - name: Let it leave
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: leave
-      when: inventory_hostname == pgha_target
+      when: inventory_hostname == __pgha_target
 
 - name: (5/5) Go on without it
   ansible.builtin.import_playbook: deploy.yml
   vars:
-    pgha_leaving: "{{ pgha_target }}"
+    pgha_leaving: "{{ __pgha_target }}"
     pgha_leaving_slot: "{{ hostvars['localhost']['pgha_removal']['slot'] }}"

@@ -22,30 +22,31 @@
 
     - name: Look at the database servers
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
       # A server that cannot be reached says nothing, and that is no failure of this run.
       when: ansible_facts['distribution'] is defined
 
     - name: Look for updates of its packages
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: updates
-      when: ansible_facts['distribution'] is defined and pgha_restart | default('pending') == 'updates'
+      when: ansible_facts['distribution'] is defined and __pgha_restart == 'updates'
 
 - name: (3/6) Refuse
   hosts: localhost
   become: false
   any_errors_fatal: true
   gather_facts: false
+  vars_files: [vars/cluster.yml]
   tasks:
     - name: Work out who restarts, and whether that may be
       pgha.cluster.cluster_restart_check:
-        which: "{{ pgha_restart | default('pending') }}"
-        target: "{{ pgha_target | default('') }}"
-        mode: "{{ pgha_replication_mode | default('sync') }}"
-        accept: "{{ pgha_accept | default([]) }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        which: "{{ __pgha_restart }}"
+        target: "{{ __pgha_target }}"
+        mode: "{{ __pgha_replication_mode }}"
+        accept: "{{ __pgha_accept }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_restart_order
 
     - name: Show what will happen
@@ -62,7 +63,7 @@
   tasks:
     - name: Restart
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: restart_standby
       when: inventory_hostname in hostvars['localhost']['pgha_restart_order']['standbys']
 
@@ -82,7 +83,7 @@
   tasks:
     - name: Restart
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: restart_standby
       when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
 

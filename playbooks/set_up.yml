@@ -18,16 +18,16 @@
       pgha.cluster.deploy_record:
         state: compared
         # A vote host may serve several clusters.
-        path: "/var/lib/pgha-deploy-{{ pgha_cluster_name }}.json"
+        path: "/var/lib/pgha-deploy-{{ __pgha_cluster_name }}.json"
         port: "{{ postgresql_port | default(5432) }}"
       register: pgha_since
 
     - name: Decide whether there is anything to do
       pgha.cluster.cluster_deploy_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, __pgha_stack) }}"
         actions: "{{ pgha_data_plan.actions }}"
         since: "{{ hostvars | pgha.cluster.since(ansible_play_hosts, 'pgha_since') }}"
-        thorough: "{{ pgha_thorough | default(false) or pgha_leaving is defined }}"
+        thorough: "{{ __pgha_thorough or pgha_leaving is defined }}"
       register: pgha_due
       run_once: true
 
@@ -42,7 +42,7 @@
 
     - name: Prepare
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: prepare
 
 - name: (4/5) Set up the vote host
@@ -58,7 +58,7 @@
 
     - name: Deploy
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: deploy_vote
 
 - name: (4/5) Set up the database servers
@@ -82,7 +82,7 @@
 
     - name: Deploy
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: deploy
 
     # The primary has to admit a new server before that one copies its data.
@@ -91,14 +91,14 @@
 
     - name: Start
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: start
       # A check run before the first deploy has no cluster to compare with.
-      when: not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ pgha_stack ~ '_discovered'].crm.cluster_running
+      when: not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ __pgha_stack ~ '_discovered'].crm.cluster_running
 
     - name: Forget a server that is being removed
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: forget
       when: pgha_leaving is defined
 
@@ -121,5 +121,5 @@
       pgha.cluster.deploy_record:
         state: recorded
         # A vote host may serve several clusters.
-        path: "/var/lib/pgha-deploy-{{ pgha_cluster_name }}.json"
+        path: "/var/lib/pgha-deploy-{{ __pgha_cluster_name }}.json"
         port: "{{ postgresql_port | default(5432) }}"

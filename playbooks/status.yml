@@ -28,7 +28,7 @@
 
     - name: Observe
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: observe
       when: ansible_facts['distribution'] is defined
 
@@ -40,10 +40,10 @@
   tasks:
     - name: Judge
       pgha.cluster.cluster_status:
-        servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, __pgha_stack) }}"
         expected: "{{ pgha_expected }}"
         # As seen from where this was called: a module would look from the playbook's own directory.
-        path: "{{ pgha_status_file | expanduser | realpath if pgha_status_file | default('') else '' }}"
+        path: "{{ __pgha_status_file | expanduser | realpath if __pgha_status_file else '' }}"
       register: pgha_status
 
     - name: Status

@@ -13,13 +13,14 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
+  vars_files: [vars/cluster.yml]
   tasks:
     - name: Judge whether a standby may take over
       pgha.cluster.cluster_switchover_check:
-        target: "{{ pgha_target | default('') }}"
-        mode: "{{ pgha_replication_mode | default('sync') }}"
-        accept: "{{ pgha_accept | default([]) }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
+        target: "{{ __pgha_target }}"
+        mode: "{{ __pgha_replication_mode }}"
+        accept: "{{ __pgha_accept }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_switchover
 
     - name: Show what will happen
@@ -41,7 +42,7 @@
 
     - name: Switch over
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_stack }}"
+        name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: switchover
 
 - name: (4/4) Show what is true now

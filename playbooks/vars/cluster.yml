@@ -8,12 +8,12 @@ pgha_servers: >-
 # here would not do: Jinja looks up every name of an expression, whichever branch it takes.) A server keeps the number by which
 # the cluster knows it, once the playbook has looked at the servers.
 pgha_topology: >-
-  {{ pgha_servers | pgha.cluster.topology(pgha_networks, pgha_virtual_addresses,
-  hostvars | pgha.cluster.node_ids(groups['pgha_database'], pgha_stack)) }}
+  {{ pgha_servers | pgha.cluster.topology(pgha_networks, __pgha_virtual_addresses,
+  hostvars | pgha.cluster.node_ids(groups['pgha_database'], __pgha_stack)) }}
 # As a server sees it: the controller has no inventory_dir, by which an inventory names the place.
 # And whole: one task knows ~ and another one does not, and each looks from another directory.
 pgha_secrets_file: >-
-  {{ hostvars[groups['pgha_database'] | first].pgha_secrets_file | expanduser | realpath
+  {{ hostvars[groups['pgha_database'] | first].pgha_secrets_file | trim | expanduser | realpath
   if hostvars[groups['pgha_database'] | first].pgha_secrets_file else '' }}
 pgha_secrets: "{{ hostvars['localhost']['secrets_values'] }}"
 
@@ -26,8 +26,8 @@ pgha_module_environment:
 
 # PostgreSQL, the same under every stack.
 postgresql_managed: true
-postgresql_settings: "{{ pgha_postgresql_settings | default({}) }}"
-postgresql_client_networks: "{{ pgha_client_networks | default([]) }}"
+postgresql_settings: "{{ __pgha_postgresql_settings }}"
+postgresql_client_networks: "{{ __pgha_client_networks }}"
 postgresql_server_addresses: "{{ pgha_topology.database_addresses }}"
 postgresql_replication_password: "{{ pgha_secrets.replication_password }}"
 postgresql_rewind_password: "{{ pgha_secrets.rewind_password }}"
@@ -38,13 +38,35 @@ postgresql_tls_names: "{{ pgha_topology.certificate_names[inventory_hostname] }}
 
 # What the status compares with.
 pgha_expected:
-  cluster: "{{ pgha_cluster_name }}"
-  stack: "{{ pgha_stack }}"
-  mode: "{{ pgha_replication_mode | default('sync') }}"
-  virtual: "{{ pgha_virtual_addresses }}"
+  cluster: "{{ __pgha_cluster_name }}"
+  stack: "{{ __pgha_stack }}"
+  mode: "{{ __pgha_replication_mode }}"
+  virtual: "{{ __pgha_virtual_addresses }}"
   vote: "{{ pgha_topology.vote or '' }}"
   fenced: "{{ pgha_topology.fence_devices | map(attribute='server') | unique }}"
-  accept_split_brain: "{{ pgha_accept_split_brain | default(false) }}"
+  accept_split_brain: "{{ __pgha_accept_split_brain }}"
   command: >-
     {{ playbook_dir | pgha.cluster.how_to_call(ansible_playbook_python | dirname ~ '/ansible-playbook',
-    ansible_inventory_sources, pgha_playbook_options | default(''), lookup('ansible.builtin.env', 'PWD')) }}
+    ansible_inventory_sources, __pgha_playbook_options, lookup('ansible.builtin.env', 'PWD')) }}
+
+# The user's variables in canonical form. Read them only here: a task cannot rewrite a value that -e has set.
+__pgha_accept: "{{ pgha_accept | default(none) | pgha.cluster.normalise('accept') }}"
+__pgha_accept_loss: "{{ pgha_accept_loss | default(none) | pgha.cluster.normalise('accept_loss') }}"
+__pgha_accept_split_brain: "{{ pgha_accept_split_brain | default(none) | pgha.cluster.normalise('accept_split_brain') }}"
+__pgha_addresses: "{{ pgha_addresses | pgha.cluster.normalise('addresses') }}"
+__pgha_client_networks: "{{ pgha_client_networks | default(none) | pgha.cluster.normalise('client_networks') }}"
+__pgha_clone_max_rate: "{{ pgha_clone_max_rate | default(none) | pgha.cluster.normalise('clone_max_rate') }}"
+__pgha_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
+__pgha_fence_test: "{{ pgha_fence_test | default(none) | pgha.cluster.normalise('fence_test') }}"
+__pgha_playbook_options: "{{ pgha_playbook_options | default(none) | pgha.cluster.normalise('playbook_options') }}"
+__pgha_postgresql_settings: "{{ pgha_postgresql_settings | default(none) | pgha.cluster.normalise('postgresql_settings') }}"
+__pgha_primary: "{{ pgha_primary | pgha.cluster.normalise('primary') }}"
+__pgha_rebuild: "{{ pgha_rebuild | default(none) | pgha.cluster.normalise('rebuild') }}"
+__pgha_replication_mode: "{{ pgha_replication_mode | default(none) | pgha.cluster.normalise('replication_mode') }}"
+__pgha_restart: "{{ pgha_restart | default(none) | pgha.cluster.normalise('restart') }}"
+__pgha_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
+__pgha_status_file: "{{ pgha_status_file | default(none) | pgha.cluster.normalise('status_file') }}"
+__pgha_target: "{{ pgha_target | default(none) | pgha.cluster.normalise('target') }}"
+__pgha_thorough: "{{ pgha_thorough | default(none) | pgha.cluster.normalise('thorough') }}"
+__pgha_victim: "{{ pgha_victim | default(none) | pgha.cluster.normalise('victim') }}"
+__pgha_virtual_addresses: "{{ pgha_virtual_addresses | pgha.cluster.normalise('virtual_addresses') }}"

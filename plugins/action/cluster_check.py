@@ -23,7 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 
 # Ansible loads an action once, before it forks, and filters in the fork of each task that uses one. It keeps no
 # bytecode of a collection: each of those tasks would compile forty files, for a sixth of a second.
-for _used_by_filters in ("cluster.topology", "fencing.device", "vrrp.plan"):
+for _used_by_filters in ("cluster.topology", "fencing.device", "inventory.variables", "vrrp.plan"):
     import_module(f"ansible_collections.pgha.cluster.plugins.module_utils.{_used_by_filters}")
 
 

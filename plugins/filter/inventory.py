@@ -19,6 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.topology impo
     topology,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, canonical_server
 
 
 def servers(
@@ -36,7 +37,12 @@ def cluster_topology(
 ) -> dict[str, Any]:
     """Return nodes, peers, addresses and fence devices of a cluster."""
     try:
-        return topology(listed, networks, virtual_addresses, known)
+        return topology(
+            [canonical_server(server) for server in listed],
+            canonical("networks", networks),
+            canonical("virtual_addresses", virtual_addresses),
+            known,
+        )
     except PghaError as error:
         raise AnsibleFilterError(error.as_result()["msg"]) from error
 

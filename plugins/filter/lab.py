@@ -9,6 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 
 
 def lab_servers(hostvars: Mapping[str, Any], names: Sequence[str]) -> list[dict[str, Any]]:
@@ -16,7 +17,7 @@ def lab_servers(hostvars: Mapping[str, Any], names: Sequence[str]) -> list[dict[
     servers = []
     for name in names:
         variables = hostvars[name]
-        devices = variables.get("pgha_fence_devices") or [{}]
+        devices = canonical("fence_devices", variables.get("pgha_fence_devices")) or [{}]
         options = devices[0].get("options") or {}
         address = variables.get("lab_bmc_address") or options.get("ip")
         if not address:
@@ -26,7 +27,7 @@ def lab_servers(hostvars: Mapping[str, Any], names: Sequence[str]) -> list[dict[
         servers.append(
             {
                 "name": name,
-                "addresses": dict(variables.get("pgha_addresses") or {}),
+                "addresses": dict(canonical("addresses", variables.get("pgha_addresses"))),
                 "bmc_address": str(address),
                 "bmc_port": int(options.get("ipport") or 623),
                 "bmc_username": str(options.get("username") or "admin"),

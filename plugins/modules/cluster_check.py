@@ -14,7 +14,8 @@ author:
   - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller before any server is touched, and fails with every problem at once.
-  - Takes the values as they were written, of whatever type.
+  - Takes the values as they were written, of whatever type, and judges them as
+    P(pgha.cluster.normalise#filter) reads them.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -62,14 +63,19 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible.module_utils.common.parameters import remove_values
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster import check
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import mapping
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import Problem, mapping
 from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import (
+    canonical,
+    canonical_server,
+    conflicting_prefixes,
+)
 
 
 def _secrets(servers: Any) -> set[str]:
     """Return what nobody may read of the servers: how to switch them off, and how to log in to one."""
-    listed = [mapping(server) for server in servers] if isinstance(servers, list) else []
+    listed = [mapping(canonical_server(server)) for server in servers] if isinstance(servers, list) else []
     found = [mapping(server.get("settings")).get("primary_conninfo") for server in listed]
     for server in listed:
         devices = server.get("fence_devices")
@@ -78,8 +84,23 @@ def _secrets(servers: Any) -> set[str]:
     return {str(secret) for secret in found if secret}
 
 
+def _prefixes(servers: Any, values: dict[str, Any]) -> list[Problem]:
+    """Check the prefix lengths that the canonical form of an address no longer has."""
+    written = {"pgha_virtual_addresses": values.get("virtual_addresses")}
+    for server in map(mapping, servers if isinstance(servers, list) else []):
+        written[f"{server.get('name')}: pgha_addresses"] = server.get("addresses")
+    return [
+        Problem(f"{where}.{key}", what)
+        for where, addresses in written.items()
+        for key, what in conflicting_prefixes(addresses, values.get("networks"))
+    ]
+
+
 def _judge(servers: Any, values: dict[str, Any]) -> dict[str, Any]:
-    found = check.problems(servers, values)
+    prefixes = _prefixes(servers, values)
+    servers = [canonical_server(server) for server in servers] if isinstance(servers, list) else servers
+    values = {name: canonical(name, value) for name, value in values.items()}
+    found = check.problems(servers, values) + prefixes
     if found:
         listing = "\n".join(f"  - {problem}" for problem in found)
         raise PghaError(

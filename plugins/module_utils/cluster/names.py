@@ -16,6 +16,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 
 PREFIX = "pgha_"
 INVENTORY = frozenset(
@@ -63,7 +64,8 @@ def refuse_different(own: Mapping[str, Any], servers: Iterable[Mapping[str, Any]
         PREFIX + name
         for variables in servers
         for name in OF_ALL
-        if PREFIX + name in variables and variables[PREFIX + name] != own.get(PREFIX + name)
+        if PREFIX + name in variables
+        if PREFIX + name not in own or canonical(name, variables[PREFIX + name]) != canonical(name, own[PREFIX + name])
     }
     if found:
         raise PghaError(

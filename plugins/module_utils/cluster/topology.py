@@ -25,6 +25,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import 
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.storage import holder_of, on_one_disk
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.spellings import structured
 
 # Order of the corosync links, and why: the replication network is the one whose loss matters to the cluster's data,
 # so it carries link 0; the public and the management network take over when it is cut, and then any other.
@@ -45,8 +46,9 @@ SETTINGS = {"wal_sender_timeout", *OWNED, *OWNED_BY_AGENT}
 
 def _judged(settings: Any) -> dict[str, Any]:
     """Pick settings by the names that PostgreSQL knows in any case. The others may need facts that nobody has yet."""
-    names = settings if isinstance(settings, Mapping) else ()
-    return {str(name).lower(): settings[name] for name in names if str(name).lower() in SETTINGS}
+    settings = structured(settings)
+    names = {name: str(name).strip().lower() for name in settings} if isinstance(settings, Mapping) else {}
+    return {name: settings[written] for written, name in names.items() if name in SETTINGS}
 
 
 def servers_of(

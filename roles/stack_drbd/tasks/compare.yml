@@ -4,7 +4,7 @@
 # and on a new cluster nobody is there who could let go of it.
 - name: Compare the disks
   pgha.cluster.drbd_check:
-    primary: "{{ pgha_primary }}"
+    primary: "{{ __stack_drbd_input_primary }}"
     has_data: "{{ not pgha_data_plan.first }}"
     servers: "{{ hostvars | pgha.cluster.disks(ansible_play_hosts, '__drbd_prepared') }}"
   register: __stack_drbd_compared

@@ -31,7 +31,7 @@
 - name: Refuse a disk that cannot be replicated
   pgha.cluster.drbd_device:
     resource: "{{ __stack_drbd_resource }}"
-    device: "{{ pgha_disk }}"
+    device: "{{ __stack_drbd_input_disk }}"
     cluster: "{{ __stack_drbd_new_cluster }}"
     overwrite_signature: "{{ drbd_overwrite_signature | default('') }}"
   check_mode: true
@@ -45,8 +45,8 @@
 
 - name: Refuse a shared disk that holds something else
   pgha.cluster.shared_disk:
-    device: "{{ pgha_disk }}"
-    cluster: "{{ pgha_cluster_name }}"
+    device: "{{ __stack_drbd_input_disk }}"
+    cluster: "{{ __stack_drbd_input_cluster_name }}"
     overwrite_signature: "{{ stack_drbd_overwrite_signature }}"
   check_mode: true
   changed_when: false
@@ -54,4 +54,4 @@
   when:
     - __stack_drbd_shared | bool
     - not (__stack_drbd_configured | bool)
-    - inventory_hostname == pgha_primary
+    - inventory_hostname == __stack_drbd_input_primary

@@ -15,4 +15,4 @@
 
 - name: Make the file system and the data
   ansible.builtin.include_tasks: data.yml
-  when: inventory_hostname == pgha_primary
+  when: inventory_hostname == __stack_drbd_input_primary

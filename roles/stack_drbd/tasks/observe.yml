@@ -21,8 +21,8 @@
     name: "{{ inventory_hostname }}"
     manager: pacemaker
     postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
-    unit: "{{ {'unit': pgha_service.unit, 'directory': pgha_service.directory} if __stack_drbd_unit | bool else omit }}"
+    unit: "{{ {'unit': __stack_drbd_input_service.unit, 'directory': __stack_drbd_input_service.directory} if __stack_drbd_unit | bool else omit }}"
     drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
-    shared_disk: "{{ pgha_disk if __stack_drbd_shared | bool else omit }}"
+    shared_disk: "{{ __stack_drbd_input_disk if __stack_drbd_shared | bool else omit }}"
     fence_devices: "{{ fencing_primitives }}"
   register: stack_drbd_observed

@@ -18,7 +18,7 @@
     name: pgha.cluster.host
     public: true
   vars:
-    host_cluster: "{{ pgha_cluster_name }}"
+    host_cluster: "{{ __stack_drbd_input_cluster_name }}"
     host_servers: "{{ __stack_drbd_topology.hosts }}"
-    host_firewall: "{{ __stack_drbd_closed if pgha_firewall | default(false) else [] }}"
+    host_firewall: "{{ __stack_drbd_closed if __stack_drbd_input_firewall else [] }}"
     host_moving_addresses: "{{ [__stack_drbd_topology.virtual.write.address] if inventory_hostname in __stack_drbd_topology.database else [] }}"

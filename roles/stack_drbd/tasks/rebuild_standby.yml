@@ -14,14 +14,14 @@
     resource: "{{ __stack_drbd_resource }}"
     state: repaired
     wait: "{{ stack_drbd_wait_seconds }}"
-  when: pgha_rebuild | default('cheapest') != 'clone'
+  when: __stack_drbd_input_rebuild != 'clone'
 
 - name: Copy all of the other server's disk, if that is wanted
   pgha.cluster.drbd_resource:
     resource: "{{ __stack_drbd_resource }}"
     state: invalidated
     wait: "{{ stack_drbd_wait_seconds }}"
-  when: pgha_rebuild | default('cheapest') == 'clone'
+  when: __stack_drbd_input_rebuild == 'clone'
 
 - name: Wait until it has every commit
   ansible.builtin.include_tasks: followed.yml

@@ -14,7 +14,7 @@
   pgha.cluster.drbd_resource:
     resource: "{{ __stack_drbd_resource }}"
     state: discarding
-    keep_copy: "{{ __stack_drbd_copy if pgha_keep_copy | default(true) | bool else '' }}"
+    keep_copy: "{{ __stack_drbd_copy if __stack_drbd_input_keep_copy | bool else '' }}"
     wait: "{{ stack_drbd_wait_seconds }}"
   vars:
     __stack_drbd_copy: "{{ stack_drbd_copies_directory }}/split-brain-{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}.img"

@@ -11,10 +11,10 @@
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: update
-  when: pgha_restart | default('pending') == 'updates'
+  when: __stack_drbd_input_restart == 'updates'
 
 - name: Restart corosync with its new settings, or fail and leave the server in service
-  when: pgha_restart | default('pending') == 'corosync'
+  when: __stack_drbd_input_restart == 'corosync'
   block:
     - name: Stop the disk in order
       pgha.cluster.crm_node:

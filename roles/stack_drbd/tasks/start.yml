@@ -12,7 +12,7 @@
     # The agents ask for these each time: a newer release calls another program, or takes the address in another way.
     without_restart: {disk: [unfence_if_all_uptodate], postgresql: [pgctl, psql, logfile], write-address: [preferred_lft]}
     # The last of the group: it also stops for whatever stops below it.
-    keep_running: "{{ [] if 'restart' in pgha_accept | default([]) else [__stack_drbd_service] }}"
+    keep_running: "{{ [] if 'restart' in __stack_drbd_input_accept else [__stack_drbd_service] }}"
     wait: "{{ stack_drbd_wait_seconds }}"
   register: __stack_drbd_foretold
   run_once: true

@@ -3,25 +3,25 @@
 # S2 holds for any service: nothing but the cluster starts it. Started at boot, it would run without its directory.
 - name: Install the packages of the unit
   ansible.builtin.apt:
-    name: "{{ pgha_service.packages }}"
+    name: "{{ __stack_drbd_input_service.packages }}"
     install_recommends: false
     policy_rc_d: 101
     cache_valid_time: 3600
   register: __stack_drbd_unit_packages
-  when: pgha_service.packages is not subset((host_installed | default('')).split())
+  when: __stack_drbd_input_service.packages is not subset((host_installed | default('')).split())
 
 - name: Hand the unit to the cluster
   when: not (ansible_check_mode and __stack_drbd_unit_packages is changed)
   block:
     - name: Keep the unit from starting at boot
       ansible.builtin.systemd_service:
-        name: "{{ pgha_service.unit }}"
+        name: "{{ __stack_drbd_input_service.unit }}"
         enabled: false
 
     # What the cluster runs elsewhere has to be stopped here before it looks: it would take it for started twice.
     - name: Stop the unit, unless it runs in the cluster
       ansible.builtin.systemd_service:
-        name: "{{ pgha_service.unit }}"
+        name: "{{ __stack_drbd_input_service.unit }}"
         state: stopped
       when: "'filesystem' not in stack_drbd_discovered.crm.configured_resources"
 
@@ -29,8 +29,8 @@
     - name: Let nobody start the unit without its disk
       pgha.cluster.place:
         files:
-          - {path: "/etc/systemd/system/{{ pgha_service.unit }}.service.d", state: directory, mode: "0755"}
-          - path: "/etc/systemd/system/{{ pgha_service.unit }}.service.d/pgha.conf"
+          - {path: "/etc/systemd/system/{{ __stack_drbd_input_service.unit }}.service.d", state: directory, mode: "0755"}
+          - path: "/etc/systemd/system/{{ __stack_drbd_input_service.unit }}.service.d/pgha.conf"
             mode: "0644"
             content: |
               # Placed by pgha.cluster. The cluster mounts the disk, and starts this unit after it.
@@ -41,7 +41,7 @@
             mode: "0644"
             content: |
               # Placed by pgha.cluster. The cluster would take a restart after an update of a library for a failure.
-              $nrconf{override_rc}{qr'^{{ pgha_service.unit | regex_escape }}'} = 0;
+              $nrconf{override_rc}{qr'^{{ __stack_drbd_input_service.unit | regex_escape }}'} = 0;
       register: __stack_drbd_unit_bound
 
     - name: Let systemd read it

@@ -32,8 +32,8 @@
     sslmode: verify-ca
     sslrootcert: "{{ postgresql_config_directory }}/pgha-ca.crt"
     checkpoint: fast
-    max_rate: "{{ pgha_clone_max_rate | default(0) }}"
-    force: "{{ pgha_rebuild | default('cheapest') == 'clone' }}"
+    max_rate: "{{ __stack_keepalived_input_clone_max_rate }}"
+    force: "{{ __stack_keepalived_input_rebuild == 'clone' }}"
   become: true
   become_user: postgres
   register: __stack_keepalived_clone

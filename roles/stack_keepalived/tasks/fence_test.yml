@@ -7,7 +7,7 @@
 - name: Note when the system of the standby has started
   ansible.builtin.command:
     argv: &started [systemctl, show, --property=UserspaceTimestamp, --property=UserspaceTimestampMonotonic]
-  delegate_to: "{{ pgha_fence_test }}"
+  delegate_to: "{{ __stack_keepalived_input_fence_test }}"
   register: __stack_keepalived_started_before
   changed_when: false
   check_mode: false
@@ -17,19 +17,19 @@
     devices: "{{ fencing_primitives }}"
     self: "{{ inventory_hostname }}"
     manager: agent
-    test: "{{ pgha_fence_test }}"
-    unproven: "{{ pgha_fence_test_unproven | default(false) }}"
+    test: "{{ __stack_keepalived_input_fence_test }}"
+    unproven: "{{ __stack_keepalived_input_fence_test_unproven }}"
   register: __stack_keepalived_tested
 
 - name: Wait until the standby answers
   ansible.builtin.wait_for_connection:
     timeout: "{{ stack_keepalived_wait_seconds }}"
-  delegate_to: "{{ pgha_fence_test }}"
+  delegate_to: "{{ __stack_keepalived_input_fence_test }}"
 
 - name: See when the system of the standby has started now
   ansible.builtin.command:
     argv: *started
-  delegate_to: "{{ pgha_fence_test }}"
+  delegate_to: "{{ __stack_keepalived_input_fence_test }}"
   register: __stack_keepalived_started_after
   changed_when: false
   check_mode: false
@@ -37,15 +37,15 @@
 - name: Refuse a test in which another server was powered off
   ansible.builtin.assert:
     that: __stack_keepalived_started_before.stdout != __stack_keepalived_started_after.stdout
-    success_msg: "{{ pgha_fence_test }} was powered off by its own device and is back."
+    success_msg: "{{ __stack_keepalived_input_fence_test }} was powered off by its own device and is back."
     fail_msg: >-
-      The device said that {{ pgha_fence_test }} was off, and it has run all the time: it switches something else. Correct
-      pgha_fence_devices of {{ pgha_fence_test }} now; until then a failover may make two primaries.
+      The device said that {{ __stack_keepalived_input_fence_test }} was off, and it has run all the time: it switches something else. Correct
+      pgha_fence_devices of {{ __stack_keepalived_input_fence_test }} now; until then a failover may make two primaries.
   when: not ansible_check_mode
 
 - name: Note by which device it was powered off
   pgha.cluster.agent_note:
-    name: "{{ pgha_fence_test }}"
+    name: "{{ __stack_keepalived_input_fence_test }}"
     attributes:
-      pgha-fence-tested: "{{ __stack_keepalived_tested.fencing[pgha_fence_test].fingerprint }}"
-  when: __stack_keepalived_tested.fencing[pgha_fence_test].fingerprint | length > 0
+      pgha-fence-tested: "{{ __stack_keepalived_tested.fencing[__stack_keepalived_input_fence_test].fingerprint }}"
+  when: __stack_keepalived_tested.fencing[__stack_keepalived_input_fence_test].fingerprint | length > 0

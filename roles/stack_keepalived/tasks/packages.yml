@@ -32,5 +32,5 @@
     __stack_keepalived_packages: >-
       {{ __postgresql_early_packages + __failover_agent_packages + __keepalived_packages | default([]) + __fencing_wanted }}
   vars:
-    failover_agent_stack: "{{ pgha_stack }}"
+    failover_agent_stack: "{{ __stack_keepalived_input_stack }}"
     fencing_devices: "{{ __stack_keepalived_topology.fence_devices }}"

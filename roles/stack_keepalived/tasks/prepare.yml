@@ -10,8 +10,8 @@
     name: pgha.cluster.host
     public: true
   vars:
-    host_cluster: "{{ pgha_cluster_name }}"
+    host_cluster: "{{ __stack_keepalived_input_cluster_name }}"
     host_servers: "{{ __stack_keepalived_topology.hosts }}"
-    host_firewall: "{{ __stack_keepalived_ports if pgha_firewall | default(false) else [] }}"
+    host_firewall: "{{ __stack_keepalived_ports if __stack_keepalived_input_firewall else [] }}"
     host_packages: "{{ __stack_keepalived_packages | default([]) }}"
     host_moving_addresses: "{{ __stack_keepalived_moving if inventory_hostname in __stack_keepalived_topology.database else [] }}"

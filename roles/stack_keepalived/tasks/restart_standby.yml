@@ -23,7 +23,7 @@
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
         tasks_from: update
-      when: pgha_restart | default('pending') == 'updates'
+      when: __stack_keepalived_input_restart == 'updates'
   always:
     - name: Let the agent start it again
       ansible.builtin.command:

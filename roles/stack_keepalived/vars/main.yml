@@ -12,7 +12,7 @@ __stack_keepalived_run_directory: /run/pgha-agent
 # What PostgreSQL is told over whatever the operator wants. For whom commits wait stands where the agent writes it, and
 # nowhere else: a value here would come into force when the agent lets the primary go on alone.
 __stack_keepalived_settings: >-
-  {{ pgha_postgresql_settings | default({})
+  {{ __stack_keepalived_input_postgresql_settings
   | combine(failover_agent_postgresql_settings | default({}), {'synchronous_standby_names': '', 'synchronous_commit': 'on'}) }}
 
 # How this server follows the other one. The password comes from the password file; no part of it is a secret. A server
@@ -46,7 +46,7 @@ __stack_keepalived_own_ports:
   - name: postgresql
     protocol: tcp
     ports: ["{{ postgresql_port | default(5432) }}"]
-    sources: "{{ __stack_keepalived_topology.all_addresses + pgha_client_networks | default([]) }}"
+    sources: "{{ __stack_keepalived_topology.all_addresses + __stack_keepalived_input_client_networks }}"
 __stack_keepalived_relay_ports:
   - name: vote_relay
     protocol: tcp
@@ -58,3 +58,18 @@ __stack_keepalived_itself: "{{ stack_keepalived_discovered.crm.itself[inventory_
 __stack_keepalived_action: "{{ pgha_data_plan.actions[inventory_hostname] }}"
 __stack_keepalived_begins: "{{ __stack_keepalived_action in ['initialise', 'adopt'] }}"
 __stack_keepalived_reigns: "{{ __stack_keepalived_begins | bool or __stack_keepalived_itself['pgha-role'] | default('') == 'primary' }}"
+
+# The user's variables in canonical form. Read them only here: a task cannot rewrite a value that -e has set.
+__stack_keepalived_input_client_networks: "{{ pgha_client_networks | default(none) | pgha.cluster.normalise('client_networks') }}"
+__stack_keepalived_input_clone_max_rate: "{{ pgha_clone_max_rate | default(none) | pgha.cluster.normalise('clone_max_rate') }}"
+__stack_keepalived_input_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
+__stack_keepalived_input_fence_test: "{{ pgha_fence_test | default(none) | pgha.cluster.normalise('fence_test') }}"
+__stack_keepalived_input_fence_test_unproven: "{{ pgha_fence_test_unproven | default(none) | pgha.cluster.normalise('fence_test_unproven') }}"
+__stack_keepalived_input_firewall: "{{ pgha_firewall | default(none) | pgha.cluster.normalise('firewall') }}"
+__stack_keepalived_input_hooks: "{{ pgha_hooks | default(none) | pgha.cluster.normalise('hooks') }}"
+__stack_keepalived_input_ping_targets: "{{ pgha_ping_targets | default(none) | pgha.cluster.normalise('ping_targets') }}"
+__stack_keepalived_input_postgresql_settings: "{{ pgha_postgresql_settings | default(none) | pgha.cluster.normalise('postgresql_settings') }}"
+__stack_keepalived_input_rebuild: "{{ pgha_rebuild | default(none) | pgha.cluster.normalise('rebuild') }}"
+__stack_keepalived_input_replication_mode: "{{ pgha_replication_mode | default(none) | pgha.cluster.normalise('replication_mode') }}"
+__stack_keepalived_input_restart: "{{ pgha_restart | default(none) | pgha.cluster.normalise('restart') }}"
+__stack_keepalived_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"

@@ -27,8 +27,8 @@
     sslrootcert: "{{ postgresql_config_directory }}/pgha-ca.crt"
     checkpoint: fast
     connection_elsewhere: true
-    max_rate: "{{ pgha_clone_max_rate | default(0) }}"
-    force: "{{ pgha_rebuild | default('cheapest') == 'clone' }}"
+    max_rate: "{{ __stack_pacemaker_input_clone_max_rate }}"
+    force: "{{ __stack_pacemaker_input_rebuild == 'clone' }}"
   become: true
   become_user: postgres
   register: __stack_pacemaker_clone

@@ -6,7 +6,7 @@
     name: pgha.cluster.corosync
     tasks_from: "{{ __stack_pacemaker_corosync | default('main') }}"
   vars:
-    corosync_cluster_name: "{{ pgha_cluster_name }}"
+    corosync_cluster_name: "{{ __stack_pacemaker_input_cluster_name }}"
     corosync_nodes: "{{ __stack_pacemaker_topology.nodes }}"
     corosync_key: "{{ pgha_secrets.corosync_key }}"
     corosync_qdevice: "{{ {'host': __stack_pacemaker_topology.vote_address} if __stack_pacemaker_topology.vote else {} }}"

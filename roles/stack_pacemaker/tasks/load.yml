@@ -15,7 +15,7 @@
   when: __stack_pacemaker_to_load and (__stack_pacemaker_async or stack_pacemaker_discovered.postgres.role == 'standby')
   loop: "{{ [__stack_pacemaker_state ~ '/rep_mode.conf'] + ([__stack_pacemaker_mode_in_force] if __stack_pacemaker_async else []) }}"
   vars:
-    __stack_pacemaker_async: "{{ pgha_replication_mode | default('sync') == 'async' }}"
+    __stack_pacemaker_async: "{{ __stack_pacemaker_input_replication_mode == 'async' }}"
 
 - name: Load the settings that an interrupted run or the resource agent left behind
   ansible.builtin.command:

@@ -16,8 +16,8 @@
     name: pgha.cluster.host
     public: true
   vars:
-    host_cluster: "{{ pgha_cluster_name }}"
+    host_cluster: "{{ __stack_pacemaker_input_cluster_name }}"
     host_servers: "{{ __stack_pacemaker_topology.hosts }}"
-    host_firewall: "{{ __stack_pacemaker_ports if pgha_firewall | default(false) else [] }}"
+    host_firewall: "{{ __stack_pacemaker_ports if __stack_pacemaker_input_firewall else [] }}"
     host_packages: "{{ __stack_pacemaker_packages | default(__vote_host_packages | default([])) }}"
     host_moving_addresses: "{{ __stack_pacemaker_virtual if inventory_hostname in __stack_pacemaker_topology.database else [] }}"

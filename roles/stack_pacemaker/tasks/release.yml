@@ -4,7 +4,7 @@
 # starts PostgreSQL there as a part of this cluster (S2), and the status tells what was begun.
 - name: Take PostgreSQL on the server out of the cluster
   pgha.cluster.crm_node:
-    name: "{{ pgha_target }}"
+    name: "{{ __stack_pacemaker_input_target }}"
     attributes:
       pgha-data:
       pgha-leaving: "begun"

@@ -17,13 +17,13 @@
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
         tasks_from: update
-      when: pgha_restart | default('pending') == 'updates'
+      when: __stack_pacemaker_input_restart == 'updates'
 
     - name: Restart corosync with its new settings, if that is wanted
       ansible.builtin.include_tasks: corosync.yml
       vars:
         __stack_pacemaker_corosync: restart
-      when: pgha_restart | default('pending') == 'corosync'
+      when: __stack_pacemaker_input_restart == 'corosync'
   always:
     - name: Start it again
       pgha.cluster.crm_node:

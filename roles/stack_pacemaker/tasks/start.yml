@@ -27,7 +27,7 @@
     # a newer release of this collection calls another program or connects standbys in another way.
     without_restart: {postgresql: [node_list, rep_mode, pgctl, psql, pgdb, logfile, primary_conninfo_opt]}
     # Anything else would let the standby take over, and leave the old primary to be rebuilt.
-    keep_running: "{{ [] if 'restart' in pgha_accept | default([]) else ['postgresql'] }}"
+    keep_running: "{{ [] if 'restart' in __stack_pacemaker_input_accept else ['postgresql'] }}"
     # A new cluster has nothing to come to rest from, and may begin with PostgreSQL as soon as it is told below that the data is there.
     wait: "{{ 0 if pgha_data_plan.first else stack_pacemaker_wait_seconds }}"
   register: __stack_pacemaker_configured

@@ -53,7 +53,7 @@ __stack_pacemaker_program_files:
       content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
 __stack_pacemaker_sources: "{{ role_path }}/../../plugins/module_utils/pacemaker"
 # As files/pgsql reads it. Not for a replicated disk, which may stand still until a lost server is proven off.
-__stack_pacemaker_pulse: "{{ '/run/resource-agents/pgha-disk-hangs' if pgha_stack == 'pacemaker' else '' }}"
+__stack_pacemaker_pulse: "{{ '/run/resource-agents/pgha-disk-hangs' if __stack_pacemaker_input_stack == 'pacemaker' else '' }}"
 __stack_pacemaker_guard_socket: /run/pgha-guard/ask
 # The resource agent's own files. No option: it adds a line to PostgreSQL's configuration for each place that it ever had, and
 # an old one that says that commits wait for nobody would count again one day.
@@ -106,7 +106,7 @@ __stack_pacemaker_moving:
 __stack_pacemaker_following: ['HS:sync', 'HS:async', 'HS:potential']
 
 # What the agent calls a standby that has nothing left to reach. Of several standbys one is synchronous, and any one may be.
-__stack_pacemaker_waited_for: "{{ pgha_replication_mode | default('sync') == 'sync' and __stack_pacemaker_topology.database | length == 2 }}"
+__stack_pacemaker_waited_for: "{{ __stack_pacemaker_input_replication_mode == 'sync' and __stack_pacemaker_topology.database | length == 2 }}"
 __stack_pacemaker_settled: "{{ ['HS:sync', 'HS:potential'] if __stack_pacemaker_waited_for | bool else __stack_pacemaker_following }}"
 
 # Who reaches which port when pgha_firewall is on. Corosync's port is one higher on each further link.
@@ -122,7 +122,7 @@ __stack_pacemaker_ports:
   - name: postgresql
     protocol: tcp
     ports: ["{{ postgresql_port | default(5432) }}"]
-    sources: "{{ __stack_pacemaker_topology.all_addresses + pgha_client_networks | default([]) }}"
+    sources: "{{ __stack_pacemaker_topology.all_addresses + __stack_pacemaker_input_client_networks }}"
 
 # Files have changed under a running PostgreSQL, by an earlier run or by the resource agent.
 __stack_pacemaker_to_load: >-
@@ -135,3 +135,19 @@ __stack_pacemaker_starts: "{{ pgha_data_plan.actions[inventory_hostname] in ['in
 __stack_pacemaker_news: >-
   {{ ({} if __stack_pacemaker_hardware in ['', __stack_pacemaker_attributes['pgha-hardware'] | default('')]
   else {'pgha-hardware': __stack_pacemaker_hardware}) | combine({'pgha-data': 'ready'} if __stack_pacemaker_starts else {}) }}
+
+# The user's variables in canonical form. Read them only here: a task cannot rewrite a value that -e has set.
+__stack_pacemaker_input_accept: "{{ pgha_accept | default(none) | pgha.cluster.normalise('accept') }}"
+__stack_pacemaker_input_client_networks: "{{ pgha_client_networks | default(none) | pgha.cluster.normalise('client_networks') }}"
+__stack_pacemaker_input_clone_max_rate: "{{ pgha_clone_max_rate | default(none) | pgha.cluster.normalise('clone_max_rate') }}"
+__stack_pacemaker_input_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
+__stack_pacemaker_input_fence_test: "{{ pgha_fence_test | default(none) | pgha.cluster.normalise('fence_test') }}"
+__stack_pacemaker_input_fence_test_unproven: "{{ pgha_fence_test_unproven | default(none) | pgha.cluster.normalise('fence_test_unproven') }}"
+__stack_pacemaker_input_firewall: "{{ pgha_firewall | default(none) | pgha.cluster.normalise('firewall') }}"
+__stack_pacemaker_input_ping_targets: "{{ pgha_ping_targets | default(none) | pgha.cluster.normalise('ping_targets') }}"
+__stack_pacemaker_input_poolers: "{{ pgha_poolers | default(none) | pgha.cluster.normalise('poolers') }}"
+__stack_pacemaker_input_rebuild: "{{ pgha_rebuild | default(none) | pgha.cluster.normalise('rebuild') }}"
+__stack_pacemaker_input_replication_mode: "{{ pgha_replication_mode | default(none) | pgha.cluster.normalise('replication_mode') }}"
+__stack_pacemaker_input_restart: "{{ pgha_restart | default(none) | pgha.cluster.normalise('restart') }}"
+__stack_pacemaker_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
+__stack_pacemaker_input_target: "{{ pgha_target | default(none) | pgha.cluster.normalise('target') }}"

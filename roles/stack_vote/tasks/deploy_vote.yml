@@ -5,7 +5,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.vote_relay
   vars:
-    vote_relay_name: "{{ pgha_cluster_name }}"
+    vote_relay_name: "{{ __stack_vote_input_cluster_name }}"
     vote_relay_listen: ["{{ __stack_vote_topology.vote_address }}"]
     vote_relay_port: "{{ __stack_vote_relay_port }}"
     vote_relay_target: "{{ __stack_vote_topology.virtual.write.address }}"

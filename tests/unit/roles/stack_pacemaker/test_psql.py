@@ -103,7 +103,7 @@ def test_commits_are_not_to_wait_for_a_standby_that_is_far_behind(tmp_path: Path
     """The agent names the first one that streams."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
     answers = """case $* in *67108864*) echo n2 ;; *) printf 'n2|STREAMING|ASYNC\\nn22|STREAMING|ASYNC\\n' ;; esac"""
-    said = asked(tmp_path, answers, FOLLOWERS, pgha_replication_mode=mode).stdout
+    said = asked(tmp_path, answers, FOLLOWERS, __stack_pacemaker_input_replication_mode=mode).stdout
     assert said == f"n2|{state}|ASYNC\nn22|STREAMING|ASYNC\n"
 
 

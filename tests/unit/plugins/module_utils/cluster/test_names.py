@@ -48,5 +48,6 @@ def test_what_is_one_for_the_cluster_is_told_to_all() -> None:
     assert OF_ALL < INVENTORY
     everywhere = {"pgha_replication_mode": "sync", "pgha_addresses": {}}
     refuse_different(everywhere, [everywhere, {"pgha_addresses": {"public": "10.0.0.11"}}])
+    refuse_different(everywhere, [{"pgha_replication_mode": "Sync"}])
     with pytest.raises(PghaError, match="pgha_replication_mode"):
         refuse_different({}, [everywhere])

@@ -1,0 +1,32 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+DOCUMENTATION:
+  name: normalise
+  short_description: Return the canonical form of a variable of this collection
+  version_added: 0.1.0
+  author:
+    - pgha.cluster contributors (@pgha)
+  description:
+    - Reads booleans and numbers in strings, keywords in any case, addresses with a prefix length, dotted netmasks, and a scalar in
+      place of a list. Null and a blank string give the variable's default.
+    - Fails for an invalid boolean or keyword. Other invalid values are returned unchanged; M(pgha.cluster.cluster_check) refuses them.
+  positional: name
+  options:
+    _input:
+      description: The value, from the inventory or the command line.
+      type: raw
+      required: true
+    name:
+      description: The name of the variable, without its prefix C(pgha_).
+      type: str
+      required: true
+
+EXAMPLES: |
+  - name: Show whether the firewall is wanted
+    ansible.builtin.debug:
+      msg: "{{ pgha_firewall | default(none) | pgha.cluster.normalise('firewall') }}"
+
+RETURN:
+  _value:
+    description: The canonical value.
+    type: raw
