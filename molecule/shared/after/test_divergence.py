@@ -102,7 +102,7 @@ def test_a_server_that_diverged_and_stopped_in_order_is_rewound(clients: Cluster
         tools, data = old.must("ls -d /usr/lib/postgresql/*/bin").strip(), data_of(old)
         config = data.replace("/var/lib", "/etc", 1)
         options = f"-c config_file={config}/postgresql.conf -c synchronous_standby_names="
-        alone = f"runuser -u postgres -- {tools}/postgres --single -D {data} {options} postgres"
+        alone = f"pgha-start-permit run runuser -u postgres -- {tools}/postgres --single -D {data} {options} postgres"
         old.must(f"cd /; echo 'CREATE TABLE diverged AS SELECT 1' | {alone}", timeout=60)
         assert old.must(f"LC_ALL=C {tools}/pg_controldata {data} | grep 'cluster state'").endswith(" shut down")
         announced = clients.playbooks.must("rebuild_standby", "--check", pgha_target=old.name)

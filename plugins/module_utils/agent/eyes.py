@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.addresses import Addresses, Announcer, TrackFiles
@@ -113,7 +114,8 @@ def body(
         lambda wake, silent_for: Probes(config, runner=runner, silent_for=silent_for, wake=wake),
     )
     server = Server(
-        config, processes, waiting, runner=runner, connect=connect, changed=eyes.watch.look_now
+        config, processes, waiting, runner=runner, connect=connect, changed=eyes.watch.look_now,
+        start_request=Path(config.run_directory) / "start-request",
     )  # fmt: skip
     hands = ServerHands(server, eyes.probes.peer_is_there)
     taking = config.stack == "vote"

@@ -12,6 +12,7 @@ import contextlib
 import threading
 import time
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import Protocol
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.look import InForce, Waiting, names_of
@@ -63,6 +64,7 @@ class Server:
     """PostgreSQL on this server, as far as the agent can reach it.
 
     :ivar changed: to be called when something was done to it, so that whoever watches it looks at once.
+    :ivar start_request: the file by which PostgreSQL's unit tells the agent's start from any other (S2).
     """
 
     def __init__(
@@ -74,7 +76,9 @@ class Server:
         runner: Runner,
         connect: Connect,
         changed: Callable[[], None] = lambda: None,
+        start_request: Path | None = None,
     ) -> None:
+        self.start_request = start_request
         self.terms, self.processes, self.waiting, self.changed = terms, processes, waiting, changed
         self._runner, self._connect = runner, connect
 
@@ -87,6 +91,18 @@ class Server:
     def systemctl(self, *words: str) -> Completed:
         """Ask systemd for something that concerns PostgreSQL's unit."""
         return self._runner([*SYSTEMCTL, *words, self.terms.unit], timeout=COMMAND_SECONDS)
+
+    def request_start(self, *, wanted: bool) -> None:
+        """Let the next start of the unit have the start permit, or withdraw that. The unit removes the file."""
+        if self.start_request is None:
+            return
+        try:
+            if wanted:
+                self.start_request.touch()
+            else:
+                self.start_request.unlink(missing_ok=True)
+        except OSError as refused:
+            raise PghaError(f"{self.start_request} cannot be written.", said=str(refused)) from refused
 
     @contextlib.contextmanager
     def session(self) -> Iterator[Asks]:
@@ -143,13 +159,21 @@ class Effect:
     def start(self) -> None:
         """Start PostgreSQL as what its data directory says."""
         self._go_on()
-        done = self._server.systemctl("start", "--no-block")
-        if done.rc != 0:
-            raise PghaError(f"{self._terms.unit} cannot be started.", said=done.stderr)
-        self._until(self._runs, BEGIN_SECONDS, "PostgreSQL's first process appears")
+        self._server.request_start(wanted=True)
+        try:
+            done = self._server.systemctl("start", "--no-block")
+            if done.rc != 0:
+                raise PghaError(f"{self._terms.unit} cannot be started.", said=done.stderr)
+            self._until(self._runs, BEGIN_SECONDS, "PostgreSQL's first process appears")
+        finally:
+            # Otherwise the request may be that of the effect that took over.
+            if not self._overtaken.is_set():
+                self._server.request_start(wanted=False)
 
     def stop(self) -> None:
         """Let nothing of PostgreSQL run here."""
+        with contextlib.suppress(PghaError):
+            self._server.request_start(wanted=False)
         # Asked through systemd, which is in memory: it works also where a disk does not.
         for number, seconds in (("SIGQUIT", MERCY_SECONDS), ("SIGKILL", END_SECONDS)):
             if self._nothing_runs():

@@ -40,3 +40,16 @@
       loop_control:
         index_var: __postgresql_unit_number
       when: __postgresql_at_boot.stdout_lines[__postgresql_unit_number] | default('') != 'disabled'
+
+- name: Place the program that permits a start where the start guard is in effect
+  pgha.cluster.place:
+    files:
+      - path: /usr/local/sbin/pgha-start-permit
+        mode: "0755"
+        content: "{{ lookup('ansible.builtin.template', 'pgha-start-permit.j2') }}"
+
+- name: Let anything start a PostgreSQL that no cluster manager runs
+  ansible.builtin.file:
+    path: "{{ postgresql_config_directory }}/pgha-start-guard.conf"
+    state: absent
+  when: not postgresql_managed

@@ -17,6 +17,10 @@
           # After a power cut this file names a process of before, and its number may be another program's since the boot.
           ExecStartPre=-/bin/sh -c '[ ! -s "$$1" ] || { read -r pid <"$$1" && [ "/proc/$$pid/cwd" -ef "$$2" ]; } || rm "$$1"' sh \
             {{ postgresql_data_directory }}/postmaster.pid {{ postgresql_data_directory }}
+          # Only a start that the agent has requested gets the start permit.
+          ExecStartPre=/usr/local/sbin/pgha-start-permit claim {{ __stack_keepalived_run_directory }}/start-request
+          ExecStartPost=-/usr/local/sbin/pgha-start-permit settle
+          ExecStopPost=-/usr/local/sbin/pgha-start-permit settle
           # What waits for a stop would give up after a minute, and systemd end all processes, the standby's too. Nobody takes over from a
           # server that stops in order: no longer than that is worth a rewind.
           Environment=PGCTLTIMEOUT=300

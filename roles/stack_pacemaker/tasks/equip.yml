@@ -17,8 +17,15 @@
 - name: Place the resource agent, a pg_ctl that waits and asks before a primary goes on alone, and what runs beside them
   pgha.cluster.place:
     files: >-
-      {{ __stack_pacemaker_library_files + __stack_pacemaker_agent_files + __stack_pacemaker_program_files.watch
+      {{ __stack_pacemaker_library_files + [__stack_pacemaker_is_superseded] + __stack_pacemaker_agent_files
+      + __stack_pacemaker_program_files.watch
       + __stack_pacemaker_program_files.guard }}
+  vars:
+    # As files/pgsql calls it.
+    __stack_pacemaker_is_superseded:
+      path: /usr/local/sbin/pgha-is-superseded
+      mode: "0755"
+      content: "{{ lookup('ansible.builtin.template', 'pgha-is-superseded.j2') }}"
 
 - name: Watch PostgreSQL, and guard the cluster against what one server remembers
   ansible.builtin.include_tasks: program.yml

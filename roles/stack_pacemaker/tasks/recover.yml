@@ -31,9 +31,19 @@
     group: postgres
     mode: "0600"
 
+# A cluster that an earlier release deployed has none.
+- name: Look for the program that permits a start
+  ansible.builtin.stat:
+    path: /usr/local/sbin/pgha-start-permit
+    get_checksum: false
+  register: __stack_pacemaker_permit
+
 - name: Replay all of that, with nobody connected, and stop in order
   ansible.builtin.command:
-    argv:
+    argv: "{{ (['/usr/local/sbin/pgha-start-permit', 'run'] if __stack_pacemaker_permit.stat.exists else []) + __stack_pacemaker_single }}"
+    stdin: ""
+  vars:
+    __stack_pacemaker_single:
       - "{{ postgresql_bin_directory }}/postgres"
       - --single
       - -D
@@ -43,7 +53,6 @@
       - -c
       - restore_command=/bin/false
       - template1
-    stdin: ""
   become: true
   become_user: postgres
   changed_when: true

@@ -1,0 +1,97 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: postgres_start_guard
+short_description: Keeps PostgreSQL from starting without the start permit
+version_added: 0.1.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - Makes C(postgresql.conf) include a directory that exists only during a start by C(pgha-start-permit), and for as
+    long as the postmaster of that start lives. The role C(postgresql) places that program.
+  - A server that is running gets its permit first. It needs neither a restart nor a reload.
+extends_documentation_fragment:
+  - pgha.cluster.attributes
+options:
+  config_directory:
+    description: The directory of C(postgresql.conf).
+    type: path
+    required: true
+  data_directory:
+    description: The data directory. A C(postgresql.conf) in it is guarded too.
+    type: path
+    required: true
+  permit:
+    description: The path of the start permit, as O(program) knows it.
+    type: path
+    default: /run/postgresql/start-permit.only-the-cluster-manager-starts-PostgreSQL.see-pgha-start-permit--help
+  program:
+    description: The program that grants the permit.
+    type: path
+    default: /usr/local/sbin/pgha-start-permit
+"""
+
+EXAMPLES = r"""
+- name: Keep anything but the cluster manager from starting PostgreSQL
+  pgha.cluster.postgres_start_guard:
+    config_directory: /etc/postgresql/15/main
+    data_directory: /var/lib/postgresql/15/main
+"""
+
+RETURN = r"""
+fixed:
+  description: What was missing.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard import PERMIT, PROGRAM, StartGuard
+
+
+def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
+    """Close every gap, and see that none is left."""
+    guard = StartGuard(*(Path(params[name]) for name in ("config_directory", "data_directory", "permit", "program")))
+    gaps = list(guard.gaps())
+    if not check_mode:
+        try:
+            for gap in gaps:
+                gap.close()
+        except OSError as refused:
+            raise PghaError("The start guard cannot be written.", said=str(refused)) from refused
+        if left := [gap.text for gap in guard.gaps()]:
+            raise PghaError("The start guard is not in effect.", said="; ".join(left))
+    fixed = [gap.text for gap in gaps]
+    return {
+        "changed": bool(gaps),
+        "fixed": fixed,
+        "diff": {"before": "".join(f"{one}\n" for one in fixed), "after": ""},
+    }
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "config_directory": {"type": "path", "required": True},
+            "data_directory": {"type": "path", "required": True},
+            "permit": {"type": "path", "default": str(PERMIT)},
+            "program": {"type": "path", "default": str(PROGRAM)},
+        },
+        supports_check_mode=True,
+    )
+    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

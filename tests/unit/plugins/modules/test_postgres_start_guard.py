@@ -1,0 +1,106 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The start guard and pgha-start-permit on a real PostgreSQL that was running before they came."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard import NAME, PERMIT, StartGuard
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.scratch_postgres import (
+    BINARIES,
+    Instance,
+    as_postgres,
+    must,
+    scratch,
+)
+
+
+class Node:
+    """A running PostgreSQL with its configuration outside the data directory, as on Debian."""
+
+    def __init__(self, place: Path) -> None:
+        self.postgres, self.config = Instance(place / "main").create(), place / "etc"
+        self.permit, self.program = place / PERMIT.name, place / "pgha-start-permit"
+        self.config.mkdir()
+        (self.config / "postgresql.conf").write_text(f"data_directory = '{self.postgres.data}'")
+        self.debian_start = [*self.postgres.start_command, "-o", f"-c config_file={self.config}/postgresql.conf"]
+        template = {"src": str(PROJECT / "roles/postgresql/templates/pgha-start-permit.j2"), "dest": str(self.program)}
+        variables = {
+            "ansible_managed": "", "postgresql_version": 15, "postgresql_cluster": "main",
+            "postgresql_config_directory": str(self.config), "postgresql_data_directory": str(self.postgres.data),
+        }  # fmt: skip
+        task = {"ansible.builtin.template": {**template, "mode": "0755"}}
+        played = play_here(place, {"hosts": "all", "gather_facts": False, "vars": variables, "tasks": [task]})
+        assert played.returncode == 0, played.stdout
+        self.program.write_text(self.program.read_text().replace(str(PERMIT), str(self.permit)))
+        must(*self.debian_start)
+
+    def guard(self, *, check_mode: bool = False) -> dict[str, Any]:
+        places = {"config_directory": self.config, "data_directory": self.postgres.data}
+        places |= {"permit": self.permit, "program": self.program}
+        return run_module("postgres_start_guard", {key: str(one) for key, one in places.items()}, check_mode=check_mode)
+
+    def must_reload(self, megabytes: int) -> None:
+        self.postgres.sql(f"ALTER SYSTEM SET work_mem = '{megabytes}MB'")
+        self.postgres.control("reload")
+        wait_until(lambda: self.postgres.sql("SHOW work_mem") == f"{megabytes}MB", 10, "the reload is in effect")
+
+
+@pytest.fixture(name="node")
+def _node() -> Iterator[Node]:
+    with scratch() as place:
+        yield Node(place)
+
+
+def test_it_comes_into_effect_without_a_restart_and_outlasts_a_crash(node: Node) -> None:
+    assert node.guard(check_mode=True)["fixed"] == node.guard()["fixed"] != []
+    assert node.guard()["changed"] is False
+    node.must_reload(5)
+    node.postgres.kill()
+    single = [BINARIES / "postgres", "--single", "-D", node.postgres.data, "postgres"]
+    for start in (node.debian_start, node.postgres.start_command, single):
+        assert as_postgres(*start).returncode != 0
+    assert node.postgres.log.read_text().count("only-the-cluster-manager-starts-PostgreSQL") == 2
+
+    must(node.program, "run", *single)
+    assert as_postgres(*node.debian_start).returncode != 0, "the permit is for one start"
+    must(node.program, "run", *node.debian_start)
+    node.must_reload(6)
+    node.postgres.control("stop")
+    assert as_postgres(*node.debian_start).returncode != 0
+
+
+def test_systemd_gets_the_permit_only_for_the_agent(node: Node) -> None:
+    node.guard()
+    node.postgres.control("stop")
+    request = node.config.with_name("start-request")
+    refused = as_postgres(node.program, "claim", request)
+    assert refused.returncode == 1
+    assert "pgha-start-permit run pg_ctlcluster 15 main start" in refused.stderr
+    request.touch()
+    must(node.program, "claim", request)
+    guard = StartGuard(node.config, node.postgres.data, node.permit)
+    assert guard.is_open() and not request.exists()
+    must(node.program, "settle")
+    assert not guard.is_open()
+
+
+def test_what_was_disabled_is_put_back_and_a_backup_starts_elsewhere(node: Node) -> None:
+    node.guard()
+    main = node.config / "postgresql.conf"
+    main.write_text(main.read_text().replace("include_if_exists", "#include_if_exists"))
+    node.permit.unlink()
+    assert len(node.guard()["fixed"]) == 2
+    backup = node.postgres.clone("backup")
+    node.postgres.control("stop")
+    # A host that is no node has no such file.
+    (node.config / NAME).unlink()
+    assert backup.start().sql("SELECT 1") == "1"
