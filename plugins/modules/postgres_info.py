@@ -81,9 +81,15 @@ postgres:
       description: The timeline that it writes or replays.
       type: int
     lsn:
-      description: How far it has written as a primary, received as a standby, or is known to have come when stopped.
+      description: Where its WAL ends. Where RV(postgres.wal) is null, it may go further.
       type: str
       sample: 16/B374D848
+    wal:
+      description:
+        - C(timeline), its C(history) and the C(end) of the WAL; null where the WAL cannot be read.
+        - Of a server that is no primary and does not stream also C(last_commit), if there is one after
+          C(searched_from).
+      type: dict
     receive_lsn:
       description: On a standby, how far it has received.
       type: str

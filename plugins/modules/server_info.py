@@ -127,6 +127,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unit import show
 from ansible_collections.pgha.cluster.plugins.module_utils.drbd import state as drbd
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state as pacemaker
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.synchronous_standby import last_synchronous_standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import ground
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info as postgres
 from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.gateway import SharedDisk
@@ -187,6 +188,8 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     else:
         observed = pacemaker.look(runner)
         found["crm"], cluster = pacemaker.described(observed), fence_look.by_pacemaker(observed)
+        if params["postgres"]:
+            found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
     # It answers over its socket also where it listens for no client.
     if found["postgres"].get("running") and which("ss"):
         found["unheard"] = unheard(runner, params["postgres"]["port"], found["addresses"])

@@ -6,8 +6,8 @@
 Pure. Two proofs are asked for. No other server can take a write: it answers and does not, or the cluster holds it for
 off (S1). And the server has every acknowledged commit: the resource agent's record says so, which it keeps in the
 cluster's configuration on all servers (C(LATEST): it was the last primary; C(STREAMING|SYNC): every commit waited for
-it), and the server's copy of it is no old one. Without the second proof a person has to accept by name that commits are
-lost.
+it), and the server's copy of it is no old one; or the WAL of all servers shows it (S8). Without the second proof a
+person has to accept by name that commits are lost.
 
 This module util is private to the collection.
 """
@@ -19,6 +19,16 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.advice import advice_of
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.newest import (
+    Copy,
+    copy_of,
+    divergence,
+    divergence_point,
+    lacks,
+    newest,
+    positions,
+    refutes_record,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import (
     Reason,
     Verdict,
@@ -54,6 +64,7 @@ class Server:
     :ivar age: how old the last commit or checkpoint is that it is known to have, in seconds; None when nobody knows.
     :ivar stack: who decides, and so by which command a person vouches for what he has seen.
     :ivar fenced_by_target: the one that takes over has it powered off first, by itself.
+    :ivar copy: its WAL; None when that cannot be read, and on a disk that moves.
     """
 
     name: str
@@ -68,6 +79,7 @@ class Server:
     held: str = ""
     replays: bool = False
     torn: bool = False
+    copy: Copy | None = None
 
     @property
     def complete(self) -> bool:
@@ -85,7 +97,9 @@ def server_of(found: Mapping[str, Any]) -> Server:
     postgres = found.get("postgres") or {}
     timeline, lsn = postgres.get("timeline"), postgres.get("lsn")
     attributes, stack = found.get("attributes") or {}, str(found.get("stack") or "pacemaker")
+    recorded = attributes.get(RECORD) in COMPLETE and is_current(attributes, stack)
     return Server(
+        copy=None if stack == "drbd" else copy_of(str(found["name"]), postgres, recorded=recorded),
         name=str(found["name"]),
         role=str(postgres.get("role") or ""),
         member=str(found.get("member") or "unknown"),
@@ -139,12 +153,49 @@ def _lost_seconds(target: Server, ahead: Server | None) -> str:
     return said
 
 
+def _loss(target: Server, accepted: str, message: str, advice: str) -> Reason:
+    if accepted == target.name:
+        return safe("loss_accepted", f"{message} That was accepted.")
+    return unsafe("may_lose_commits", f"{message} {advice}")
+
+
+def _by_wal(target: Server, mine: Copy, others: Sequence[Server], accepted: str) -> Reason | None:
+    """Judge by the WAL of the servers that answer; None where the record has to decide."""
+    theirs = [one.copy for one in others if one.copy]
+    copies, unread = [mine, *theirs], [one.name for one in others if not one.copy]
+    ahead = [one for one in theirs if (refutes_record if target.complete else lacks)(mine, one)]
+    may_lack = f"{target.name} may lack acknowledged commits"
+    if ahead:
+        best = newest(copies)
+        if best is None:
+            advice = 'Decide whose commits to keep: docs/runbooks/failover.md, "The nodes have diverged".'
+            return _loss(target, accepted, f"{may_lack}: {divergence(copies)}.", advice)
+        more = best.wal.end.value - divergence_point(mine, best).value
+        message = f"{may_lack}: {positions(copies)}, so {target.name} has {more} bytes less of the WAL of {best.name}."
+        among = " of those that could be read" if unread else ""
+        return _loss(target, accepted, message, f"{best.name} has the newest data{among}: -e pgha_target={best.name}.")
+    if target.complete or not theirs:
+        return None
+    if not unread:
+        return safe("has_newest_data", f"{target.name} has the newest data: {positions(copies)}.")
+    names = " and ".join(unread)
+    message = f"{may_lack}: {positions(copies)}, and the WAL of {names} cannot be read{_lost_seconds(target, None)}."
+    return _loss(target, accepted, message, f"Rather bring back {names}, if its data still exists.")
+
+
 def _data(target: Server, others: Sequence[Server], accepted: str) -> Reason:
+    if target.copy and (reason := _by_wal(target, target.copy, others, accepted)):
+        return reason
     if target.complete:
         return safe("has_every_commit", f"{target.name} has every acknowledged commit ({target.record}).")
     ahead = max((one for one in others if one.position), key=lambda one: one.position or (0, Lsn(0)), default=None)
     seen = "how many nobody can say, as no other server's data can be read"
-    if ahead is not None and ahead.position and target.position:
+    advice = "Rather bring back the server that has them."
+    if ahead is not None and ahead.position and target.position and ahead.position < target.position:
+        seen = f"{ahead.name} is at {ahead.position[1]} or later on timeline {ahead.position[0]}, and {target.name} at "
+        seen += f"{target.position[1]} or later on timeline {target.position[0]}"
+        advice = "Which server has the newest data is not known."
+    elif ahead is not None and ahead.position and target.position:
         lost = max(ahead.position[1].value - target.position[1].value, 0)
         # The control data of a server that crashed tell of its last checkpoint only.
         seen = (
@@ -158,9 +209,7 @@ def _data(target: Server, others: Sequence[Server], accepted: str) -> Reason:
         f"{target.name} may lack acknowledged commits (its data is recorded as {target.record or 'nothing'}{since}): "
         f"{seen}{_lost_seconds(target, ahead)}."
     )
-    if accepted == target.name:
-        return safe("loss_accepted", f"{message} That was accepted.")
-    return unsafe("may_lose_commits", f"{message} Rather bring back the server that has them.")
+    return _loss(target, accepted, message, advice)
 
 
 def failover_verdict(servers: Sequence[Server], target: str, accepted: str, *, quorum: bool) -> Verdict:

@@ -31,6 +31,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import 
     membership,
     witness,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.recovery_advice import advise, last_step
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.standing import (
     judge_held,
     judge_settings,
@@ -257,11 +258,15 @@ def status(servers: Sequence[Seen], expected: Expected) -> dict[str, Any]:
     judge_disks(report, servers, expected)
     verdicts = _judge_fencing(report, servers, expected, view)
     holders = judge_addresses(report, servers, expected)
+    advise(report, servers, expected, view, primary)
+    state = _state(report, servers, expected, primary, waits)
+    if state == "down" and not report.steps:
+        report.steps.append(last_step(expected))
     return {
         "cluster": expected.cluster,
         "stack": expected.stack,
         "mode": expected.mode,
-        "state": _state(report, servers, expected, primary, waits),
+        "state": state,
         "primary": primary or None,
         "redundant": redundant,
         "quorum": bool(view.get("with_quorum")),

@@ -15,12 +15,13 @@ from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, gateway, wal_extent
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
     HALF_REWOUND,
     REPLAYS,
     SOME_COMMITS,
     Control,
+    Lsn,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.room import room
 
@@ -38,9 +39,10 @@ SELECT pg_is_in_recovery() AS in_recovery,
        pg_last_wal_receive_lsn()::text AS receive_lsn,
        pg_last_wal_replay_lsn()::text AS replay_lsn,
        CASE WHEN receiver.status IS DISTINCT FROM 'streaming' THEN NULL
-            WHEN pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn() THEN 0
+            WHEN pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn() THEN 0
             ELSE extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) END::float8 AS lag_seconds,
-       pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())::bigint AS replay_lag_bytes,
+       pg_wal_lsn_diff(pg_last_wal_receive_lsn(), least(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()))::bigint
+           AS replay_lag_bytes,
        CASE WHEN pg_is_in_recovery()
             THEN extract(epoch FROM clock_timestamp()
                                     - greatest(pg_last_xact_replay_timestamp(), checkpoint.checkpoint_time))
@@ -132,6 +134,7 @@ def stopped(control: Control | None, version: int | None, *, exists: bool) -> di
         "version": version,
         "timeline": control.reached_timeline if control else None,
         "lsn": str(max(control.checkpoint_lsn, control.min_recovery_end)) if control else None,
+        "wal": None,
         "receive_lsn": None,
         "replay_lsn": None,
         "lag_bytes": None,
@@ -162,6 +165,8 @@ def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dic
     """Describe a server that answers."""
     (row,), replicas, slots, rows, (pending,) = answers
     standby = row["in_recovery"]
+    # A WAL receiver that starts reports the beginning of its segment, until the primary has sent more.
+    received = row["receive_lsn"] and max(filter(None, (row["receive_lsn"], row["replay_lsn"])), key=Lsn.parse)
     settings = {one["name"]: one["setting"] for one in rows}
     return {
         "running": True,
@@ -171,8 +176,9 @@ def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dic
         "system_identifier": row["system_identifier"],
         "version": row["version"],
         "timeline": row["recovery_timeline"] if standby else int(row["wal_file"][:8], 16),
-        "lsn": row["write_lsn"] or row["receive_lsn"] or row["replay_lsn"],
-        "receive_lsn": row["receive_lsn"] if standby else None,
+        "lsn": row["write_lsn"] or received or row["replay_lsn"],
+        "wal": None,
+        "receive_lsn": received if standby else None,
         "replay_lsn": row["replay_lsn"] if standby else None,
         "lag_bytes": row["replay_lag_bytes"] if standby else None,
         "lag_seconds": row["lag_seconds"] if standby else None,
@@ -200,6 +206,20 @@ def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dic
     }
 
 
+def _with_wal(
+    found: dict[str, Any], data_directory: Path, bin_directory: Path, control: Control | None, runner: Runner
+) -> dict[str, Any]:
+    """Add the true end of the WAL. Only a primary and a standby that streams know it themselves."""
+    primary = found["role"] == "primary"
+    if (primary or found["streaming"]) and found["lsn"]:
+        wal = wal_extent.unsearched(data_directory, found["timeline"], Lsn.parse(found["lsn"]), wrote=primary)
+    else:
+        wal = wal_extent.read(data_directory, bin_directory, control, runner) if control else None
+    if wal is None or (found["replay_lsn"] and wal.end < Lsn.parse(found["replay_lsn"])):
+        return found
+    return {**found, "timeline": wal.history.timeline, "lsn": str(wal.end), "wal": wal.as_result()}
+
+
 def observe(
     data_directory: Path,
     bin_directory: Path,
@@ -225,14 +245,15 @@ def observe(
     pid = files.postmaster_pid(data_directory)
     if pid is None:
         holder = files.holder([Path(socket_directory), COMPILED], port)
-        return {**without, "elsewhere": str(holder or "")}
+        return _with_wal({**without, "elsewhere": str(holder or "")}, data_directory, bin_directory, control, runner)
     place = {"host": socket_directory, "port": port, "owner": owner} | ({"user": owner} if owner else {})
     try:
         answers = gateway.query(place, [SERVER, REPLICAS, SLOTS, SETTINGS, PENDING], LOOK_SECONDS)
     except PghaError as silent:
         said = REPLAYS if files.replays(data_directory) else (silent.said or silent.message).strip()
-        return {**without, "running": True, "role": "not answering", "problem": said}
-    found = running(control, answers)
+        without |= {"running": True, "role": "not answering", "problem": said}
+        return _with_wal(without, data_directory, bin_directory, control, runner)
+    found = _with_wal(running(control, answers), data_directory, bin_directory, control, runner)
     waits = found["restart_pending"] + files.outdated(pid)
     return {**found, **seen, "restart_pending": waits}
 

@@ -1,0 +1,131 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The end of the WAL and the newest node, on real data directories that crashed, were promoted and diverged."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.newest import copy_of, newest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_extent import Extent
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.scratch_postgres import BINARIES, Instance, scratch
+
+Pair = tuple[Instance, Instance]
+FLUSHED = "SELECT pg_current_wal_flush_lsn()"
+
+
+def seen(instance: Instance) -> dict[str, Any]:
+    return info.observe(instance.data, BINARIES, str(instance.data), 5432, owner="")
+
+
+def named(*instances: Instance, recorded: str = "") -> str | None:
+    copies = [copy_of(one.data.name, seen(one), recorded=one.data.name == recorded) for one in instances]
+    assert all(copies)
+    best = newest([one for one in copies if one])
+    return best.name if best else None
+
+
+def write(primary: Instance, rows: int = 1) -> Lsn:
+    primary.sql(f"INSERT INTO t SELECT generate_series(1, {rows})")
+    return Lsn.parse(primary.sql(FLUSHED))
+
+
+def catch_up(standby: Instance, lsn: Lsn) -> None:
+    wait_until(lambda: Lsn.parse(standby.sql("SELECT pg_last_wal_replay_lsn()")) >= lsn, 30, "the standby has it")
+
+
+@pytest.fixture(name="pair")
+def _pair() -> Iterator[Pair]:
+    with scratch() as place:
+        n1 = Instance(place / "n1").create().start()
+        n1.sql("CREATE TABLE t (n int); CREATE ROLE root SUPERUSER LOGIN")
+        n2 = n1.clone("n2").start()
+        catch_up(n2, write(n1))
+        yield n1, n2
+
+
+def test_a_crashed_primary_goes_further_than_its_checkpoint(pair: Pair) -> None:
+    n1, n2 = pair
+    n2.control("stop")
+    written = write(n1, 60000)
+    n1.kill()
+    found = seen(n1)
+    assert Lsn.parse(found["control"]["checkpoint_lsn"]).value < written.value - 2**21
+    assert written.value <= Lsn.parse(found["lsn"]).value < written.value + 1000
+    assert named(n1, n2) == "n1"
+
+
+def test_the_last_commit_is_found_some_segments_back(pair: Pair) -> None:
+    n1, _n2 = pair
+    written = write(n1)
+    n1.sql("BEGIN; INSERT INTO t SELECT generate_series(1, 60000); ROLLBACK")
+    n1.control("stop")
+    wal = Extent.of(seen(n1)["wal"])
+    assert wal and wal.last_commit
+    assert written.value - 1000 < wal.last_commit.value < written.value < wal.end.value - 2**21
+
+
+def test_a_restarted_standby_is_not_at_the_start_of_its_segment(pair: Pair) -> None:
+    n1, n2 = pair
+    catch_up(n2, written := write(n1))
+    n1.kill()
+    n2.control("restart", "-l", str(n2.log))
+    wait_until(lambda: n2.sql("SELECT pg_last_wal_receive_lsn()"), 30, "it has tried to stream")
+    assert Lsn.parse(n2.sql("SELECT pg_last_wal_receive_lsn()")) < written
+    found = seen(n2)
+    assert Lsn.parse(found["lsn"]) >= written
+    assert found["lag_bytes"] == 0
+
+
+def test_more_wal_on_a_timeline_that_was_left_is_not_newer(pair: Pair) -> None:
+    n1, n2 = pair
+    n1.kill()
+    n2.control("promote")
+    write(n2)
+    n2.kill()
+    assert (seen(n2)["timeline"], named(n1, n2)) == (2, "n2")
+    # The old primary runs again, and commits nothing.
+    n1.start().sql("BEGIN; INSERT INTO t SELECT generate_series(1, 20000); ROLLBACK")
+    n1.control("stop")
+    assert Lsn.parse(seen(n1)["lsn"]) > Lsn.parse(seen(n2)["lsn"])
+    assert named(n1, n2) == "n2"
+    # Both as standbys, as a cluster manager leaves them. The old primary has the other's history file.
+    (n1.data / "pg_wal/00000002.history").write_bytes((n2.data / "pg_wal/00000002.history").read_bytes())
+    (n2.data / "standby.signal").touch()
+    n2.start()
+    assert (seen(n1)["timeline"], named(n1, n2)) == (1, "n2")
+    write(n1.start())
+    n1.kill()
+    assert named(n1, n2) is named(n1, n2, recorded="n2") is None
+
+
+def test_commits_that_waited_for_the_promoted_standby_do_not_count(pair: Pair) -> None:
+    n1, n2 = pair
+    n2.control("stop")
+    write(n1)
+    n1.kill()
+    n2.start().control("promote")
+    write(n2)
+    n2.kill()
+    assert named(n1, n2) is None
+    assert named(n1, n2, recorded="n2") == "n2"
+
+
+def test_two_promotions_to_the_same_number_have_diverged(pair: Pair) -> None:
+    n1, n2 = pair
+    n3 = n1.clone("n3").start()
+    n1.control("stop")
+    for one, rows in ((n2, 1), (n3, 100)):
+        one.control("promote")
+        write(one, rows)
+        one.control("stop")
+        (one.data / "standby.signal").touch()
+        one.start().control("stop")
+    assert seen(n2)["wal"]["history"] == seen(n3)["wal"]["history"]
+    assert named(n2, n3) is None
