@@ -90,6 +90,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
 from ansible_collections.pgha.cluster.plugins.module_utils.common.deployed import differences, traces
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import session
 
 
 def _read(path: Path) -> dict[str, Any]:
@@ -104,7 +105,8 @@ def _read(path: Path) -> dict[str, Any]:
 def work(params: dict[str, Any], runner: Runner, *, check: bool) -> dict[str, Any]:
     """Compare, and write."""
     path = Path(params["path"])
-    now = {"asked": params["asked"], "at": time.time(), "traces": traces(runner, params["trees"], params["port"])}
+    found = traces(runner, params["trees"], params["port"], session.options(session.pinned(superuser=True)))
+    now = {"asked": params["asked"], "at": time.time(), "traces": found}
     found = differences(_read(path), now)
     if params["state"] == "recorded" and found and not check:
         draft = path.with_name(f"{path.name}.new")

@@ -10,6 +10,8 @@ on is read from root's files and never from its caller. Whatever concerns Postgr
 - ``follow``: make a stopped server follow the other one when it is started.
 - ``kill``: end every process that works in the data directory.
 - ``way``: end the readers that a promotion would have to wait for.
+- ``expedite``: see to it that no client holds up the shutdown of a switchover, which is about to begin.
+- ``sync on``, ``sync off``: set or reset ``synchronous_standby_names`` where ``ALTER SYSTEM`` is disabled.
 - ``fence off``, ``fence on``, ``fence status``: the other server's power. ``off`` ends well only when every device of a
   level says that the power is off.
 - ``fence ask``: whether all these devices answer. Changes nothing.
@@ -38,9 +40,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import wait_until
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gateway as fencing
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import addressed
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, shutdown
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import WAY
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import WAY, senders
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import State
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.place import mark_standby
 
@@ -57,6 +59,10 @@ ASK_CALMLY_SECONDS = 10.0
 """The same while nobody waits."""
 MERCY_SECONDS = 2.0
 END_SECONDS = 10.0
+ARCHIVER_SECONDS = 1.5
+"""For the archiver in a switchover: the other server is promoted only when nothing of PostgreSQL runs here."""
+BEGIN_SECONDS = 30.0
+"""From the checkpoint of a switchover to its shutdown."""
 
 
 def follow(config: Mapping[str, Any]) -> None:
@@ -126,6 +132,31 @@ def way(config: Mapping[str, Any]) -> None:
     place = {"host": config["socket_directory"], "port": config["port"], "user": OWNER}
     with contextlib.closing(Session(**place, application_name="pgha-agent-hand")) as session:
         session.ask(WAY)
+
+
+def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
+    """Start what attends to the coming shutdown, as PostgreSQL's user.
+
+    In a unit of its own: it may run archive_command, which must not see the agent's private /tmp.
+    """
+    place = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
+    with contextlib.closing(Session(**place, application_name="pgha-agent-hand")) as session:
+        spared, first = senders(session, str(config["peer"]))
+    if not spared:
+        return
+    call = ["systemd-run", "--quiet", "--collect", f"--uid={OWNER}", "--property=SyslogIdentifier=pgha-shutdown"]
+    call += [sys.executable, "-IS", shutdown.__file__, str(config["data_directory"]), "--archive-rest"]
+    call += [f"--archiver-seconds={ARCHIVER_SECONDS}", f"--begins-within={BEGIN_SECONDS}"]
+    done = runner([*call, "--spare", *map(str, spared), "--first", *map(str, first)], timeout=END_SECONDS)
+    if done.rc != 0:
+        raise PghaError("systemd-run failed.", ran=call, said=done.stderr)
+
+
+def set_synchronous(config: Mapping[str, Any], *, on: bool) -> None:
+    """Write what ALTER SYSTEM would. Only with allow_alter_system off, where PostgreSQL does not write this file."""
+    data, name = Path(config["data_directory"]), "synchronous_standby_names"
+    line = f"{name} = '\"{config['peer']}\"'\n" if on else ""
+    auto_conf.replace(data, auto_conf.without(auto_conf.read(data), lambda found: found == name) + line)
 
 
 @dataclass(frozen=True)
@@ -249,6 +280,13 @@ def work(words: Sequence[str]) -> str:
             must_answer(levels)
         else:
             fence(levels, words[1])
+        return ""
+    if list(words) == ["expedite"]:
+        expedite(config)
+        return ""
+    if list(words) in (["sync", "on"], ["sync", "off"]):
+        become(OWNER)
+        set_synchronous(config, on=words[1] == "on")
         return ""
     if list(words) not in (["control"], ["follow"], ["kill"], ["way"]):
         raise PghaError("The hand does not know that word.", said=" ".join(words))

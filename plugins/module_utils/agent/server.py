@@ -18,7 +18,7 @@ from typing import Protocol
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.look import InForce, Waiting, names_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Observation, Postgres
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.processes import Processes
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.sessions import HAND, HAND_SECONDS, Connect
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.sessions import HAND, HAND_SECONDS, Connect, code_of
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, Runner
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import look_until
@@ -42,6 +42,8 @@ PROMOTE_SECONDS = 60.0
 NAMES = "SELECT current_setting('synchronous_standby_names')"
 RELOAD = "SELECT pg_reload_conf()"
 RESET = "ALTER SYSTEM RESET synchronous_standby_names"
+ALTER_SYSTEM_DISABLED = "0A000"
+"""The SQLSTATE of ALTER SYSTEM with allow_alter_system = off."""
 RECOVERING = "SELECT pg_is_in_recovery()"
 PROMOTE = f"SELECT pg_promote(false), {BLOCKED}"
 POSITION = "SELECT (pg_current_wal_lsn() - '0/0')::bigint"
@@ -226,10 +228,15 @@ class Effect:
         """Let PostgreSQL's setting be this, and see that it has been read."""
         with self._server.session() as session:
             self._go_on()
-            if not names:
-                session.ask(RESET)
-            elif session.ask(NAMES)[0][0] != names:
-                session.ask("ALTER SYSTEM SET synchronous_standby_names = %s", (names,))
+            try:
+                if not names:
+                    session.ask(RESET)
+                elif session.ask(NAMES)[0][0] != names:
+                    session.ask("ALTER SYSTEM SET synchronous_standby_names = %s", (names,))
+            except PghaError as refused:
+                if code_of(refused) != ALTER_SYSTEM_DISABLED:
+                    raise
+                self._server.hand("sync", "on" if names else "off")
             session.ask(RELOAD)
         # A session is forked from the postmaster: one that shows the value is younger than the postmaster's word to all
         # others to read it again.

@@ -118,12 +118,14 @@ def _setup(text: str) -> dict[str, str]:
     return found
 
 
-def traces(runner: Runner, trees: Iterable[str], port: int) -> dict[str, str]:
+def traces(runner: Runner, trees: Iterable[str], port: int, session_options: str = "") -> dict[str, str]:
     """Return what can be seen of a deploy on this server, by names for a person.
 
     :param port: of PostgreSQL, which is asked for the rights of the cluster's own roles.
+    :param session_options: PGOPTIONS for that query.
     """
-    psql = ("runuser", "-u", "postgres", "--", "psql", "-XqAtp", str(port), "-v", "ON_ERROR_STOP=1", "postgres")
+    as_postgres = ("runuser", "-u", "postgres", "--", "env", f"PGOPTIONS={session_options}")
+    psql = (*as_postgres, "psql", "-XqAtp", str(port), "-v", "ON_ERROR_STOP=1", "postgres")
     rights = _answer(runner, psql, RIGHTS)
     return {
         **files(trees),

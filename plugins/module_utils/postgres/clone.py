@@ -33,6 +33,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.files import backup, beside, record
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import copy_options
 
 TABLESPACE_COPY = "pgha-clone"
 STOP_SECONDS = 10
@@ -71,7 +72,8 @@ def conninfo(parameters: Mapping[str, Any]) -> str:
 def _whom(options: CloneOptions) -> str:
     """Return how the copy is told whom to connect to, and as what."""
     # The name keeps a copy from being taken for the standby of that server: see the plan's refusal of "*".
-    return f"--dbname={conninfo({**options.connection, 'application_name': 'pgha_clone'})}"
+    parameters = {**options.connection, "application_name": "pgha_clone", "options": copy_options()}
+    return f"--dbname={conninfo(parameters)}"
 
 
 def _environment(password: str | None) -> dict[str, str]:

@@ -14,14 +14,16 @@ import pwd
 import select
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, Position
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import options, pinned
 
+SUPERUSER = "postgres"
 CONNECT_SECONDS = 3
 ANSWER_SECONDS = 5.0
 PATIENT_SECONDS = 30.0
@@ -96,8 +98,32 @@ def _limited(seconds: float) -> Iterator[None]:
         _limits.deadline, _limits.seconds = before
 
 
+def _connect(parameters: dict[str, Any], unpinned: Collection[str] = ()) -> Any:
+    """Open a connection in autocommit, with the pinned settings; the caller's own ``options`` outrank those.
+
+    :param unpinned: settings of which the caller wants to read the server's value.
+    """
+    superuser = parameters.get("user") == SUPERUSER
+    early = pinned(superuser=superuser)
+    own = options({name: value for name, value in early.items() if name not in unpinned})
+    opened = _driver().connect(**{**KEEPALIVE, **parameters, "options": f"{own} {parameters.get('options', '')}"})
+    if "connection_factory" in parameters:
+        # Physical replication runs no transaction.
+        return opened
+    try:
+        opened.set_session(autocommit=True)
+        # Only now is the version known.
+        late = pinned(opened.server_version // 10000, superuser=superuser).items() - early.items()
+        if late:
+            opened.cursor().execute("; ".join(f"SET {name} = '{value}'" for name, value in sorted(late)))
+    except BaseException:
+        opened.close()
+        raise
+    return opened
+
+
 @contextlib.contextmanager
-def connection(seconds: float, *, owner: str = "", **parameters: Any) -> Iterator[Any]:
+def connection(seconds: float, *, owner: str = "", unpinned: Collection[str] = (), **parameters: Any) -> Iterator[Any]:
     """Open a connection that gives up: a frozen server holds a client that has no timeout of its own.
 
     :param seconds: how long it may take, with all that is asked over it.
@@ -108,7 +134,7 @@ def connection(seconds: float, *, owner: str = "", **parameters: Any) -> Iterato
     try:
         with _limited(seconds):
             with acting_as(owner):
-                opened = driver.connect(**KEEPALIVE, **parameters)
+                opened = _connect(parameters, unpinned)
             yield opened
     except driver.OperationalError as refused:
         text = "PostgreSQL cannot be reached." if opened is None else "PostgreSQL did not answer a question."
@@ -130,8 +156,10 @@ class Session:
     def __init__(self, *, owner: str = "", patience: float = ANSWER_SECONDS, **parameters: Any) -> None:
         self._driver = _driver()
         with acting_as(owner), self._answering(patience):
-            self._opened = self._driver.connect(**{"dbname": "postgres", **KEEPALIVE, **parameters})
-            self._opened.set_session(autocommit=True)
+            self._opened = self._open({"dbname": "postgres", **parameters})
+
+    def _open(self, parameters: dict[str, Any]) -> Any:
+        return _connect(parameters)
 
     @contextlib.contextmanager
     def _answering(self, seconds: float) -> Iterator[None]:
@@ -155,6 +183,15 @@ class Session:
     def close(self) -> None:
         """End the connection."""
         self._opened.close()
+
+
+class PoolerConsole(Session):
+    """A connection to PgBouncer's admin console, which has no settings to pin and rejects startup options."""
+
+    def _open(self, parameters: dict[str, Any]) -> Any:
+        opened = self._driver.connect(**{**KEEPALIVE, **parameters})
+        opened.set_session(autocommit=True)
+        return opened
 
 
 @contextlib.contextmanager
@@ -216,10 +253,10 @@ def source(parameters: dict[str, Any], catalog_user: str = "", slot: str = "") -
 
 def query(parameters: dict[str, Any], statements: list[str], seconds: float) -> list[list[dict[str, Any]]]:
     """Ask a server over one connection, within so many seconds; for each statement its rows, as dictionaries."""
-    options = f"-c statement_timeout={seconds * 1000:.0f}"
-    with connection(seconds, dbname="postgres", options=options, **parameters) as opened:
-        # Not read only: the session would see its own default_transaction_read_only and not the server's.
-        opened.set_session(autocommit=True)
+    limit = options({"statement_timeout": f"{seconds * 1000:.0f}"})
+    # These statements only read, and one of them reports whether the server's transactions are read-only.
+    unpinned = ("default_transaction_read_only",)
+    with connection(seconds, dbname="postgres", options=limit, unpinned=unpinned, **parameters) as opened:
         cursor = opened.cursor(cursor_factory=_driver().extras.RealDictCursor)
         answers = []
         for statement in statements:

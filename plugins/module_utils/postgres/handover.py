@@ -18,7 +18,7 @@ import os
 import re
 import signal
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -27,6 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import wait_until
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.shutdown import Shutdown
 
 APPLICATION = "pgha switchover"
 INFORMED = f"{APPLICATION}, left behind"
@@ -37,6 +38,9 @@ FAR_BYTES = 16 * 1024 * 1024
 MUCH_BYTES = 4 * FAR_BYTES
 """A standby that has written more than this and not replayed it takes writes only seconds after its promotion."""
 
+ARCHIVER_SECONDS = 20.0
+"""For the old primary's archiver. The standby is promoted meanwhile, and waits 30 seconds for this server to end."""
+SENDERS = "SELECT pid, application_name, flush_lsn IS NULL FROM pg_stat_replication"
 STANDING = """
 SELECT pg_is_in_recovery(), state, sync_state, pg_wal_lsn_diff(pg_current_wal_lsn(), flush_lsn)::bigint,
        pg_wal_lsn_diff(flush_lsn, replay_lsn)::bigint
@@ -63,9 +67,12 @@ They may do that for max_standby_streaming_delay, 30 seconds (PostgreSQL's docum
 and until all is replayed nobody takes writes.
 """
 WAY = f"""SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
+WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()
 AND NOT starts_with(application_name, 'pgha') AND {BLOCKED}"""
-"""Ends them: all, as PostgreSQL does not say whom the log waits for. Not what watches a promotion."""
+"""Ends them: all, as PostgreSQL does not say whom the log waits for. Not what watches a promotion.
+
+With track_activities off a session's state is ``disabled``, and its transaction is not shown.
+"""
 PROMOTE = f"SELECT pg_promote(false), ({WAY})"
 RECORD = re.compile(r"^rmgr: XLOG .*, lsn: ([0-9A-F]+/[0-9A-F]+), .* desc: CHECKPOINT_SHUTDOWN ")
 
@@ -94,6 +101,13 @@ def complaint(row: Any, standby: str, mode: str) -> str:
     return ""
 
 
+def senders(session: Asks, standby: str) -> tuple[list[int], list[int]]:
+    """Return the WAL senders of a standby, and those of other clients that have never confirmed anything."""
+    rows = session.ask(SENDERS)
+    spared = [pid for pid, name, _silent in rows if name == standby]
+    return spared, [pid for pid, name, silent in rows if silent and name != standby]
+
+
 @dataclass
 class Giver:
     """The primary that hands over.
@@ -107,6 +121,7 @@ class Giver:
     standby: str
     mode: str
     data_directory: Path
+    _shutdown: Shutdown | None = field(default=None, init=False)
 
     def check(self) -> None:
         """Derive anew that the standby may take over."""
@@ -129,10 +144,13 @@ class Giver:
         pid = files.postmaster_pid(self.data_directory)
         if pid is None:
             raise PghaError("PostgreSQL does not run here any more.", next_step="run the status playbook")
+        self._shutdown = Shutdown(self.data_directory, *senders(self.local, self.standby), ARCHIVER_SECONDS)
         os.kill(pid, signal.SIGINT)
 
     def has_stopped(self) -> bool:
-        """Return whether nothing of PostgreSQL runs here any more; its archiver may take its time."""
+        """Return whether nothing of PostgreSQL runs here any more, and end what holds the shutdown up."""
+        if self._shutdown is not None:
+            self._shutdown.step()
         return files.postmaster_pid(self.data_directory) is None
 
     def standby_is_promoted(self, informed: bool) -> bool:

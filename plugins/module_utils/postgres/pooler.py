@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import PoolerConsole
 
 CONSOLE = "pgbouncer"
 WITHOUT = "without pausing it: -e '{\"pgha_poolers\": []}'"
@@ -42,7 +42,7 @@ class Poolers:
     """
 
     logins: Sequence[Mapping[str, Any]]
-    connect: Callable[..., Asks] = Session
+    connect: Callable[..., Asks] = PoolerConsole
 
     @contextmanager
     def _console(self, login: Mapping[str, Any]) -> Iterator[Asks]:

@@ -34,6 +34,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.place import mark_standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import copy_options
 
 ALL_WAL = 2**31 - 1
 """For wal_keep_size, in megabytes: the greatest value there is."""
@@ -91,6 +92,7 @@ class Rewinder:
 
     def _argv(self, *more: str) -> list[str]:
         parameters = {**gateway.KEEPALIVE, **self.login, "dbname": "postgres", "application_name": "pgha_rewind"}
+        parameters["options"] = copy_options()
         parameters.pop("password", None)
         return [
             str(self.binaries / "pg_rewind"),

@@ -14,6 +14,8 @@
     login_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
 - name: Let it read statistics and ask for checkpoints
   community.postgresql.postgresql_membership:
@@ -24,6 +26,8 @@
     login_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
 - name: Let it promote, and reload the settings
   community.postgresql.postgresql_privs:
@@ -37,6 +41,8 @@
     login_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
 - name: Let it decide for whom commits wait
   community.postgresql.postgresql_privs:
@@ -49,6 +55,8 @@
     login_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
 - name: Make the agent's database
   ansible.builtin.include_tasks: heartbeat.yml

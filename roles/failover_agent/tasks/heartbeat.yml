@@ -9,6 +9,8 @@
     maintenance_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
   register: __failover_agent_database_made
 
 - name: See which tables it holds
@@ -19,6 +21,8 @@
     login_db: "{{ __failover_agent_database }}"
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
   register: __failover_agent_tables
   when: not (ansible_check_mode and __failover_agent_database_made is changed)
 
@@ -31,6 +35,8 @@
     login_db: "{{ __failover_agent_database }}"
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
   vars:
     __failover_agent_sql: "{{ lookup('ansible.builtin.file', 'pgha.sql') }}"
   when: __failover_agent_tables is skipped or __failover_agent_tables.query_result[0].made_by != __failover_agent_sql | hash('sha256')

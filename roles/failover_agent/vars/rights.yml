@@ -15,6 +15,9 @@ __failover_agent_sudo_commands:
   - /usr/lib/pgha/pgha-agent-hand follow
   - /usr/lib/pgha/pgha-agent-hand kill
   - /usr/lib/pgha/pgha-agent-hand way
+  - /usr/lib/pgha/pgha-agent-hand expedite
+  - /usr/lib/pgha/pgha-agent-hand sync on
+  - /usr/lib/pgha/pgha-agent-hand sync off
   - /usr/lib/pgha/pgha-agent-hand fence off
   - /usr/lib/pgha/pgha-agent-hand fence on
   - /usr/lib/pgha/pgha-agent-hand fence status

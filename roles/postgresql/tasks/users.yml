@@ -12,12 +12,8 @@
   become: true
   become_user: postgres
   environment:
-    # The password is a part of the statement. All but the first keep PostgreSQL from writing that down, in its log or in the
-    # statistics of statements, whatever else this database logs. An error is still logged, without its statement.
-    PGOPTIONS: >-
-      -c password_encryption=scram-sha-256
-      -c log_statement=none -c log_min_duration_statement=-1 -c log_min_duration_sample=-1 -c log_transaction_sample_rate=0
-      -c log_min_error_statement=panic -c pg_stat_statements.track_utility=off
+    # The password is a part of the statement, which must not be logged. An error is still logged, without its statement.
+    PGOPTIONS: "{{ postgresql_version | pgha.cluster.session_options(password=true) }}"
   loop:
     - {name: "{{ postgresql_replication_user }}", password: "{{ postgresql_replication_password }}", flags: "LOGIN,REPLICATION"}
     - {name: "{{ postgresql_rewind_user }}", password: "{{ postgresql_rewind_password }}", flags: LOGIN}
@@ -43,6 +39,8 @@
     login_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | pgha.cluster.session_options }}"
   register: __postgresql_rights
 
 # A server that was promoted a moment ago tells pg_rewind of its old timeline until its first checkpoint. The functions are what pg_rewind needs
@@ -57,4 +55,6 @@
     login_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | pgha.cluster.session_options }}"
   when: not __postgresql_rights.query_result[0].all

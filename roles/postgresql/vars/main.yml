@@ -15,6 +15,10 @@ __postgresql_archive:
   archive_command: ""
   basic_archive.archive_directory: "{{ postgresql_archive_directory }}"
 
+# PGOPTIONS of the cluster's own scripts: as postgres, and as a role that is no superuser.
+__postgresql_session: "{{ postgresql_version | pgha.cluster.session_options }}"
+__postgresql_unprivileged_session: "{{ postgresql_version | pgha.cluster.session_options(superuser=false) }}"
+
 __postgresql_try: /usr/local/sbin/pgha-try
 
 # What stands in the directory of its configuration, beside the settings and the server's own certificate.

@@ -18,6 +18,10 @@
   pgha.cluster.place:
     files:
       - {path: /usr/lib/ocf/resource.d/pgha, state: directory, mode: "0755"}
+      # Before the resource agent, whose running monitor calls it.
+      - path: "{{ __stack_drbd_psql }}"
+        mode: "0755"
+        content: "{{ lookup('ansible.builtin.template', 'pgha-psql.j2') }}"
       - path: /usr/lib/ocf/resource.d/pgha/pgsql
         mode: "0755"
         content: "{{ lookup('ansible.builtin.file', 'pgsql', rstrip=false) }}"

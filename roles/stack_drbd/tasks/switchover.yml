@@ -18,6 +18,8 @@
         argv: [psql, --no-psqlrc, --quiet, --port, "{{ postgresql_port }}", --dbname, postgres, --command, CHECKPOINT, --command, CHECKPOINT]
       become: true
       become_user: postgres
+      environment:
+        PGOPTIONS: "{{ postgresql_version | pgha.cluster.session_options }}"
       changed_when: true
       when: inventory_hostname == pgha_switchover.primary and not ansible_check_mode
 

@@ -19,6 +19,8 @@ __stack_drbd_runs_unit: "{{ 'application' in pgha_data_plan.resources }}"
 # Its name, while it knows no data: only then it asks whose they are that it finds.
 __stack_drbd_new_cluster: "{{ __stack_drbd_input_cluster_name if pgha_data_plan.first else '' }}"
 __stack_drbd_pg_ctl: /usr/local/sbin/pgha-pg-ctl
+# As files/pgsql calls it.
+__stack_drbd_psql: /usr/local/sbin/pgha-psql
 __stack_drbd_reserved: "{{ fencing_primitives | selectattr('unfences') | list | length > 0 }}"
 # A member that cannot put its key on the disk keeps the cluster from starting anything, on the healthy server too. A read
 # past the cache, as sg_persist ends with success where the way to the disk has just broken.
@@ -26,7 +28,7 @@ __stack_drbd_waits_for: >-
   {{ 'dd iflag=direct bs=4096 count=1 status=none if=' ~ __stack_drbd_device if __stack_drbd_reserved | bool else '' }}
 # What a stop would have to write, while clients go on, as with the stack pacemaker.
 __stack_drbd_before_stop: >-
-  {{ '' if __stack_drbd_unit | bool else '/usr/sbin/runuser -u postgres -- /usr/bin/psql -Xq -h /var/run/postgresql -p '
+  {{ '' if __stack_drbd_unit | bool else '/usr/sbin/runuser -u postgres -- ' ~ __stack_drbd_psql ~ ' -q -h /var/run/postgresql -p '
   ~ postgresql_port | default(5432) ~ ' -d postgres -c CHECKPOINT -c CHECKPOINT' }}
 # A recovery begins anew when it is cut off, and may have 64 GB of log to replay. One that has failed is over at once.
 __stack_drbd_start_seconds: 14400

@@ -11,6 +11,8 @@
     login_db: postgres
   become: true
   become_user: postgres
+  environment:
+    PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
   when: stack_pacemaker_discovered.postgres.running | default(false)
 
 - name: Forget the server

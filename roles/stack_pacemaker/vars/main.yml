@@ -35,6 +35,10 @@ __stack_pacemaker_library_files:
   - path: /usr/local/lib/pgha/ocf-shellfuncs
     mode: "0644"
     content: "{{ lookup('ansible.builtin.file', 'ocf-shellfuncs', rstrip=false) }}"
+  # As the pg_ctl of both Pacemaker stacks calls it.
+  - path: /usr/local/lib/pgha/shutdown.py
+    mode: "0644"
+    content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/../postgres/shutdown.py', rstrip=false) }}"
 # Programs that need nothing but Python's standard library, so that a file is all of each. And their units.
 __stack_pacemaker_program_files:
   watch:
@@ -64,18 +68,21 @@ __stack_pacemaker_mode_in_force: "{{ __stack_pacemaker_state }}/rep_mode.in_forc
 __stack_pacemaker_nobody: "synchronous_standby_names = ''"
 # Whether the standby that commits wait for has those of before, too.
 __stack_pacemaker_complete: "{{ __stack_pacemaker_state }}/complete"
-__stack_pacemaker_ask: "{{ postgresql_bin_directory }}/psql -XAtq -h /var/run/postgresql -p {{ postgresql_port }} -d postgres -c"
+# For scripts that have the pinned settings in $session. Not exported there: PostgreSQL would hand them on to its own connections.
+__stack_pacemaker_ask: >-
+  PGOPTIONS="$session" {{ postgresql_bin_directory }}/psql -XAtq -h /var/run/postgresql -p {{ postgresql_port }} -d postgres -c
 # What a stop would have to write, while clients go on. Where that takes minutes, the agent would end PostgreSQL as if it had crashed. Twice:
 # the first time leaves what is written meanwhile.
 __stack_pacemaker_before_stop: >-
-  /usr/sbin/runuser -u postgres -- /usr/bin/psql -Xq -h /var/run/postgresql -p {{ postgresql_port | default(5432) }} -d postgres
+  /usr/sbin/runuser -u postgres -- {{ __stack_pacemaker_psql }} -q -h /var/run/postgresql -p {{ postgresql_port | default(5432) }} -d postgres
   -c CHECKPOINT -c CHECKPOINT
 # Ends the readers that keep a standby from replaying the rest of the log, as in plugins/module_utils/postgres/handover.py.
 __stack_pacemaker_way: >-
   SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-  WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
+  WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()
   AND NOT starts_with(application_name, 'pgha') AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
   AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 'BufferPin')))
+__stack_pacemaker_standby_names: "{{ __stack_pacemaker_topology.database | join(' ') }}"
 __stack_pacemaker_pg_ctl: /usr/local/sbin/pgha-pg-ctl
 __stack_pacemaker_psql: /usr/local/sbin/pgha-psql
 # How long a server whose places are all taken has not failed. Less than its monitor's time.

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 
 import yaml
+from ansible_collections.pgha.cluster.plugins.filter.postgres_session import session_options
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
 # Each of them writes the statement down by itself. Tried with PostgreSQL 15.
@@ -30,5 +31,6 @@ def test_no_statement_with_a_password_is_written_down() -> None:
     ]
     assert sending
     for task in sending:
-        settings = dict(re.findall(r"-c (\S+)=(\S+)", task["environment"]["PGOPTIONS"]))
-        assert settings.items() >= WRITE_DOWN.items(), task["name"]
+        assert "session_options(password=true)" in task["environment"]["PGOPTIONS"], task["name"]
+    settings = dict(re.findall(r"-c (\S+)=(\S+)", session_options("15", password=True)))
+    assert settings.items() >= WRITE_DOWN.items()

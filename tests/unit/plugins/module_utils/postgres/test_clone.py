@@ -119,7 +119,8 @@ def test_the_call_holds_slot_checkpoint_and_no_secret() -> None:
     assert call[0] == "/usr/lib/postgresql/15/bin/pg_basebackup"
     for word in ("--slot=pgha_n2", "--checkpoint=fast", "--wal-method=stream", "--no-password", "--max-rate=500k"):
         assert word in call
-    assert "--dbname=application_name='pgha_clone' sslrootcert='/it\\'s here'" in call
+    assert call[2].startswith("--dbname=application_name='pgha_clone' options='-c ")
+    assert call[2].endswith("' sslrootcert='/it\\'s here'")
     assert "hush" not in f"{call}{options}"
 
 

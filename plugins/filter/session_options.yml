@@ -1,0 +1,34 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+DOCUMENTATION:
+  name: session_options
+  short_description: The PGOPTIONS that pin the settings of the cluster's own sessions
+  version_added: 0.1.0
+  author:
+    - pgha.cluster contributors (@pgha)
+  description:
+    - Returns startup options that outrank timeouts, isolation level, C(search_path) and the like, wherever those were set.
+  options:
+    _input:
+      description: The major version of PostgreSQL. Empty for options that every supported version accepts.
+      type: str
+      required: true
+    superuser:
+      description: Whether the session is a superuser's, which may pin more.
+      type: bool
+      default: true
+    password:
+      description: Whether the session sends a password in a statement, which must not be logged. For a superuser only.
+      type: bool
+      default: false
+
+EXAMPLES: |
+  - name: Write a checkpoint, whatever statement_timeout is
+    ansible.builtin.command: psql -X -c CHECKPOINT
+    environment:
+      PGOPTIONS: "{{ '17' | pgha.cluster.session_options }}"
+
+RETURN:
+  _value:
+    description: The value for C(PGOPTIONS). It contains no single quote.
+    type: str

@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings that the cluster's own sessions depend on, and pin when they connect.
+
+A startup option outranks postgresql.conf, ALTER SYSTEM, ALTER DATABASE and ALTER ROLE. Python connects through
+``gateway``; shell scripts and tasks get the same options from the filter ``pgha.cluster.session_options``.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+PINNED = {
+    # Each caller has its own deadline, and a CHECKPOINT or a clone takes as long as it takes.
+    "statement_timeout": "0",
+    "lock_timeout": "0",
+    "idle_in_transaction_session_timeout": "0",
+    "idle_session_timeout": "0",
+    "exit_on_error": "off",
+    # A standby rejects every serializable query.
+    "default_transaction_isolation": "read committed",
+    "default_transaction_read_only": "off",
+    # What a statement means, and with whose rights it runs.
+    "role": "none",
+    "search_path": "pg_catalog,pg_temp",
+    "standard_conforming_strings": "on",
+    "array_nulls": "on",
+    "transform_null_equals": "off",
+    "local_preload_libraries": "",
+    # What a result looks like.
+    "client_encoding": "UTF8",
+    "client_min_messages": "warning",
+    "datestyle": "ISO,MDY",
+    "intervalstyle": "postgres",
+    "bytea_output": "hex",
+    "extra_float_digits": "1",
+    "quote_all_identifiers": "off",
+    # A health check compiles nothing, starts no worker and writes no temporary file.
+    "jit": "off",
+    "max_parallel_workers_per_gather": "0",
+    "work_mem": "4MB",
+    # Where the heartbeat's tables go.
+    "default_tablespace": "",
+    "default_table_access_method": "heap",
+}
+"""What every role may set, in every supported version."""
+SINCE_17 = {"transaction_timeout": "0"}
+"""An older server refuses a connection that names one of these."""
+SUPERUSER = {"session_preload_libraries": ""}
+SUPERUSER_SINCE_17 = {"event_triggers": "off"}
+"""A login trigger that fails or waits would fail the resource agent's monitor."""
+COPY = {
+    "wal_sender_timeout": "1h",
+    "tcp_user_timeout": "0",
+    "tcp_keepalives_idle": "10",
+    "tcp_keepalives_interval": "10",
+    "tcp_keepalives_count": "60",
+}
+"""For a clone or a rewind. The server's own values detect a lost standby in seconds; no commit waits for a copy."""
+PASSWORD = {
+    "password_encryption": "scram-sha-256",
+    "log_statement": "none",
+    "log_min_duration_statement": "-1",
+    "log_min_duration_sample": "-1",
+    "log_transaction_sample_rate": "0",
+    "log_min_error_statement": "panic",
+    "debug_print_parse": "off",
+    "debug_print_rewritten": "off",
+    "debug_print_plan": "off",
+    "pg_stat_statements.track_utility": "off",
+}
+"""For a superuser's statement that contains a password: it must reach neither the server log nor the statistics."""
+
+
+def pinned(version: int = 0, *, superuser: bool = False) -> dict[str, str]:
+    """Return the settings of a session.
+
+    :param version: the server's major version; 0 for only what every supported version accepts.
+    """
+    settings = PINNED | (SINCE_17 if version >= 17 else {})
+    if superuser:
+        settings |= SUPERUSER | (SUPERUSER_SINCE_17 if version >= 17 else {})
+    return settings
+
+
+def options(settings: Mapping[str, str]) -> str:
+    """Return settings as libpq's ``options`` and ``PGOPTIONS`` take them."""
+    words = (f"{name}={value}".replace("\\", "\\\\").replace(" ", "\\ ") for name, value in settings.items())
+    return " ".join(f"-c {word}" for word in words)
+
+
+def copy_options() -> str:
+    """Return the options of pg_basebackup, pg_receivewal and pg_rewind; pg_rewind clears transaction_timeout itself."""
+    return options(pinned() | COPY)

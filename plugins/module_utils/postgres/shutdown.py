@@ -1,0 +1,181 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps clients and the archiver from holding up a fast shutdown, which stays a clean one.
+
+PostgreSQL waits, without a limit, until every replication client has confirmed all WAL, until the archiver has run out
+of files, and (before 18) for connections that have not sent their startup packet. It accepts no session by then, so
+this works with signals. It never starts a shutdown, and does nothing to a server that is not shutting down.
+
+The Pacemaker stacks place this file on the servers as it is: it needs nothing but Python's standard library.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import fcntl
+import os
+import re
+import signal
+import struct
+import subprocess
+import sys
+import time
+from collections.abc import Collection, Sequence
+from pathlib import Path
+
+GRACE_SECONDS = 0.5
+"""A replication client that keeps up receives the last commits in this time."""
+REPEAT_SECONDS = 0.1
+"""A process whose client does not read blocks while it sends its farewell; only a second SIGTERM ends it."""
+KILL_SECONDS = 0.2
+"""From SIGTERM to SIGKILL, for the archiver."""
+POLL_SECONDS = 0.02
+ARCHIVER = re.compile(r"postgres: (.*: )?archiver\b")
+CONTROL_STATE = struct.Struct("=16xi")
+"""In pg_control, after the system identifier and two version numbers."""
+SHUT_DOWN = (1, 2)
+"""DB_SHUTDOWNED and DB_SHUTDOWNED_IN_RECOVERY."""
+
+
+def _text(path: Path) -> str:
+    # Processes and pid files come and go while they are read.
+    with contextlib.suppress(OSError):
+        return path.read_text(encoding="utf-8", errors="replace")
+    return ""
+
+
+def _parent(pid: int) -> int | None:
+    """Return the parent of a process; None when it has ended."""
+    fields = _text(Path(f"/proc/{pid}/stat")).rpartition(")")[2].split()
+    return int(fields[1]) if fields and fields[0] != "Z" else None
+
+
+def _signal(pid: int, number: signal.Signals) -> None:
+    with contextlib.suppress(ProcessLookupError):
+        os.kill(pid, number)
+
+
+class Shutdown:
+    """One shutdown of the postmaster that serves a data directory now.
+
+    :param spared: the WAL senders of the cluster's own standbys, which must receive the shutdown checkpoint.
+    :param first: WAL senders that get no grace, because their clients have never confirmed anything.
+    :param archiver_seconds: how long the archiver may take; None for as long as it needs.
+    """
+
+    def __init__(
+        self, data: Path, spared: Collection[int], first: Collection[int] = (), archiver_seconds: float | None = None
+    ) -> None:
+        self._data, self._spared, self._first, self._archiver_seconds = data, set(spared), set(first), archiver_seconds
+        pid = _text(data / "postmaster.pid").partition("\n")[0]
+        self.postmaster = int(pid) if pid.isdigit() else 0
+        self.began: float | None = None
+        self._next = 0.0
+        self._kill_at: float | None = None
+
+    @property
+    def archiver_ended(self) -> bool:
+        """Whether the archiver was ended, so that WAL files may be left unarchived."""
+        return self._kill_at is not None
+
+    def runs(self) -> bool:
+        """Tell whether the postmaster is still there."""
+        return _parent(self.postmaster) is not None
+
+    def spared_are_there(self) -> bool:
+        """Tell whether the standbys still have the WAL senders that are spared."""
+        return all(_parent(pid) == self.postmaster for pid in self._spared)
+
+    def _is_stopping(self) -> bool:
+        lines = _text(self._data / "postmaster.pid").split("\n")
+        return lines[0] == str(self.postmaster) and [line.strip() for line in lines[7:8]] == ["stopping"]
+
+    def _has_checkpoint(self) -> bool:
+        with (self._data / "global" / "pg_control").open("rb") as control:
+            return CONTROL_STATE.unpack(control.read(CONTROL_STATE.size))[0] in SHUT_DOWN
+
+    def step(self) -> None:
+        """End what is overdue. To be called often; it does not block."""
+        now = time.monotonic()
+        if now < self._next or not self._is_stopping():
+            return
+        self._next = now + REPEAT_SECONDS
+        self.began = now if self.began is None else self.began
+        waited = now - self.began
+        candidates = self._first if waited < GRACE_SECONDS else [int(one.name) for one in Path("/proc").glob("[0-9]*")]
+        children = {pid for pid in candidates if _parent(pid) == self.postmaster}
+        archivers = {pid for pid in children if ARCHIVER.match(_text(Path(f"/proc/{pid}/cmdline")))}
+        # The checkpointer, the logger and the I/O workers ignore SIGTERM; the others were told to end already.
+        for pid in children - archivers - self._spared:
+            _signal(pid, signal.SIGTERM)
+        overdue = self._archiver_seconds is not None and waited >= self._archiver_seconds
+        # The postmaster takes a killed archiver for a crash: not before the standbys have the shutdown checkpoint.
+        if overdue and archivers and not children & self._spared and self._has_checkpoint():
+            self._kill_at = self._kill_at or now + KILL_SECONDS
+            for pid in archivers:
+                # Its process group, with the archive command.
+                _signal(-pid, signal.SIGTERM if now < self._kill_at else signal.SIGKILL)
+
+
+def _archive_command(postmaster: int) -> str:
+    """Return the archive_command of a running server that would not run it as a standby; otherwise nothing."""
+    program, *words = _text(Path(f"/proc/{postmaster}/cmdline")).rstrip("\0").split("\0")
+
+    def setting(name: str) -> str:
+        return subprocess.run([program, "-C", name, *words], capture_output=True, text=True, check=False).stdout.strip()
+
+    return setting("archive_command") if program and setting("archive_mode") == "on" else ""
+
+
+def archive_rest(data: Path, command: str) -> bool:
+    """Run archive_command for the files that the archiver has left; return whether that succeeded.
+
+    The server comes back as a standby, and a standby archives only with archive_mode = always.
+    """
+    for ready in sorted((data / "pg_wal" / "archive_status").glob("*.ready")):
+        places = {"%p": f"pg_wal/{ready.stem}", "%f": ready.stem, "%%": "%"}
+        line = "".join(places.get(part, part) for part in re.split("(%[pf%])", command))
+        if subprocess.run(["/bin/sh", "-c", line], cwd=data, check=False).returncode != 0:
+            sys.stderr.write(f"archive_command failed for {ready.stem}\n")
+            return False
+        ready.rename(ready.with_suffix(".done"))
+    return True
+
+
+def main(words: Sequence[str]) -> int:
+    """Attend to one shutdown, as PostgreSQL's owner, until the postmaster has ended."""
+    parser = argparse.ArgumentParser(description="Keep clients from holding up a fast shutdown of PostgreSQL.")
+    parser.add_argument("data", type=Path, help="the data directory")
+    parser.add_argument("--spare", type=int, nargs="*", default=[], help="WAL senders of the cluster's standbys")
+    parser.add_argument("--first", type=int, nargs="*", default=[], help="WAL senders that get no grace")
+    parser.add_argument("--archiver-seconds", type=float, help="end the archiver after this long")
+    parser.add_argument("--archive-rest", action="store_true", help="afterwards archive what the archiver has left")
+    parser.add_argument("--begins-within", type=float, default=2.0, help="seconds to wait for the shutdown to begin")
+    parser.add_argument("--seconds", type=float, default=600.0, help="seconds to attend to it at most")
+    given = parser.parse_args(words)
+    shutdown, started = Shutdown(given.data, given.spare, given.first, given.archiver_seconds), time.monotonic()
+    command = None
+    while shutdown.runs() and time.monotonic() - started < given.seconds:
+        # A standby that has reconnected has another WAL sender, which would not be spared.
+        stale = shutdown.began is None and not shutdown.spared_are_there()
+        shutdown.step()
+        if shutdown.began is None and (stale or time.monotonic() - started > given.begins_within):
+            return 0
+        slow = shutdown.began is not None and time.monotonic() - shutdown.began > GRACE_SECONDS
+        # Asked now: the start guard makes the configuration unreadable once the server has stopped.
+        if given.archive_rest and slow and command is None:
+            command = _archive_command(shutdown.postmaster)
+        time.sleep(POLL_SECONDS)
+    if command and shutdown.archiver_ended and not shutdown.runs():
+        # Two of these may attend to one shutdown.
+        fcntl.flock(os.open(given.data / "pg_wal" / "archive_status", os.O_RDONLY), fcntl.LOCK_EX)
+        return 0 if archive_rest(given.data, command) else 1
+    return 0
+
+
+if __name__ == "__main__":
+    raise SystemExit(main(sys.argv[1:]))

@@ -1,0 +1,180 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What holds a fast shutdown up, against a real PostgreSQL: it ends soon and cleanly, and the standby has all of it."""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import signal
+import socket
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import psycopg2
+import psycopg2.extensions
+import psycopg2.extras
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, shutdown
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import Giver, senders
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, State
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
+
+SETTINGS = ("wal_level = logical", "wal_sender_timeout = 0", "max_prepared_transactions = 2", "archive_mode = on")
+BULK = "CREATE TABLE bulk AS SELECT repeat('x', 500) FROM generate_series(1, 20000)"
+SOON = 10.0
+"""On a busy machine. Without the helper each of these clients holds the shutdown up for a minute, or for ever."""
+Client = Callable[[LocalPostgres, contextlib.ExitStack], None]
+
+
+def wait_for(server: LocalPostgres, condition: str) -> None:
+    wait_until(lambda: server.sql(f"SELECT {condition}") == "t", 30, condition)
+
+
+def logical_client_that_never_confirms(server: LocalPostgres, undo: contextlib.ExitStack) -> None:
+    # The gateway has set one for the whole process.
+    psycopg2.extensions.set_wait_callback(None)
+    factory = psycopg2.extras.LogicalReplicationConnection
+    opened = psycopg2.connect(**server.login, dbname="postgres", connection_factory=factory)
+    undo.callback(opened.close)
+    cursor = opened.cursor()
+    cursor.create_replication_slot("cdc", output_plugin="test_decoding")
+    cursor.start_replication("cdc")
+    server.sql(BULK)
+
+
+def frozen_pg_receivewal(server: LocalPostgres, _undo: contextlib.ExitStack) -> None:
+    server.must("/bin/mkdir", "received")
+    client = server.spawn("pg_receivewal", "-D", "received", "--synchronous")
+    wait_for(server, "count(flush_lsn) = 2 FROM pg_stat_replication")
+    client.send_signal(signal.SIGSTOP)
+    server.sql(BULK)
+
+
+def frozen_pg_basebackup(server: LocalPostgres, _undo: contextlib.ExitStack) -> None:
+    client = server.spawn("pg_basebackup", "-D", "backup", "-c", "fast", "--max-rate=1M")
+    wait_for(server, "count(*) = 3 FROM pg_stat_replication")
+    client.send_signal(signal.SIGSTOP)
+
+
+def open_and_prepared_transactions(server: LocalPostgres, _undo: contextlib.ExitStack) -> None:
+    server.sql("BEGIN", "CREATE TABLE held ()", "PREPARE TRANSACTION 'held'")
+    server.spawn("psql", "-c", "BEGIN; CREATE TABLE held ()")
+    wait_for(server, "count(*) = 1 FROM pg_locks WHERE NOT granted")
+
+
+def hanging_archive_command(server: LocalPostgres, _undo: contextlib.ExitStack) -> None:
+    server.sql("ALTER SYSTEM SET archive_command = 'trap \"\" TERM; sleep 600'", "SELECT pg_reload_conf()", BULK)
+
+
+@pytest.fixture(name="pair")
+def _pair() -> Iterator[tuple[LocalPostgres, LocalPostgres]]:
+    with local_postgres(*SETTINGS, "archive_command = 'true'", "wal_keep_size = 1GB") as primary:
+        standby = primary.standby()
+        wait_for(primary, "count(flush_lsn) = 1 FROM pg_stat_replication")
+        yield primary, standby
+
+
+def helper(server: LocalPostgres, *more: str) -> list[str]:
+    """Return the call of the program as the servers have it."""
+    program = shutil.copy(shutdown.__file__, server.directory)
+    with contextlib.closing(Session(**server.login)) as session:
+        spared, first = senders(session, "n2")
+    pids = ["--spare", *map(str, spared), "--first", *map(str, first)]
+    return ["/usr/bin/python3", "-IS", program, str(server.data), *pids, *more]
+
+
+def logs(server: LocalPostgres) -> str:
+    return "".join(path.read_text() for path in server.directory.glob("*.log"))
+
+
+def must_be_complete(primary: LocalPostgres, standby: LocalPostgres) -> None:
+    control = files.control(primary.data, primary.bin)
+    assert control is not None
+    assert control.state is State.PRIMARY_STOPPED
+    assert Lsn.parse(standby.sql("SELECT pg_last_wal_receive_lsn()")) > control.checkpoint_lsn, logs(primary)
+
+
+@pytest.mark.parametrize(
+    "client",
+    [
+        logical_client_that_never_confirms,
+        frozen_pg_receivewal,
+        frozen_pg_basebackup,
+        open_and_prepared_transactions,
+        hanging_archive_command,
+    ],
+)
+def test_no_client_holds_the_shutdown_up(pair: tuple[LocalPostgres, LocalPostgres], client: Client) -> None:
+    primary, standby = pair
+    with contextlib.ExitStack() as undo:
+        client(primary, undo)
+        call = helper(primary, "--archiver-seconds=1", f"--seconds={SOON}")
+        primary.must("pg_ctl", "stop", "-D", primary.data, "-m", "fast", "-W")
+        primary.must(*call)
+        assert files.postmaster_pid(primary.data) is None
+    must_be_complete(primary, standby)
+
+
+def test_nor_one_that_connects_meanwhile_and_says_nothing(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
+    primary, standby = pair
+    with contextlib.ExitStack() as undo, socket.socket(socket.AF_UNIX) as silent:
+        logical_client_that_never_confirms(primary, undo)
+        call = helper(primary, f"--seconds={SOON}")
+        primary.must("pg_ctl", "stop", "-D", primary.data, "-m", "fast", "-W")
+        wait_until(lambda: "stopping" in (primary.data / "postmaster.pid").read_text(), 10, "it is stopping")
+        silent.connect(f"{primary.directory}/.s.PGSQL.{primary.port}")
+        primary.must(*call)
+        assert files.postmaster_pid(primary.data) is None
+    must_be_complete(primary, standby)
+
+
+def test_a_switchover_under_pacemaker_ends_them_itself(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
+    primary, standby = pair
+    with contextlib.ExitStack() as undo:
+        logical_client_that_never_confirms(primary, undo)
+        local, peer = (undo.enter_context(contextlib.closing(Session(**one.login))) for one in pair)
+        giver = Giver(local, peer, "n2", "async", primary.data)
+        giver.stop()
+        wait_until(giver.has_stopped, SOON, "PostgreSQL has stopped")
+    must_be_complete(primary, standby)
+
+
+def test_a_standby_that_is_slow_is_waited_for(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
+    primary, standby = pair
+    receiver = standby.sql("SELECT pid FROM pg_stat_wal_receiver")
+    call = helper(primary, "--archiver-seconds=0", f"--seconds={3 * shutdown.GRACE_SECONDS}")
+    primary.must("/bin/sh", "-c", f"kill -STOP {receiver}")
+    primary.must("pg_ctl", "stop", "-D", primary.data, "-m", "fast", "-W")
+    primary.must(*call)
+    assert files.postmaster_pid(primary.data) is not None
+    primary.must("/bin/sh", "-c", f"kill -CONT {receiver}")
+    wait_until(lambda: files.postmaster_pid(primary.data) is None, SOON, "PostgreSQL has stopped")
+    must_be_complete(primary, standby)
+
+
+def test_a_server_that_is_not_shutting_down_is_left_alone(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
+    primary, _standby = pair
+    with contextlib.ExitStack() as undo:
+        logical_client_that_never_confirms(primary, undo)
+        primary.must(*helper(primary, "--archiver-seconds=0", "--begins-within=1"))
+        assert primary.sql("SELECT count(*) FROM pg_stat_replication") == "2"
+
+
+def test_a_slow_archive_gets_its_last_files_after_the_shutdown() -> None:
+    with local_postgres(*SETTINGS, "archive_command = 'sleep 3 && cp %p ../archive/%f'") as primary:
+        primary.must("/bin/mkdir", "archive")
+        last = primary.sql("CREATE TABLE one ()", "SELECT pg_walfile_name(pg_current_wal_lsn())")
+        archived = Path(primary.directory, "archive", last)
+        attending = primary.spawn(*helper(primary, "--archiver-seconds=1", "--archive-rest", "--begins-within=30"))
+        wait_until(lambda: " S " in Path(f"/proc/{attending.pid}/stat").read_text(), 10, "it waits for the shutdown")
+        began = time.monotonic()
+        primary.stop()
+        assert not archived.exists(), f"the shutdown waited for the archive, {time.monotonic() - began:.1f} s"
+        assert attending.communicate(timeout=60) == ("", "")
+        assert archived.read_bytes() == (primary.data / "pg_wal" / last).read_bytes()
+        assert not list(primary.data.glob("pg_wal/archive_status/*.ready"))
