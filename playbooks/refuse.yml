@@ -24,6 +24,7 @@
           clone_max_rate: "{{ pgha_clone_max_rate | default(0) }}"
           storage: "{{ pgha_storage | default('replicated') }}"
           service: "{{ pgha_service | default(none) }}"
+          failure_tolerance_seconds: "{{ pgha_failure_tolerance_seconds | default(none) }}"
           relay_port: "{{ pgha_relay_port | default(5433) }}"
           accept_split_brain: "{{ pgha_accept_split_brain | default(false) }}"
       register: pgha_checked

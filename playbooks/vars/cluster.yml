@@ -24,6 +24,21 @@ ansible_pipelining: true
 pgha_module_environment:
   PYTHONPATH: /usr/local/lib/pgha/python
 
+# Every timeout derives from the failure tolerance (docs/adr/S7-a-stall-is-not-a-failure.md). From hostvars come the values that
+# the inventory sets itself: the roles' defaults, which refer to this, are not in there.
+pgha_timeouts: >-
+  {{ pgha_failure_tolerance_seconds | default(none) | pgha.cluster.timeouts(stack=__pgha_stack,
+  nodes=groups['pgha_database'] | difference([pgha_leaving | default('')]) | length,
+  ping_targets=pgha_ping_targets | default(none) | pgha.cluster.normalise('ping_targets') | length,
+  variables=hostvars[inventory_hostname], settings=__pgha_postgresql_settings) }}
+corosync_timeouts: "{{ pgha_timeouts.corosync }}"
+drbd_timeouts: "{{ pgha_timeouts.drbd }}"
+failover_agent_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
+postgresql_timeouts: "{{ pgha_timeouts.postgresql }}"
+stack_drbd_timeouts: "{{ pgha_timeouts }}"
+stack_keepalived_timeouts: "{{ pgha_timeouts }}"
+stack_pacemaker_timeouts: "{{ pgha_timeouts }}"
+
 # PostgreSQL, the same under every stack.
 postgresql_managed: true
 postgresql_settings: "{{ __pgha_postgresql_settings }}"

@@ -207,6 +207,10 @@ class PlayedServer:
         self.done.append(Action.FENCE)
         return self.fenced
 
+    def check_power(self) -> Fenced:
+        self.done.append(Action.CHECK_POWER)
+        return self.fenced
+
     def power_on(self) -> None:
         self.on = True
 
@@ -252,7 +256,7 @@ def start_agent(data: dict[str, Any], server: PlayedServer) -> RunningAgent:
 def pair_settings(base: Path, **changes: Any) -> list[dict[str, Any]]:
     """Return the configurations of two servers that hear each other on loopback addresses."""
     places = [[address, free_port(address)] for address in ("127.0.0.31", "127.0.0.32")]
-    own = {"hooks": {}, **changes}
+    own = {"hooks": {}, "tolerance": 1, **changes}
     return [
         settings(
             name=f"n{number + 1}",

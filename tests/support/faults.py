@@ -11,9 +11,10 @@ for the test to bring about by documented commands and to prove.
 from __future__ import annotations
 
 import contextlib
+import time
 from collections.abc import Callable, Iterator, Sequence
 
-from .lab import Server, wait_until
+from .lab import LabError, Server, wait_until
 
 
 @contextlib.contextmanager
@@ -51,6 +52,17 @@ def frozen(server: Server) -> Iterator[None]:
         undo.callback(thaw)
         server.freeze()
         yield
+
+
+def stall(server: Server, seconds: float) -> None:
+    """Freeze a server for at least so many seconds. The time is the fault itself, and no wait for anything."""
+    server.freeze()
+    try:
+        time.sleep(seconds)
+    finally:
+        # Without asking first whether it is still frozen, which would lengthen the stall. A fenced one refuses.
+        with contextlib.suppress(LabError):
+            server.thaw()
 
 
 @contextlib.contextmanager

@@ -169,8 +169,8 @@ def _whole(world: World) -> bool:
 
 
 def play(seed: int, *, strict: bool, fencing: bool, vote: bool) -> Outcome:
-    """Return what becomes of one history."""
-    world = World(seed, strict=strict, fencing=fencing, vote=vote)
+    """Return what becomes of one history. Every other one has the default failure tolerance, the rest the lowest."""
+    world = World(seed, strict=strict, fencing=fencing, vote=vote, tolerance=5 if seed % 2 else 1)
     try:
         for _now in world.run(5):
             pass

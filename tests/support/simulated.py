@@ -30,6 +30,7 @@ class Terms:
     strict: bool
     fencing: bool
     timing: Timing = field(default_factory=Timing)
+    off_means_no_power: bool = True
 
 
 @dataclass
@@ -64,6 +65,7 @@ class Server:
     agent_back_at: float | None = None
     fence: Fenced = Fenced.NOT_ASKED
     fence_at: float = 0.0
+    check_at: float | None = None
     off_at: float | None = None
     owes_at: float | None = None
     device: str = "good"
@@ -82,7 +84,7 @@ class Server:
         """Everything but the disk is gone."""
         if self.on:
             self.on, self.frozen, self.engine, self.agent_back_at = False, False, None, None
-            self.fence = Fenced.NOT_ASKED
+            self.fence, self.check_at = Fenced.NOT_ASKED, None
             self.stop(clean=False)
 
     def stop(self, *, clean: bool) -> None:

@@ -25,11 +25,27 @@ def fence(world: World, server: Server) -> None:
     server.fence_at = world.now + (5.0 if hangs else 0.1 + world.rng.random() * 0.3)
 
 
+def check(world: World, server: Server) -> None:
+    """Begin to ask whether the peer is off, unless that is being asked."""
+    if server.check_at is None:
+        server.fence, server.check_at = Fenced.NOT_ASKED, world.now + 0.3 + world.rng.random()
+
+
+def _check_answered(world: World, server: Server, peer: Server) -> None:
+    server.check_at = None
+    answers = "device" not in server.cut and peer.device != "hangs"
+    lies = peer.device == "lies" and not (peer.alive and world.linked("talk"))
+    if server.fence is Fenced.NOT_ASKED and answers and (lies or not peer.on):
+        server.fence, server.owes_at = Fenced.OFF, world.now + 0.5
+
+
 def step(world: World, server: Server, peer: Server) -> None:
     """Let a moment pass for what a server wants of the other one's power, and for its own."""
     if server.off_at is not None and world.now >= server.off_at:
         server.off_at = None
         server.lose_power()
+    if server.alive and server.check_at is not None and world.now >= server.check_at:
+        _check_answered(world, server, peer)
     if server.alive and server.fence is Fenced.UNDER_WAY and world.now >= server.fence_at:
         _device_answers(world, server, peer)
     if server.alive and server.owes_at is not None and world.now >= server.owes_at:

@@ -16,6 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.engine import E
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
     Action,
     Arbiter,
+    Fenced,
     Postgres,
     Proof,
     Record,
@@ -24,6 +25,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.view import View
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive
 from ansible_collections.pgha.cluster.tests.support import simulated_power as power
 from ansible_collections.pgha.cluster.tests.support.simulated import (
     AgentDiedError,
@@ -44,11 +46,11 @@ class World:
         records that an agent writes after or before which it dies.
     """
 
-    def __init__(self, seed: int, *, strict: bool, fencing: bool, vote: bool) -> None:
+    def __init__(self, seed: int, *, strict: bool, fencing: bool, vote: bool, tolerance: float = 1) -> None:
         self.rng, self.now, self.vote, self.vote_on = random.Random(seed), 0.0, vote, True
         self.loss, self.slow, self.sudden_deaths = 0.02, 0.05, 0.002
         self.servers = {name: Server(name) for name in ("n1", "n2")}
-        timing = Timing(head_start=0.0) if vote else Timing()
+        timing = Timing(**derive(tolerance).agent, **({"head_start": 0.0} if vote else {}))
         self.terms = {one: Terms(one, other, strict, fencing, timing) for one, other in (("n1", "n2"), ("n2", "n1"))}
         self.flying: list[tuple[float, str, bytes]] = []
         self.acknowledged: set[int] = set()
@@ -180,7 +182,8 @@ class World:
             server = self.servers[name]
             if server.engine is not None and server.alive:
                 try:
-                    server.engine.hear(datagram, self.now)
+                    if server.engine.hear(datagram, self.now) and server.fence is Fenced.OFF:
+                        server.fence = Fenced.NOT_ASKED
                 except AgentDiedError:
                     self.stop_agent(server, 0.3)
 
@@ -225,8 +228,8 @@ class World:
                 server.names, server.force_at = True, self.now + self.rng.random()
         elif action is Action.GO_ON_ALONE:
             server.names, server.force_at, server.proven = False, self.now + self.rng.random() * 0.3, None
-        elif action is Action.FENCE:
-            power.fence(self, server)
+        elif action in (Action.FENCE, Action.CHECK_POWER):
+            (power.fence if action is Action.FENCE else power.check)(self, server)
 
     def takes_writes(self, server: Server) -> bool:
         """Return whether a client that commits there now is told that it did."""

@@ -38,6 +38,7 @@ class SlowHands:
         self.slowly: threading.Event | None = None
         self.powered = threading.Event()
         self.written = threading.Event()
+        self.power = Fenced.ON
 
     def carry_out(self, decision: Decision, observation: Observation, overtaken: threading.Event) -> None:
         self.begun.append(decision.action)
@@ -57,6 +58,11 @@ class SlowHands:
         if self.error is not None:
             raise self.error
         return Fenced.OFF
+
+    def check_power(self) -> Fenced:
+        self.begun.append(Action.CHECK_POWER)
+        assert self.gates[Action.CHECK_POWER].wait(10)
+        return self.power
 
     def power_on(self) -> None:
         if self.slowly is not None:

@@ -14,9 +14,11 @@ from __future__ import annotations
 
 import contextlib
 import threading
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Timing
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.sessions import DATABASE, Connect, code_of
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import Asks
@@ -27,7 +29,7 @@ SLOWEST_SECONDS = 30.0
 RENEW_BEATS = 5
 STATEMENT_MILLISECONDS = 2000
 LOCK_MILLISECONDS = 1000
-ANSWER_SECONDS = 2.5
+LATE_SECONDS = 2.5
 """Longer than the statement's own limit: a process that waits for a dead disk cannot even be cancelled."""
 OPTIONS = " ".join(
     f"-c {setting}"
@@ -38,7 +40,7 @@ OPTIONS = " ".join(
         "default_transaction_read_only=off",
     )
 )
-LOCKED = "55P03"
+LOCKED, CANCELLED = "55P03", "57014"
 
 
 @dataclass(frozen=True)
@@ -48,11 +50,13 @@ class Beat:
     :ivar works: whether the server can write.
     :ivar said: what hinders it, or what hinders the heartbeat alone.
     :ivar answered: a process of the server was not left behind with it.
+    :ivar slow: it ran into a timeout, and got no error from a disk.
     """
 
     works: bool
     said: str = ""
     answered: bool = True
+    slow: bool = False
 
 
 def of_rows(rows: list[tuple[str, str, str]]) -> Beat:
@@ -62,7 +66,7 @@ def of_rows(rows: list[tuple[str, str, str]]) -> Beat:
     return Beat(not ailing, "; ".join(ailing or harmless))
 
 
-def of_error(error: PghaError, before: bool) -> Beat:
+def of_error(error: PghaError, before: Beat) -> Beat:
     """Judge a heartbeat that failed as a whole.
 
     Only what a disk can do makes the server ill. A missing database or a missing right is a mistake in the set-up, and
@@ -70,9 +74,12 @@ def of_error(error: PghaError, before: bool) -> Beat:
     """
     code, said = code_of(error), error.said or error.message
     if error.__cause__ is None:
-        return Beat(False, said, answered=False)
-    ailing = code in ("57014", "53100", "53200") or code[:2] in ("58", "XX")
-    return Beat(not ailing and before, said)
+        return Beat(False, said, answered=False, slow=True)
+    if code == CANCELLED:
+        return Beat(False, said, slow=True)
+    if code in ("53100", "53200") or code[:2] in ("58", "XX"):
+        return Beat(False, said)
+    return Beat(before.works, said, slow=before.slow)
 
 
 def pause_after(before: float, beat: Beat) -> float:
@@ -86,17 +93,35 @@ class Heart:
     :param name: this server's name, kept with the heartbeat.
     :param is_primary: whether to beat now.
     :param changed: called when the server falls ill or gets well.
+    :param slow_seconds: for how long a primary may be slow. Until then the end of a stall has to be seen at once.
     """
 
     def __init__(
-        self, name: str, connect: Connect, is_primary: Callable[[], bool], changed: Callable[[], None]
+        self,
+        name: str,
+        connect: Connect,
+        is_primary: Callable[[], bool],
+        changed: Callable[[], None],
+        *,
+        slow_seconds: float = Timing.slow,
+        clock: Callable[[], float] = time.monotonic,
     ) -> None:
+        self._slow_seconds, self._clock = slow_seconds, clock
+        self._asked_at: float | None = None
         self._name, self._connect, self._is_primary, self._changed = name, connect, is_primary, changed
         self._session: Asks | None = None
         self._beats = 0
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._run, name="heartbeat", daemon=True)
-        self.last = Beat(True)
+        self._last = Beat(True)
+
+    @property
+    def last(self) -> Beat:
+        """The result of the last heartbeat, or that the present one is late."""
+        asked_at, last = self._asked_at, self._last
+        if last.works and asked_at is not None and self._clock() - asked_at > LATE_SECONDS:
+            return Beat(False, f"a test write has not returned within {LATE_SECONDS:g} seconds", slow=True)
+        return last
 
     def start(self) -> None:
         """Begin."""
@@ -107,23 +132,28 @@ class Heart:
         self._over.set()
 
     def _run(self) -> None:
-        pause = BEAT_SECONDS
+        pause, answered_at = BEAT_SECONDS, self._clock()
         while not self._over.wait(pause):
-            pause = pause_after(pause, self.turn())
+            beat = self.turn()
+            if beat.answered:
+                answered_at = self._clock()
+            tolerated = self._clock() - answered_at <= self._slow_seconds + 2 * LATE_SECONDS
+            pause = BEAT_SECONDS if tolerated else pause_after(pause, beat)
 
     def turn(self) -> Beat:
         """Beat once, if this server is primary."""
         beat = self._beat() if self._is_primary() else Beat(True)
-        before, self.last = self.last, beat
+        before, self._last, self._asked_at = self.last, beat, None
         if before.works != beat.works:
             self._changed()
         return beat
 
     def _beat(self) -> Beat:
-        before = self.last.works
+        before, self._asked_at = self._last, self._clock()
         try:
-            session = self._renewed()
-            return of_rows(session.ask(BEAT, (self._name,), seconds=ANSWER_SECONDS))
+            # One backend waits out the stall. A second one would only wait for its locks, and call that harmless.
+            seconds = self._slow_seconds + 2 * LATE_SECONDS
+            return of_rows(self._renewed().ask(BEAT, (self._name,), seconds=seconds))
         except PghaError as error:
             self._drop()
             return of_error(error, before)

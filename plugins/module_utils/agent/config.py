@@ -19,6 +19,12 @@ from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Timing
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import (
+    DEFAULT,
+    Explicit,
+    derive,
+    tolerance_of,
+)
 
 PATH = "/etc/pgha/agent.json"
 STACKS = ("keepalived", "vote")
@@ -63,7 +69,8 @@ class Config:
     :ivar peers: where the other agent listens: the same networks in the same order.
     :ivar secret: signs what the two agents say to each other.
     :ivar relay: the vote host's port that leads to the primary; only on the stack ``vote``.
-    :ivar timing: see :class:`.model.Timing`.
+    :ivar off_means_no_power: no fence device of the peer reports a suspended machine as off.
+    :ivar timing: derived from the file's ``tolerance``; what the file's ``timing`` names wins.
     """
 
     name: str
@@ -90,6 +97,7 @@ class Config:
     addresses: tuple[Address, ...] = ()
     hooks: Hooks = field(default_factory=Hooks)
     lag_limit_bytes: int = 64 * 1024 * 1024
+    off_means_no_power: bool = False
     timing: Timing = field(default_factory=Timing)
 
 
@@ -176,7 +184,7 @@ def _hooks(value: Any) -> Hooks:
     return Hooks(**{key.name: _text(value[key.name]) for key in fields(Hooks) if key.name in value})
 
 
-def _timing(value: Any) -> Timing:
+def _timing(value: Any) -> dict[str, float]:
     if not isinstance(value, Mapping):
         raise _WrongError("has to be a mapping")
     known = {key.name for key in fields(Timing)}
@@ -185,7 +193,14 @@ def _timing(value: Any) -> Timing:
             raise _WrongError(f"knows no {name!r}; it knows " + ", ".join(sorted(known)))
         if isinstance(seconds, bool) or not isinstance(seconds, int | float) or seconds <= 0:
             raise _WrongError(f"has no number of seconds above 0 for {name!r}")
-    return replace(Timing(), **{name: float(seconds) for name, seconds in value.items()})
+    return {name: float(seconds) for name, seconds in value.items()}
+
+
+def _tolerance(value: Any) -> float:
+    try:
+        return tolerance_of(value)
+    except PghaError as wrong:
+        raise _WrongError(wrong.message) from wrong
 
 
 def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
@@ -195,7 +210,7 @@ def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
 _READ: dict[str, Callable[[Any], Any]] = {
     **dict.fromkeys(("name", "peer", "data_directory", "bin_directory", "unit", "socket_directory"), _filled),
     **dict.fromkeys(("conninfo", "slot", "peer_slot", "state_directory", "run_directory"), _filled),
-    **dict.fromkeys(("strict", "fencing"), _truth),
+    **dict.fromkeys(("strict", "fencing", "off_means_no_power"), _truth),
     **dict.fromkeys(("listen", "peers"), _each(_endpoint)),
     "secret": _secret,
     "stack": _stack,
@@ -206,6 +221,7 @@ _READ: dict[str, Callable[[Any], Any]] = {
     "addresses": _each(_address),
     "hooks": _hooks,
     "lag_limit_bytes": _number,
+    "tolerance": _tolerance,
     "timing": _timing,
 }
 _REQUIRED = tuple(one.name for one in fields(Config) if one.default is MISSING and one.default_factory is MISSING)
@@ -223,7 +239,9 @@ def config_of(data: Any, where: str = PATH) -> Config:
             except _WrongError as wrong:
                 mistakes.append(f"{name} {wrong}")
     if not mistakes:
-        config = Config(**values)
+        explicit = Explicit(agent=values.pop("timing", {}))
+        timing = Timing(**derive(values.pop("tolerance", DEFAULT), explicit, stack=values["stack"]).agent)
+        config = Config(**values, timing=timing)
         if config.stack == "vote":
             # The vote host sees who is left, and only that one goes on.
             config = replace(config, timing=replace(config.timing, head_start=0.0))

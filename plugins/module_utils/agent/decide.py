@@ -16,6 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
     Arbiter,
     Decision,
     Fenced,
+    Heard,
     Observation,
     Postgres,
     Proof,
@@ -26,6 +27,8 @@ SWITCHOVER, FAILOVER = "switchover", "failover"
 SEEN_OFF = "failover_seen_off"
 """As a failover, by an operator who has seen with their own eyes that the other server has no power."""
 DOUBT = "this server was cut off itself, or its agent has just started"
+CHECK_POWER_SECONDS = 2.0
+"""The longest that a fence device is given to report the power state."""
 
 
 def rest(reason: str, text: str) -> Decision:
@@ -118,7 +121,7 @@ def _cut_off(o: Observation) -> bool:
 def _cause_to_hand(o: Observation) -> tuple[str, str] | None:
     if o.wanted == SWITCHOVER:
         return "switchover", "an operator wants the other server as primary"
-    if not o.healthy and o.unhealthy_for > o.timing.ailing:
+    if not o.healthy and o.unhealthy_for > (o.timing.slow if o.slow else o.timing.ailing):
         return "ailing", "PostgreSQL here does not do its work"
     if o.reach is False and o.unreached_for > o.timing.unreachable:
         return "unreachable", "clients cannot reach this server"
@@ -164,18 +167,10 @@ def _followed(o: Observation, with_us: bool) -> Decision:
 
 def _let_go(o: Observation) -> Decision:
     """The standby does not follow and commits wait for it: make sure that it cannot take over, then go on."""
-    heard = o.heard
-    if heard is not None and o.fresh:
-        # One whose PostgreSQL was stopped, for a restart as well, need not be waited for.
-        if heard.postgres is Postgres.STANDBY and o.unfollowed_for <= o.timing.lagging:
-            return rest("patience", "the standby does not follow since a moment")
-        if o.handing:
-            return Decision(Action.WITHDRAW, "not_following", "the standby does not follow")
-        if heard.knows_withdrawn and not heard.eligible:
-            return Decision(Action.GO_ON_ALONE, "withdrawn", "the standby knows that it may not take over")
-        return rest("withdrawing", "the standby has not said yet that it knows")
+    if o.heard is not None and o.fresh:
+        return _not_streaming(o, o.heard)
     if o.silent_for <= o.timing.lonely:
-        return rest("patience", "the standby says nothing since a moment")
+        return _standby_may_be_stalled(o)
     if o.wanted in (FAILOVER, SEEN_OFF):
         return _by_order(o)
     if o.arbiter is Arbiter.SILENT:
@@ -185,6 +180,32 @@ def _let_go(o: Observation) -> Decision:
     if o.fencing and o.fenced is Fenced.OFF:
         return Decision(Action.GO_ON_ALONE, "standby_off", "the standby is proven to have no power")
     return _fence(o, "standby_lost", "the standby is lost, and writes wait for it")
+
+
+def _not_streaming(o: Observation, heard: Heard) -> Decision:
+    """The standby's agent answers. It loses its admission early, and is dropped only after the failure tolerance."""
+    # One whose PostgreSQL was stopped, for a restart as well, need not be waited for.
+    if heard.postgres is Postgres.STANDBY and o.unfollowed_for <= o.timing.lagging:
+        return rest("patience", "the standby does not follow since a moment")
+    if o.handing:
+        return Decision(Action.WITHDRAW, "not_following", "the standby does not follow")
+    if not heard.knows_withdrawn or heard.eligible:
+        return rest("withdrawing", "the standby has not said yet that it knows")
+    runs = heard.role is Role.STANDBY and heard.postgres in (Postgres.STANDBY, Postgres.UNKNOWN)
+    if runs and o.unfollowed_for <= o.timing.standby_drop:
+        return rest("patience", "the standby does not stream, and may only be stalled")
+    return Decision(Action.GO_ON_ALONE, "withdrawn", "the standby knows that it may not take over")
+
+
+def _standby_may_be_stalled(o: Observation) -> Decision:
+    """The standby is silent within the failure tolerance: only proof that it is off ends the wait (S7)."""
+    if o.fencing and o.off_means_no_power and o.arbiter is not Arbiter.SILENT and not o.doubtful:
+        if o.fenced is Fenced.OFF:
+            return Decision(Action.GO_ON_ALONE, "standby_off", "the standby is proven to have no power")
+        # A check that is still running at the end of the tolerance would cost the primary its lead in a fence race.
+        if o.silent_for + CHECK_POWER_SECONDS <= o.timing.lonely:
+            return Decision(Action.CHECK_POWER, "standby_silent", "the standby is silent: checking whether it is off")
+    return rest("patience", "the standby says nothing since a moment")
 
 
 def _fence(o: Observation, reason: str, text: str) -> Decision:
@@ -242,11 +263,9 @@ def _standby(o: Observation) -> Decision:
     return _succession(o)
 
 
-def _succession(o: Observation) -> Decision:
-    """The primary's agent is silent, and every commit waits for this server: all else must say that it is gone, too."""
+def _against_takeover(o: Observation) -> Decision | None:
+    """Return what speaks against taking over from a silent primary, apart from WAL that has arrived lately."""
     for applies, reason, text in (
-        (o.silent_for <= o.timing.silent, "patience", "the primary says nothing since a moment"),
-        (o.follows, "receives", "the primary's agent is silent, and its log still arrives"),
         (o.answers, "answers", "the primary's agent is silent, and its PostgreSQL answers"),
         (o.reach is False, "unreachable", "clients could not reach this server"),
         (o.arbiter is Arbiter.SILENT, "no_arbiter", "the arbiter does not answer: this server may be the one cut off"),
@@ -256,6 +275,22 @@ def _succession(o: Observation) -> Decision:
     ):
         if applies:
             return rest(reason, text)
+    return None
+
+
+def _succession(o: Observation) -> Decision:
+    """The primary's agent is silent, and every commit waits for this server: all else must say that it is gone, too."""
+    against = _against_takeover(o)
+    if o.silent_for <= o.timing.silent:
+        # S7: within the failure tolerance, only proof that the primary is off counts.
+        if against is not None or not (o.fencing and o.off_means_no_power):
+            return rest("patience", "the primary says nothing since a moment")
+        if o.fenced is not Fenced.OFF:
+            return Decision(Action.CHECK_POWER, "primary_silent", "the primary is silent: checking whether it is off")
+    if o.follows:
+        return rest("receives", "the primary's agent is silent, and its log still arrives")
+    if against is not None:
+        return against
     if o.fencing and o.fenced is Fenced.OFF:
         return Decision(Action.PROMOTE, "primary_off", "the primary is proven to have no power", Proof.OFF)
     if not o.fencing and o.strict:

@@ -36,10 +36,12 @@ EFFECTS = {
     Action.WAIT_FOR_PEER,
     Action.GO_ON_ALONE,
     Action.OFFER,
+    Action.CHECK_POWER,
     Action.FENCE,
     Action.PROMOTE,
 }
 """The other decisions change nothing outside of the engine."""
+FENCING = {Action.CHECK_POWER, Action.FENCE}
 STARTS = {Action.START_PRIMARY, Action.START_STANDBY}
 OVERTAKING = {Action.STOP, Action.OFFER}
 """They wait for none but each other."""
@@ -62,6 +64,9 @@ class Hands(Protocol):
 
     def fence(self, observation: Observation) -> Fenced:
         """Power the other server off and prove it."""
+
+    def check_power(self) -> Fenced:
+        """Prove that the peer is off, without switching anything."""
 
     def power_on(self) -> None:
         """Give a server that was proven off its power back."""
@@ -132,11 +137,11 @@ class Effects:
         if action not in EFFECTS or now < self._not_before.get(action, now) or (self.ending and action in STARTS):
             return False
         one = _Running(action, now)
-        if action is Action.FENCE:
+        if action in FENCING:
             # Nor while it is given its power back: it would have some again after the proof that it has none.
             if self._fencing is not None or self._giving:
                 return False
-            self._fencing, self.fenced = one, Fenced.UNDER_WAY
+            self._fencing, self.fenced = one, Fenced.UNDER_WAY if action is Action.FENCE else Fenced.NOT_ASKED
         else:
             if self._running is not None and not self._may_overtake(action):
                 return False
@@ -163,15 +168,19 @@ class Effects:
                 # While it gives way it only asks whether there is power.
                 self._owe(self._owed.on or not observation.gives_way)
                 fenced = self._hands.fence(observation)
-                self._giving = fenced is Fenced.OFF and not one.overtaken.is_set()
+            elif one.action is Action.CHECK_POWER:
+                # That it is on proves nothing about later, and must not stand for an attempt to fence.
+                fenced = Fenced.OFF if self._hands.check_power() is Fenced.OFF else Fenced.NOT_ASKED
             else:
                 self._hands.carry_out(decision, observation, one.overtaken)
         except Exception as wrong:
             # Whatever it was, the loop has to hear that this effect has ended.
             error = f"{type(wrong).__name__}: {wrong}"
+        gives_back = fenced is Fenced.OFF and not one.overtaken.is_set()
+        self._giving = self._giving or gives_back
         self._ended.put((one, Ended(one.action, self._clock() - one.begun, error, fenced)))
         self._wake()
-        if self._giving and one.action is Action.FENCE:
+        if gives_back:
             self._give_back()
 
     def prepare(self) -> None:

@@ -45,6 +45,8 @@ class Terms(Protocol):
     @property
     def fencing(self) -> bool: ...
     @property
+    def off_means_no_power(self) -> bool: ...
+    @property
     def timing(self) -> Timing: ...
 
 
@@ -132,7 +134,7 @@ class Engine:
                 self.heard = replace(self.heard, knows_withdrawn=False)
         elif decision.action in (Action.WITHDRAW, Action.GO_ON_ALONE, Action.YIELD, Action.STOP, Action.FOLLOW):
             self._take_back()
-        if decision.action is Action.FENCE:
+        if decision.action in (Action.FENCE, Action.CHECK_POWER):
             self._fence_asked = True
         lives_on = decision.action in (Action.OFFER, Action.STOP) and o.postgres is Postgres.UNKNOWN
         self.stuck = self._since.note("stuck", lives_on, now) > o.timing.stuck
@@ -201,8 +203,9 @@ class Engine:
         self._alone_for = self._since.note("cut off", alone, now)
         if self._alone_for > self._terms.timing.cut_off:
             self._doubtful = True
-        if self.silent_for(now) > self._terms.timing.silent and not view.follows:
-            # It may come back from a boot, and lack what clients gave up waiting for meanwhile.
+        if self.silent_for(now) > self._terms.timing.fresh + self._terms.timing.lagging and not view.follows:
+            # It may come back from a boot, and lack what clients gave up waiting for meanwhile. This window protects
+            # commits, so it does not grow with the failure tolerance.
             self._take_back()
 
     def _note(self, decision: Decision, o: Observation) -> Decision:
@@ -251,12 +254,14 @@ class Engine:
         return Observation(
             strict=self._terms.strict,
             fencing=self._terms.fencing,
+            off_means_no_power=self._terms.off_means_no_power,
             timing=self._terms.timing,
             boot=self._boot,
             record=self.record,
             postgres=view.postgres,
             healthy=view.healthy,
             unhealthy_for=since.note("unhealthy", not view.healthy, now),
+            slow=view.slow,
             reach=view.reach,
             unreached_for=since.note("unreached", self._reaches_less(view), now),
             follows=view.follows,

@@ -75,6 +75,7 @@ class ServerEyes:
         return View(
             postgres=local.postgres,
             healthy=local.healthy,
+            slow=local.slow,
             reach=self.probes.reach,
             follows=local.follows,
             waiting=local.waiting,
@@ -109,7 +110,14 @@ def body(
     processes = Processes(pid_file_of(config), config.unit, config.data_directory)
     eyes = ServerEyes(
         lambda wake: Watch(
-            config, (config.name, config.peer), processes, waiting, runner=runner, connect=connect, wake=wake
+            config,
+            (config.name, config.peer),
+            processes,
+            waiting,
+            runner=runner,
+            connect=connect,
+            wake=wake,
+            slow_seconds=config.timing.slow,
         ),
         lambda wake, silent_for: Probes(config, runner=runner, silent_for=silent_for, wake=wake),
     )

@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import threading
 from collections.abc import Callable
 
@@ -48,15 +49,26 @@ class ServerHands:
     def checkpoint(self) -> None:
         """Let the stop of a switchover be short."""
         self._server.checkpoint()
+        # Without it a replication client may delay the stop; a failure here is no reason to give up.
+        with contextlib.suppress(PghaError):
+            self._server.hand("expedite")
 
     def fence(self, observation: Observation) -> Fenced:
         """Power the other server off, and prove it: by what the device says, and by the server's silence."""
+        if observation.gives_way:
+            return self.check_power()
+        self._server.hand("fence", "off", seconds=FENCE_SECONDS)
+        return self._confirm_off()
+
+    def check_power(self) -> Fenced:
+        """Prove that the peer is off, without switching anything."""
         try:
-            self._server.hand("fence", "status" if observation.gives_way else "off", seconds=FENCE_SECONDS)
+            self._server.hand("fence", "status", seconds=FENCE_SECONDS)
         except PghaError:
-            if observation.gives_way:
-                return Fenced.ON
-            raise
+            return Fenced.ON
+        return self._confirm_off()
+
+    def _confirm_off(self) -> Fenced:
         answers = self._peer_answers()
         if answers is not False:
             # A device may lie, or belong to another server. Not even to be able to ask is no silence.

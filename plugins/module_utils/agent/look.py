@@ -119,6 +119,7 @@ class Local:
     clean: bool = False
     behind: int | None = None
     complaint: str = ""
+    slow: bool = False
 
 
 class Moving:

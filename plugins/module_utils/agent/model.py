@@ -81,6 +81,8 @@ class Action(enum.StrEnum):
     """Take an offer back that nobody has taken up."""
     YIELD = "yield"
     """Give the reign up for good."""
+    CHECK_POWER = "check power"
+    """Ask the fence device whether the silent peer is off. Switches nothing off."""
     FENCE = "fence"
     PROMOTE = "promote"
     FOLLOW = "follow"
@@ -160,15 +162,17 @@ class Heard:
 
 @dataclass(frozen=True)
 class Timing:
-    """How long things may take, in seconds.
+    """How long things may take, in seconds. The defaults are those of the default failure tolerance.
 
     :ivar fresh: a message counts as the other server's state for this long.
     :ivar lonely: the primary fences a standby that has said nothing for this long and does not follow.
     :ivar silent: a standby counts its primary as lost after this long without a word. Longer than ``lonely``, so that
         of two servers that lost sight of each other the primary acts first.
-    :ivar lagging: a standby that has not followed for this long, though its agent answers, is let go.
+    :ivar lagging: a standby that has not streamed for this long, though its agent answers, may no longer take over.
+    :ivar standby_drop: after this long, commits stop waiting for such a standby.
     :ivar offer: an offer that nobody takes up is taken back after this long.
-    :ivar ailing: PostgreSQL that answers and does not work (a dead disk) is given up after this long.
+    :ivar ailing: a primary whose writes fail with errors (a dead or full disk) is given up after this long.
+    :ivar slow: a primary whose writes or answers are only late is given up after this long.
     :ivar unreachable: a primary that clients cannot reach is given up after this long.
     :ivar cut_off: a server that has reached neither the other one nor the arbiter for this long does not trust a fence
         device alone.
@@ -179,12 +183,14 @@ class Timing:
     """
 
     fresh: float = 1.0
-    lonely: float = 2.0
-    silent: float = 2.5
+    lonely: float = 6.0
+    silent: float = 6.5
     lagging: float = 1.5
+    standby_drop: float = 5.5
     offer: float = 5.0
     ailing: float = 5.0
-    unreachable: float = 3.0
+    slow: float = 30.0
+    unreachable: float = 7.0
     cut_off: float = 2.0
     head_start: float = 3.0
     stuck: float = 15.0
@@ -197,9 +203,11 @@ class Observation:
 
     :ivar strict: the primary never goes on without the standby.
     :ivar fencing: the other server has a fence device.
+    :ivar off_means_no_power: none of those devices reports a suspended machine as off.
     :ivar boot: the kernel's boot now.
     :ivar healthy: PostgreSQL here does what its role wants: a primary's test writes into every tablespace succeed.
     :ivar unhealthy_for: for how long not, in seconds.
+    :ivar slow: it is unhealthy because of a timeout, not because of an error.
     :ivar reach: this server reaches the clients' network; None when nothing tells.
     :ivar unreached_for: for how long not, while the other one may reach it, in seconds.
     :ivar follows: primary: the other server streams from here; standby: streams, and something arrived lately.
@@ -228,6 +236,7 @@ class Observation:
     postgres: Postgres
     healthy: bool = True
     unhealthy_for: float = 0.0
+    slow: bool = False
     reach: bool | None = None
     unreached_for: float = 0.0
     follows: bool = False
@@ -247,6 +256,7 @@ class Observation:
     wanted: str = ""
     handing: bool = False
     doubtful: bool = True
+    off_means_no_power: bool = False
     timing: Timing = field(default_factory=Timing)
 
     @property

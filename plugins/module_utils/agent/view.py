@@ -34,3 +34,4 @@ class View:
     paused: bool = False
     wanted: str = ""
     looked: bool = True
+    slow: bool = False

@@ -27,7 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.look import (
     of_standby,
     row_of,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Postgres
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Postgres, Timing
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.processes import Deathwatch, Postmaster, Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.sessions import (
     HAND,
@@ -70,7 +70,7 @@ def of_greeting(greeting: Greeting, said: str) -> Local:
     """Judge a server that runs, and with which no session can be opened."""
     if greeting in (Greeting.STARTING, Greeting.ABSENT):
         return Local(Postgres.STARTING)
-    return Local(Postgres.UNKNOWN, healthy=False, complaint=said)
+    return Local(Postgres.UNKNOWN, healthy=False, complaint=said, slow=True)
 
 
 class Watch:
@@ -79,6 +79,7 @@ class Watch:
     :param name: this server's name.
     :param peer: the other server's name, by which it is known to replicate.
     :param wake: called when something is no longer as it was.
+    :param slow_seconds: for how long a primary may be slow.
     """
 
     def __init__(
@@ -92,10 +93,11 @@ class Watch:
         connect: Connect,
         wake: Callable[[], None],
         clock: Callable[[], float] = time.monotonic,
+        slow_seconds: float = Timing.slow,
     ) -> None:
         self._place, self._peer, self._processes, self._waiting = place, names[1], processes, waiting
         self._runner, self._connect, self._wake, self._clock = runner, connect, wake, clock
-        self._heart = Heart(names[0], connect, self._is_primary, self.look_now)
+        self._heart = Heart(names[0], connect, self._is_primary, self.look_now, slow_seconds=slow_seconds, clock=clock)
         self._moving, self._death = Moving(), Deathwatch()
         self._session: Asks | None = None
         self._stopped: tuple[float, Local] | None = None
@@ -123,7 +125,7 @@ class Watch:
         """What is so here."""
         at, local = self._seen
         if self._clock() - at > STALE_SECONDS:
-            return Local(Postgres.UNKNOWN, healthy=False, complaint="no look at PostgreSQL comes to its end")
+            return Local(Postgres.UNKNOWN, healthy=False, complaint="no look at PostgreSQL comes to its end", slow=True)
         if local.waiting and self._waiting.proof is None:
             # The look was before commits were told to wait for nobody.
             return replace(local, waiting=None, caught_up=False)
@@ -173,7 +175,7 @@ class Watch:
             return of_standby(row, self._moving, now)
         beat = self._heart.last
         local = of_primary(row, postmaster, self._waiting.proof, self._moving, now)
-        return replace(local, healthy=beat.works, complaint=beat.said)
+        return replace(local, healthy=beat.works, complaint=beat.said, slow=beat.slow)
 
     def _ask(self) -> Any:
         """Ask over the open session; one that has ended since is opened anew, and asked once more."""

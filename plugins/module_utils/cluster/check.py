@@ -34,7 +34,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_stack i
     rules_of,
     storage,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_timing import timing
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_timing import timing, timing_warnings
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import (
     HAS_NETADDR,
     NO_RATE,
@@ -231,16 +231,14 @@ def problems(servers: Any, values: Mapping[str, Any]) -> list[Problem]:
         found += _arbitration(servers, is_shared(values) or values.get("accept_split_brain", False))
     if rules.disk:
         found += disk_stack(servers, values)
-    elif not rules.agent:
-        found += timing(servers)
-    return found
+    return found + timing(servers, values)
 
 
 def warnings(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> list[str]:
     """Return what may be deployed and still deserves a word."""
+    said = timing_warnings(servers, values)
     if rules_of(values.get("stack")).agent:
-        return list(agent_warnings(values))
-    said = []
+        return [*said, *agent_warnings(values)]
     if values.get("accept_split_brain"):
         said.append(
             "pgha_accept_split_brain is true: after a lost connection two servers may take writes, and one of the two "

@@ -21,9 +21,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables i
 PREFIX = "pgha_"
 INVENTORY = frozenset(
     {
-        "accept_split_brain", "addresses", "client_networks", "clone_max_rate", "cluster_name", "disk", "fence_devices",
-        "firewall", "hooks", "networks", "ping_targets", "poolers", "postgresql_settings", "primary", "relay_port",
-        "replication_mode", "secrets_file", "service", "stack", "storage", "virtual_addresses",
+        "accept_split_brain", "addresses", "client_networks", "clone_max_rate", "cluster_name", "disk",
+        "failure_tolerance_seconds", "fence_devices", "firewall", "hooks", "networks", "ping_targets", "poolers",
+        "postgresql_settings", "primary", "relay_port", "replication_mode", "secrets_file", "service", "stack",
+        "storage", "virtual_addresses",
     }
 )  # fmt: skip
 """What an inventory says, without the prefix."""
@@ -38,7 +39,7 @@ OWN = frozenset(
     {
         "addition", "checked", "compared", "data_plan", "due", "expected", "failover", "leaving", "leaving_slot",
         "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal", "restart_order", "secrets",
-        "servers", "since", "split_brain", "status", "switchover", "topology", "verify",
+        "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology", "verify",
     }
 )  # fmt: skip
 """What the playbooks hand on to each other, without the prefix."""
@@ -46,8 +47,8 @@ OWN = frozenset(
 
 OF_ALL = frozenset(
     {
-        "accept_split_brain", "cluster_name", "firewall", "networks", "primary", "relay_port", "replication_mode",
-        "service", "stack", "storage", "virtual_addresses",
+        "accept_split_brain", "cluster_name", "failure_tolerance_seconds", "firewall", "networks", "primary",
+        "relay_port", "replication_mode", "service", "stack", "storage", "virtual_addresses",
     }
 )  # fmt: skip
 """What is one for the cluster: the check reads it on the controller, and the roles on each server."""

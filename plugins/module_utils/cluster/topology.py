@@ -15,6 +15,7 @@ import ipaddress
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster import check_timing
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_settings import OWNED, OWNED_BY_AGENT
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import (
     SERVICES,
@@ -39,9 +40,9 @@ VOTE_ORDER = ("management", "public", "replication")
 
 VIRTUAL_NETWORK = {"write": "public", "read": "public", "replication": "replication"}
 
-# What the check judges beside the addresses, of corosync and of PostgreSQL.
-COROSYNC = ("corosync_token_ms", "corosync_consensus_ms", "corosync_settings")
-SETTINGS = {"wal_sender_timeout", *OWNED, *OWNED_BY_AGENT}
+# What the check judges beside the addresses, of the roles and of PostgreSQL.
+ROLE_VARIABLES = (*check_timing.VARIABLES, "corosync_settings")
+SETTINGS = {*check_timing.SETTINGS, *OWNED, *OWNED_BY_AGENT}
 
 
 def _judged(settings: Any) -> dict[str, Any]:
@@ -70,7 +71,7 @@ def servers_of(
                     "addresses": variables.get("pgha_addresses", {}),
                     "fence_devices": variables.get("pgha_fence_devices", []),
                     "disk": variables.get("pgha_disk"),
-                    "corosync": {one: variables[one] for one in COROSYNC if one in variables},
+                    "corosync": {one: variables[one] for one in ROLE_VARIABLES if one in variables},
                     "settings": _judged(variables.get("pgha_postgresql_settings")),
                 }
             )

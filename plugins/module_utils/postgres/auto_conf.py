@@ -51,8 +51,13 @@ def following(text: str, wanted: Mapping[str, str]) -> str:
 
     Recovery targets go as well: a standby that stops at one never follows.
     """
+    return assigned(without(text, lambda name: name.startswith("recovery_target")), wanted)
+
+
+def assigned(text: str, wanted: Mapping[str, str]) -> str:
+    """Return the text of a configuration file with these settings in place of its own."""
     quoted = {name: value.replace("\\", "\\\\").replace("'", "''") for name, value in wanted.items()}
-    kept = without(text, lambda name: name in wanted or name.startswith("recovery_target"))
+    kept = without(text, lambda name: name in wanted)
     return kept + "".join(f"{name} = '{value}'\n" for name, value in quoted.items())
 
 

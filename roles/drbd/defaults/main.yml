@@ -20,3 +20,4 @@ drbd_resync_fill: 1M
 drbd_hash: sha256
 # When the disks are compared block by block, as systemd writes times (systemd.time); empty for never.
 drbd_verify_schedule: Sun *-*-* 02:00
+drbd_timeouts: "{{ (none | pgha.cluster.timeouts).drbd }}"

@@ -84,3 +84,7 @@ argument_specs:
           (C(OnCalendar)). Empty for never.
         type: str
         default: Sun *-*-* 02:00
+      drbd_timeouts:
+        description: What P(pgha.cluster.timeouts#filter) derives for DRBD. The playbooks set it from C(pgha_failure_tolerance_seconds).
+        type: dict
+        default: "{{ (none | pgha.cluster.timeouts).drbd }}"

@@ -142,8 +142,12 @@ argument_specs:
       failover_agent_timing:
         type: dict
         default: {}
-        description: Seconds that override the agent's own; see C(Timing) in plugins/module_utils/agent/model.py.
+        description: Seconds that override the derived ones; docs/failure-tolerance.md lists the keys.
       failover_agent_watchdog_seconds:
         type: int
-        default: 5
+        default: "{{ (failover_agent_failure_tolerance_seconds | pgha.cluster.timeouts).services.agent_watchdog_seconds }}"
         description: systemd restarts an agent that shows no sign of life for this long.
+      failover_agent_failure_tolerance_seconds:
+        description: A silence shorter than this has no consequence; from 1 to 60. The agent's timing derives from it.
+        type: float
+        default: 5

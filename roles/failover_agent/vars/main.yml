@@ -41,4 +41,8 @@ __failover_agent_config:
   peer_slot: "{{ failover_agent_peer_slot }}"
   hooks: "{{ failover_agent_hooks }}"
   lag_limit_bytes: "{{ failover_agent_lag_limit_bytes }}"
+  off_means_no_power: >-
+    {{ failover_agent_fence_devices | length > 0
+    and failover_agent_fence_devices | map(attribute='off_means_no_power', default=false) is all }}
+  tolerance: "{{ failover_agent_failure_tolerance_seconds }}"
   timing: "{{ failover_agent_timing }}"

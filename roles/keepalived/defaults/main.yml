@@ -18,3 +18,4 @@ keepalived_notify_pipe: ""
 keepalived_script_user: nobody
 keepalived_advert_seconds: 0.1
 keepalived_announce_seconds: 60
+keepalived_check_failures: 2

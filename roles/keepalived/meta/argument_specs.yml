@@ -92,7 +92,7 @@ argument_specs:
       keepalived_check_seconds:
         type: int
         default: 2
-        description: Seconds between two calls of it. Two that fail in a row are a fault.
+        description: Seconds between two calls of it.
       keepalived_notify_pipe:
         type: str
         default: ""
@@ -111,3 +111,7 @@ argument_specs:
         type: int
         default: 60
         description: Seconds after which the holder of an address announces it again, for a switch that has forgotten it.
+      keepalived_check_failures:
+        description: How many calls of the check command have to fail in a row for a fault.
+        type: int
+        default: 2

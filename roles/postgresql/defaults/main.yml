@@ -33,3 +33,4 @@ postgresql_packages_from: distribution
 postgresql_archive_directory: ""
 # Directories for tablespaces, the same on every server.
 postgresql_tablespace_directories: []
+postgresql_timeouts: "{{ (none | pgha.cluster.timeouts).postgresql }}"

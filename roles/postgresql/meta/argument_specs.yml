@@ -187,3 +187,7 @@ argument_specs:
         elements: path
         default: []
         description: Directories for tablespaces, made on every server, because a standby needs each at the same place.
+      postgresql_timeouts:
+        description: What P(pgha.cluster.timeouts#filter) derives for PostgreSQL. The playbooks set it from C(pgha_failure_tolerance_seconds).
+        type: dict
+        default: "{{ (none | pgha.cluster.timeouts).postgresql }}"

@@ -32,13 +32,14 @@ __postgresql_settings:
   # Enough for a standby that was away for a moment, bounded so that one that never returns does not fill the disk.
   wal_keep_size: 512MB
   max_slot_wal_keep_size: 8GB
-  # A replication connection that hangs is found within this time; in sync mode commits wait until then.
-  wal_sender_timeout: 5s
-  wal_receiver_timeout: 5s
+  # For backups and subscribers. A standby of the cluster asks for a shorter one in its primary_conninfo.
+  wal_sender_timeout: "{{ postgresql_timeouts.wal_sender_timeout }}"
+  wal_receiver_timeout: "{{ postgresql_timeouts.wal_receiver_timeout }}"
+  wal_receiver_status_interval: "{{ postgresql_timeouts.wal_receiver_status_interval }}"
   # A promotion that arrives while the standby gets over the loss of its primary waits for this: 5 s, if left alone.
   wal_retrieve_retry_interval: 500ms
   tcp_keepalives_idle: 5
   tcp_keepalives_interval: 2
-  tcp_keepalives_count: 3
+  tcp_keepalives_count: "{{ postgresql_timeouts.tcp_keepalives_count }}"
   log_line_prefix: "%m [%p] %q%u@%d "
   log_checkpoints: true

@@ -6,3 +6,4 @@ stack_drbd_wait_seconds: 300
 stack_drbd_sync_seconds: 604800
 stack_drbd_failure_timeout_seconds: 300
 stack_drbd_copies_directory: /var/lib/pgha-copies
+stack_drbd_timeouts: "{{ none | pgha.cluster.timeouts(stack='drbd') }}"

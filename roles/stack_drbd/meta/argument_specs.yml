@@ -33,3 +33,7 @@ argument_specs:
         type: path
         default: /var/lib/pgha-copies
         description: Where a server keeps a copy of the disk that it gives up in a split brain.
+      stack_drbd_timeouts:
+        description: What P(pgha.cluster.timeouts#filter) derives. The playbooks set it from C(pgha_failure_tolerance_seconds).
+        type: dict
+        default: "{{ none | pgha.cluster.timeouts(stack='drbd') }}"

@@ -6,3 +6,4 @@ stack_keepalived_agent_port: 5480
 stack_keepalived_wait_seconds: 180
 # [address, port] of a vote host's relay, for the stack that has one instead of VRRP.
 stack_keepalived_relay: []
+stack_keepalived_timeouts: "{{ none | pgha.cluster.timeouts(stack='keepalived') }}"

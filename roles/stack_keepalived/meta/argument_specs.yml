@@ -24,3 +24,7 @@ argument_specs:
         elements: raw
         default: []
         description: Address and port of a vote host's relay, for the stack that has one instead of VRRP.
+      stack_keepalived_timeouts:
+        description: What P(pgha.cluster.timeouts#filter) derives. The playbooks set it from C(pgha_failure_tolerance_seconds).
+        type: dict
+        default: "{{ none | pgha.cluster.timeouts(stack='keepalived') }}"

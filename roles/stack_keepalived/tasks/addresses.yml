@@ -30,5 +30,6 @@
     keepalived_interface: "{{ ansible_facts | pgha.cluster.interface_of(__stack_keepalived_public[inventory_hostname]) }}"
     keepalived_track_files: "{{ __stack_keepalived_track_files }}"
     keepalived_check_command: /usr/bin/pgha-agent check alive
+    keepalived_check_failures: "{{ stack_keepalived_timeouts.services.keepalived_check_failures }}"
     keepalived_notify_pipe: "{{ __stack_keepalived_run_directory }}/vrrp"
     keepalived_script_user: pgha-agent

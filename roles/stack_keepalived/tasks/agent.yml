@@ -33,3 +33,12 @@
     name: pgha.cluster.failover_agent
     tasks_from: hand
   vars: *agent
+
+# The agent writes primary_conninfo only when it starts a standby.
+- name: Put the timeouts of a running standby's connection in effect
+  pgha.cluster.pg_conninfo:
+    data_directory: "{{ postgresql_data_directory }}"
+    port: "{{ postgresql_port }}"
+    owner: postgres
+    options: "{{ stack_keepalived_timeouts.conninfo }}"
+  when: __stack_keepalived_action == 'keep' and stack_keepalived_discovered.postgres.role | default('') == 'standby'

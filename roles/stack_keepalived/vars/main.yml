@@ -15,14 +15,13 @@ __stack_keepalived_settings: >-
   {{ __stack_keepalived_input_postgresql_settings
   | combine(failover_agent_postgresql_settings | default({}), {'synchronous_standby_names': '', 'synchronous_commit': 'on'}) }}
 
-# How this server follows the other one. The password comes from the password file; no part of it is a secret. A server
-# that is gone without a word is given up after five seconds, on the way out (tcp_user_timeout) and on the way in
-# (keepalives).
+# How this server follows the other one. The password comes from the password file; no part of it is a secret. Its
+# timeouts derive from the failure tolerance.
 __stack_keepalived_conninfo: >-
   {{ ['host=' ~ __stack_keepalived_topology.peers[__stack_keepalived_peer], 'port=' ~ postgresql_port,
   'user=' ~ postgresql_replication_user, 'application_name=' ~ inventory_hostname, 'passfile=' ~ postgresql_password_file,
   'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt', 'connect_timeout=3',
-  'tcp_user_timeout=5000', 'keepalives_idle=2', 'keepalives_interval=1', 'keepalives_count=3'] | join(' ') }}
+  stack_keepalived_timeouts.conninfo] | join(' ') }}
 
 # Where clients find the servers.
 __stack_keepalived_virtual:

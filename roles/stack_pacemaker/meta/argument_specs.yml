@@ -21,3 +21,7 @@ argument_specs:
         type: int
         default: 180
         description: Seconds to wait for the cluster to settle after a change.
+      stack_pacemaker_timeouts:
+        description: What P(pgha.cluster.timeouts#filter) derives. The playbooks set it from C(pgha_failure_tolerance_seconds).
+        type: dict
+        default: "{{ none | pgha.cluster.timeouts(stack='pacemaker') }}"

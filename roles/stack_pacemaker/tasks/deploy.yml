@@ -24,6 +24,10 @@
   ansible.builtin.include_tasks: join.yml
   when: inventory_hostname in pgha_data_plan.joining
 
+- name: Lengthen the timeouts of replication before those of Corosync
+  ansible.builtin.include_tasks: lengthen.yml
+  when: stack_pacemaker_discovered.crm.cluster_running | default(false)
+
 - name: Join the servers
   ansible.builtin.include_tasks: corosync.yml
 
@@ -37,3 +41,6 @@
 - name: Give the other servers what the cluster runs there
   ansible.builtin.include_tasks: equip.yml
   when: inventory_hostname not in pgha_data_plan.joining
+
+- name: Set the timeouts of replication
+  ansible.builtin.import_tasks: conninfo.yml

@@ -4,6 +4,10 @@
 - name: Leave a primary alone
   ansible.builtin.include_tasks: no_primary.yml
 
+- name: Lengthen the timeouts of replication before those of Corosync
+  ansible.builtin.include_tasks: lengthen.yml
+  when: __stack_pacemaker_input_restart == 'corosync'
+
 - name: Restart it, or fail and leave it in service
   block:
     - name: Stop PostgreSQL in order

@@ -94,11 +94,13 @@ __stack_pacemaker_recovery_seconds: 604800
 # and after a bulk load that is minutes away: a limit would end the replay, to begin it anew.
 __stack_pacemaker_promote_seconds: 14400
 
-# The password comes from the password file; no part of a connection string is a secret. A server that is gone without a
-# word is given up after five seconds, on the way out (tcp_user_timeout) and on the way in (keepalives).
-__stack_pacemaker_conninfo: >-
+# The password comes from the password file; no part of a connection string is a secret. files/pgsql adds the timeouts.
+__stack_pacemaker_standby_conninfo: >-
   {{ ['passfile=' ~ postgresql_password_file, 'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt',
-  'connect_timeout=3', 'tcp_user_timeout=5000', 'keepalives_idle=2', 'keepalives_interval=1', 'keepalives_count=3'] | join(' ') }}
+  'connect_timeout=3'] | join(' ') }}
+# For our scripts' questions to the primary, which give up after five seconds.
+__stack_pacemaker_conninfo: >-
+  {{ __stack_pacemaker_standby_conninfo }} tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 keepalives_count=3
 
 # The addresses that follow the primary.
 __stack_pacemaker_moving:

@@ -12,6 +12,7 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from jinja2 import ChainableUndefined, Environment
 
@@ -21,7 +22,7 @@ ADVISED = {
     "ocf:heartbeat:IPaddr2": {"start": 20, "stop": 20, "monitor": 20},
 }
 PRIMITIVE = re.compile(r"^primitive .*?(ocf:\S+) (.*?)(?=^\S|\n\n|\Z)", re.MULTILINE | re.DOTALL)
-OPERATION = re.compile(r"\bop (\w+) [^\n]*?timeout=(\d+)s")
+OPERATION = re.compile(r"\bop (\w+) [^\n]*?timeout=\{\{ (\d+) \+ extra \}\}s")
 
 
 @pytest.mark.parametrize("stack", ["pacemaker", "drbd"])
@@ -56,7 +57,7 @@ def test_no_server_speaks_from_an_address_that_moves(address: str, found: int) -
     """Of those of IPv6 Linux takes the newest, and the other servers admit each other's own ones only."""
     virtual = {kind: {"address": address, "prefix": 24} for kind in ("write", "read", "replication")}
     for stack, addresses in (("pacemaker", 3), ("drbd", 1)):
-        topology = {f"__stack_{stack}_topology": {"virtual": virtual}}
+        topology = {f"__stack_{stack}_topology": {"virtual": virtual}, f"stack_{stack}_timeouts": derive()}
         text = rendered(f"stack_{stack}/templates/cluster.crm.j2", **topology)
         assert text.count(f"ip={address} cidr_netmask=24") == addresses
         assert text.count("cidr_netmask=24 preferred_lft=0 ") == found * addresses

@@ -45,18 +45,18 @@ def test_one_dead_tablespace_makes_the_server_ill(rows: list[tuple[str, str, str
 @pytest.mark.parametrize("before", [True, False])
 @pytest.mark.parametrize("code", ["57014", "53100", "53200", "58030", "58P01", "XX001"])
 def test_what_a_disk_does_makes_the_server_ill(code: str, before: bool) -> None:
-    assert not of_error(refusal(code), before).works
+    assert not of_error(refusal(code), Beat(before)).works
 
 
 @pytest.mark.parametrize("before", [True, False])
 @pytest.mark.parametrize("code", [None, "3D000", "42501", "42883", "53300", "55P03", "57P01", "25006"])
 def test_any_other_refusal_says_nothing_new(code: str | None, before: bool) -> None:
-    beat = of_error(refusal(code), before)
+    beat = of_error(refusal(code), Beat(before))
     assert (beat.works, beat.answered) == (before, True)
 
 
 def test_no_answer_makes_the_server_ill_and_the_next_question_later() -> None:
-    beat = of_error(silence(), True)
+    beat = of_error(silence(), Beat(True))
     assert (beat.works, beat.answered) == (False, False)
     pauses = [BEAT_SECONDS]
     for _number in range(8):

@@ -136,7 +136,7 @@ def test_a_configuration_is_tried_before_it_replaces_the_one_in_use(
     path = tmp_path / "agent.json"
     path.write_text(json.dumps(settings()), "utf-8")
     assert cli.main(["run", "--only-read-it", "--config", str(path)]) == 0
-    path.write_text(json.dumps(settings(timing={"lonely": 30})), "utf-8")
+    path.write_text(json.dumps(settings(timing={"lonely": 30, "silent": 20})), "utf-8")
     assert cli.main(["run", "--only-read-it", "--config", str(path)]) == 1
     assert "lonely < silent" in capsys.readouterr().err
 

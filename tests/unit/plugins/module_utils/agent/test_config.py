@@ -82,9 +82,9 @@ def test_all_mistakes_are_named_at_once() -> None:
         ({"addresses": [{"ip": "10.0.0.5"}]}, "addresses has to hold entries of ip, prefix and kind"),
         ({"addresses": [{"ip": "10.0.0.5", "prefix": 24, "kind": "rw"}]}, "knows the kinds write and read"),
         ({"hooks": []}, "hooks has to be a mapping"),
-        ({"timing": {"slow": 1}}, "timing knows no 'slow'"),
+        ({"timing": {"late": 1}}, "timing knows no 'late'"),
         ({"timing": {"fresh": 0}}, "no number of seconds above 0 for 'fresh'"),
-        ({"timing": {"silent": 1.5}}, "the primary has to act first"),
+        ({"timing": {"silent": 1.5, "lonely": 2}}, "the primary has to act first"),
         ({"timing": []}, "timing has to be a mapping"),
     ],
 )

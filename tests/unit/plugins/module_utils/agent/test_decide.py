@@ -50,7 +50,7 @@ FOLLOWS = replace(
     heard=PRIMARY,
     handing=False,
 )
-LOST = replace(FOLLOWS, follows=False, silent_for=9.0, unfollowed_for=9.0)
+LOST = replace(FOLLOWS, follows=False, silent_for=13.0, unfollowed_for=13.0)
 ALONE = replace(REIGNS, follows=False, silent_for=9.0, unfollowed_for=9.0)
 DOWN = replace(REIGNS, postgres=Postgres.STOPPED, follows=False, unfollowed_for=0.1)
 GIVEN_UP = replace(LOST, record=Record(4, Role.OUT, "b", yielded=True))
@@ -185,10 +185,10 @@ def change(o: Observation, **values: Any) -> Observation:
         (LOST, {"fenced": Fenced.OFF}, Action.PROMOTE, "primary_off"),
         (LOST, {"fenced": Fenced.FAILED}, Action.FENCE, "primary_lost"),
         (LOST, {"fenced": Fenced.UNDER_WAY}, Action.NOTHING, "fencing"),
-        (LOST, {"fenced": Fenced.ON, "silent_for": 5.4}, Action.NOTHING, "gives_way"),
-        (LOST, {"fenced": Fenced.OFF, "silent_for": 3.0}, Action.PROMOTE, "primary_off"),
-        (LOST, {"fenced": Fenced.ON, "silent_for": 5.6}, Action.FENCE, "primary_lost"),
-        (LOST, {"fenced": Fenced.ON, "silent_for": 3.0, "strict": True}, Action.FENCE, "primary_lost"),
+        (LOST, {"fenced": Fenced.ON, "silent_for": 9.4}, Action.NOTHING, "gives_way"),
+        (LOST, {"fenced": Fenced.OFF, "silent_for": 7.0}, Action.PROMOTE, "primary_off"),
+        (LOST, {"fenced": Fenced.ON, "silent_for": 9.6}, Action.FENCE, "primary_lost"),
+        (LOST, {"fenced": Fenced.ON, "silent_for": 7.0, "strict": True}, Action.FENCE, "primary_lost"),
         (LOST, {"fenced": Fenced.ON, "silent_for": 3.0, "wanted": "failover"}, Action.FENCE, "by_order"),
         (LOST, {"fencing": False}, Action.NOTHING, "no_fencing"),
         (LOST, {"fencing": False, "strict": True, "heard_strict": True}, Action.PROMOTE, "primary_gone"),

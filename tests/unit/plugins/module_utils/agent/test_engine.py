@@ -99,7 +99,7 @@ def test_a_fence_result_of_an_earlier_silence_does_not_count(pair: Pair) -> None
         decision = engine.tick(off, pair.now)
         if decision.action is not Action.NOTHING:
             break
-    assert decision.action is Action.FENCE
+    assert decision.action is Action.CHECK_POWER
     assert engine.tick(off, pair.now + 0.25).reason == "primary_off"
 
 
@@ -146,7 +146,7 @@ def test_a_ping_target_that_comes_back_moves_nobody(pair: Pair) -> None:
     pair.turn({**away, "n2": replace(FOLLOWS, reach=True)})
     pair.turn({**away, "n2": replace(FOLLOWS, reach=True)})
     assert pair.engines["n1"].decision.action is Action.NOTHING
-    for _turn in range(20):
+    for _turn in range(40):
         pair.turn({**away, "n2": replace(FOLLOWS, reach=True)})
     assert pair.disk["n1"].offered, "clients reach the other server only"
 

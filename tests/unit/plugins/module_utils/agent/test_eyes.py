@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent import sessions as subject
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import config_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.eyes import ServerEyes, body
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.look import InForce, Waiting, names_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Arbiter, Postgres
@@ -25,6 +26,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.sessions import
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.watch import Watch
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.tests.support.agents import settings
 
 from tests.support.fake_server import FakeProcesses, FakeRunner, FakeSession, Terms, observed, refusal, silence
 
@@ -158,7 +160,7 @@ def test_the_loop_is_woken_once_it_looks() -> None:
 
 
 def test_hands_and_eyes_share_what_is_proven(tmp_path: Path) -> None:
-    eyes, hands, announcer = body(Terms(run_directory=str(tmp_path)), runner=FakeRunner())
+    eyes, hands, announcer = body(config_of(settings(run_directory=str(tmp_path))), runner=FakeRunner())
     hands._server.waiting.proven(InForce(Postmaster(1, 1), names_of("n2"), 5))
     assert eyes.watch._waiting.proof is not None
     announcer.settle(observed())

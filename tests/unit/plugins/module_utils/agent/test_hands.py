@@ -93,9 +93,9 @@ def test_a_server_that_is_off_and_silent_is_proven_off() -> None:
 def test_a_standby_only_asks_at_first_and_leaves_the_primary_the_first_blow(answer: Completed, fenced: Fenced) -> None:
     played = Played(HERE)
     played.runner.answers = {"fence status": answer}
-    assert played.hands.fence(observed(Postgres.STANDBY, Role.STANDBY, silent_for=3.0)) is fenced
+    assert played.hands.fence(observed(Postgres.STANDBY, Role.STANDBY, silent_for=7.0)) is fenced
     assert played.runner.ran == [f"{HAND} fence status"]
-    assert played.hands.fence(observed(Postgres.STANDBY, Role.STANDBY, silent_for=6.0)) is Fenced.OFF
+    assert played.hands.fence(observed(Postgres.STANDBY, Role.STANDBY, silent_for=10.0)) is Fenced.OFF
     assert played.runner.ran[1:] == [f"{HAND} fence off"]
 
 

@@ -26,7 +26,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
 
 COUNT = 20_000
 BOTH = (True, False)
-SECONDS = (0.0, 0.5, 1.2, 2.2, 4.0, 60.0)
+SECONDS = (0.0, 0.5, 1.2, 2.2, 4.0, 6.2, 8.0, 60.0)
 RECORD: Mapping[str, tuple[Any, ...]] = {
     "reign": (2, 3, 4, 5),
     "role": tuple(Role),
@@ -45,7 +45,7 @@ HEARD: Mapping[str, tuple[Any, ...]] = {
 OWN: Mapping[str, tuple[Any, ...]] = {
     "postgres": tuple(Postgres),
     **dict.fromkeys(("strict", "fencing", "healthy", "follows", "caught_up", "answers", "doubtful"), BOTH),
-    **dict.fromkeys(("paused", "handing", "clean"), BOTH),
+    **dict.fromkeys(("paused", "handing", "clean", "slow", "off_means_no_power"), BOTH),
     **dict.fromkeys(("unhealthy_for", "unreached_for", "unfollowed_for", "silent_for"), SECONDS),
     **dict.fromkeys(("offered_for", "alone_for"), SECONDS),
     "reach": (None, True, False),
@@ -146,6 +146,16 @@ def test_s3_without_an_answer_of_the_arbiter_a_silent_server_is_not_replaced() -
         if not o.fresh:
             assert decision.action not in (Action.FENCE, Action.PROMOTE) or decision.reason == "unfinished"
             assert decision.reason != "standby_off"
+
+
+def test_s7_nothing_is_fenced_or_replaced_for_a_silence_within_the_tolerance() -> None:
+    for drawn in observations():
+        o = replace(drawn, wanted="", silent_for=min(drawn.silent_for, 5.0))
+        decision = decide(o)
+        assert decision.action is not Action.FENCE
+        assert decision.reason not in ("cut_off", "primary_gone")
+        if decision.reason in ("primary_off", "standby_off"):
+            assert (o.fenced, o.off_means_no_power, o.doubtful) == (Fenced.OFF, True, False)
 
 
 def test_writes_are_released_only_when_nobody_can_take_over() -> None:

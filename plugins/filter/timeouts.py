@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The filter that derives a node's timeouts from the failure tolerance."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import asdict
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_timing import explicit_of
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive, tolerance_of
+
+
+def timeouts(
+    tolerance: Any,
+    *,
+    stack: str = "pacemaker",
+    nodes: int = 2,
+    ping_targets: int = 1,
+    variables: Mapping[str, Any] | None = None,
+    settings: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
+    """Return the timeouts of one node. Explicit values that cannot be read are left to the inventory check."""
+    explicit, _wrong = explicit_of({} if variables is None else variables, settings or {})
+    try:
+        seconds = tolerance_of(tolerance)
+    except PghaError as error:
+        raise AnsibleFilterError(error.as_result()["msg"]) from error
+    return asdict(derive(seconds, explicit, stack=stack, nodes=int(nodes), ping_targets=int(ping_targets)))
+
+
+class FilterModule:
+    """The filters of this file."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """Return them by name."""
+        return {"timeouts": timeouts}

@@ -1,0 +1,286 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every timeout that can lead to fencing, demotion or dropping the synchronous standby, derived from one number (S7).
+
+Pure. The reasons are in ``docs/adr/S7-a-stall-is-not-a-failure.md``.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+
+VARIABLE = "pgha_failure_tolerance_seconds"
+DEFAULT, LOWEST, HIGHEST = 5.0, 1.0, 60.0
+
+TOKEN_SLACK_MS = 250
+"""An idle ring holds its token for up to 180 ms, and a knet link needs three pings to come up again."""
+LOWEST_TOKEN_MS = 1000
+TWO_NODE_CONSENSUS_MS, CONSENSUS_PER_TOKEN = 300, 1.2
+QUORUM_MARGIN_MS = 1000
+"""For a partition to learn that it has no quorum."""
+STATUS_INTERVAL_MS = 1000
+OTHER_SENDERS_MS = 60_000
+"""PostgreSQL's own ``wal_sender_timeout``."""
+DRBD_LONGEST_PING_TIMEOUT = 30.0
+"""Seconds; drbdsetup refuses more."""
+DRBD_KO_COUNT = 7
+"""DRBD drops its peer after this many times its ``timeout``."""
+AGENT_GAP = 0.5
+"""Seconds by which the primary's pgha-agent acts before the standby's."""
+_AGENT_LIMITS = ("lonely", "silent", "standby_drop", "unreachable", "slow")
+
+# PostgreSQL's units of time (documentation, "Parameter Names and Values").
+_UNITS = {"us": 0.001, "ms": 1.0, "s": 1000.0, "min": 60_000.0, "h": 3_600_000.0, "d": 86_400_000.0}
+_TIME = re.compile(r"\s*\+?(\d+\.?\d*|\.\d+)\s*([a-z]*)\s*", re.ASCII)
+
+
+@dataclass(frozen=True)
+class Explicit:
+    """What the operator has set, which wins over a derived value. Times in milliseconds; None where nothing is set.
+
+    :ivar agent: ``failover_agent_timing``, in seconds.
+    """
+
+    token: int | None = None
+    consensus: int | None = None
+    wal_sender_timeout: float | None = None
+    wal_receiver_timeout: float | None = None
+    wal_receiver_status_interval: float | None = None
+    agent: Mapping[str, float] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Timeouts:
+    """The timeouts of one node, by the product that takes them.
+
+    :ivar conninfo: libpq's parameters for a standby's connection to its primary. They carry the short
+        ``wal_sender_timeout``, so that backups and logical subscribers keep the server's long one.
+    :ivar warnings: where an explicit value makes the cluster tolerate less than was asked for.
+    :ivar conflict: why the explicit values have no safe ordering; empty when they have one.
+    """
+
+    tolerance: float
+    corosync: dict[str, int]
+    pacemaker: dict[str, int]
+    postgresql: dict[str, str | int]
+    conninfo: str
+    drbd: dict[str, int]
+    agent: dict[str, float]
+    services: dict[str, int]
+    warnings: list[str]
+    conflict: str
+
+
+def milliseconds(written: Any, unit: str = "ms") -> float | None:
+    """Return a time as PostgreSQL reads it; None for what it does not take for one.
+
+    :param unit: of a number that has none.
+    """
+    found = None if isinstance(written, bool) else _TIME.fullmatch(str(written))
+    if found is None or (found[2] or unit) not in _UNITS:
+        return None
+    return float(found[1]) * _UNITS[found[2] or unit]
+
+
+def tolerance_of(written: Any) -> float:
+    """Read the tolerance in seconds: 5, "5", 2.5 or "5 s"; the default for no value.
+
+    :raises PghaError: it is no time within the range.
+    """
+    if written is None or not str(written).strip():
+        return DEFAULT
+    text = written if isinstance(written, bool) else re.sub(r"sec(ond)?s?\s*$", "s", str(written).lower())
+    found = milliseconds(text, "s")
+    if found is None or not LOWEST <= found / 1000 <= HIGHEST:
+        raise PghaError(
+            f"{written!r} is not a number of seconds from {LOWEST:g} to {HIGHEST:g}",
+            next_step=f"correct {VARIABLE}; the default is {DEFAULT:g}",
+        )
+    return found / 1000
+
+
+def _seconds(ms: float) -> str:
+    return f"{round(ms / 1000, 2):g} s"
+
+
+def _detection(token: float, consensus: int | None, nodes: int) -> float:
+    """Return after how many milliseconds Corosync has a membership without a silent node."""
+    return token + (consensus or (TWO_NODE_CONSENSUS_MS if nodes <= 2 else CONSENSUS_PER_TOKEN * token))
+
+
+def _token_within(detection: float, consensus: int | None, nodes: int) -> int:
+    """Return the longest token timeout with which a silent node is detected in that time."""
+    if consensus or nodes <= 2:
+        return int(detection - (consensus or TWO_NODE_CONSENSUS_MS))
+    return int(detection / (1 + CONSENSUS_PER_TOKEN))
+
+
+def _reply_age(explicit: Explicit, timeout: float) -> float:
+    """Return how old a healthy standby's last reply can be: the WAL sender asks for one at half of its timeout."""
+    interval = explicit.wal_receiver_status_interval
+    return min((STATUS_INTERVAL_MS if interval is None else interval) or math.inf, timeout / 2)
+
+
+def _token(tolerance: float, nodes: int, explicit: Explicit, ordered: bool) -> tuple[int, list[str]]:
+    """Return Corosync's token timeout; it gives way to an explicit ``wal_sender_timeout``."""
+    wanted, sender = round(tolerance * 1000) + TOKEN_SLACK_MS, explicit.wal_sender_timeout
+    if explicit.token is not None:
+        short = explicit.token < tolerance * 1000
+        return explicit.token, [f"corosync_token_ms is {explicit.token}: a longer stall gets a node fenced"] * short
+    if not ordered or not sender:
+        return wanted, []
+    fitting = _token_within(sender - _reply_age(explicit, sender) - QUORUM_MARGIN_MS, explicit.consensus, nodes)
+    if fitting >= wanted:
+        return wanted, []
+    token = max(fitting, LOWEST_TOKEN_MS)
+    return token, [
+        f"wal_sender_timeout is {_seconds(sender)}, and Corosync has to detect a lost node before that: its token "
+        f"timeout is lowered to {token} ms, and a longer stall gets a node fenced"
+    ]
+
+
+def _conninfo(tolerance: float, detection: float, explicit: Explicit) -> str:
+    silence = max(tolerance * 1000 + 3000, detection + 2 * QUORUM_MARGIN_MS)
+    sender = explicit.wal_sender_timeout
+    if sender is None:
+        sender = 1000 * math.ceil((silence + _reply_age(explicit, 2 * silence)) / 1000)
+    # TCP retransmits at doubling intervals, so it may need twice the length of an outage to recover from it.
+    tcp = math.ceil(2 * tolerance + 3)
+    keepalives = f"keepalives_idle=2 keepalives_interval=1 keepalives_count={tcp - 2}"
+    return f"tcp_user_timeout={1000 * tcp} {keepalives} options=-cwal_sender_timeout={round(sender)}"
+
+
+def _postgresql(tolerance: float, explicit: Explicit) -> tuple[dict[str, str | int], list[str]]:
+    """Return the server's settings. The operator's own are written over them."""
+    receiver_seconds = math.ceil(2 * tolerance + 3)
+    settings: dict[str, str | int] = {
+        "wal_sender_timeout": f"{max(OTHER_SENDERS_MS // 1000, receiver_seconds)}s",
+        "wal_receiver_status_interval": f"{STATUS_INTERVAL_MS // 1000}s",
+        # An idle primary sends nothing until the receiver asks, at half of its timeout.
+        "wal_receiver_timeout": f"{receiver_seconds}s",
+        # The role sends a probe every 2 s.
+        "tcp_keepalives_count": math.ceil(tolerance / 2) + 2,
+    }
+    sender, receiver = explicit.wal_sender_timeout or math.inf, explicit.wal_receiver_timeout or math.inf
+    tolerated = {"wal_sender_timeout": sender - _reply_age(explicit, sender), "wal_receiver_timeout": receiver / 2}
+    return settings, [
+        f"{name} in pgha_postgresql_settings drops the standby after a stall of {_seconds(ms)}"
+        for name, ms in tolerated.items()
+        if ms < tolerance * 1000
+    ]
+
+
+def _corosync(token: int, detection: float) -> dict[str, int]:
+    # The witness forgets a dead node after 1.5 heartbeats and votes only then: that has to be over before Corosync has
+    # the new membership, or the failover waits for it.
+    heartbeat = max(800, min(int(detection * 0.6 // 100) * 100, 60_000))
+    timeout = max(5000, token + 1000, 2 * heartbeat)
+    return {
+        "token_ms": token,
+        "qdevice_heartbeat_ms": heartbeat,
+        "qdevice_timeout_ms": timeout,
+        "qdevice_sync_timeout_ms": 2 * timeout,
+    }
+
+
+def _drbd(tolerance: float) -> tuple[dict[str, int], list[str]]:
+    """Return DRBD's net options, each in its own unit: ``timeout`` and ``ping_timeout`` in tenths of a second."""
+    timeout = max(4, math.ceil((tolerance + 5) / DRBD_KO_COUNT))
+    options = {
+        "timeout": 10 * timeout,
+        "ping_int": timeout + 1,
+        "connect_int": timeout + 1,
+        "ping_timeout": round(10 * min(tolerance + 1, DRBD_LONGEST_PING_TIMEOUT)),
+    }
+    capped = f"DRBD waits {DRBD_LONGEST_PING_TIMEOUT:g} s at most: a longer stall disconnects the disks until a resync"
+    return options, [capped] * (tolerance > DRBD_LONGEST_PING_TIMEOUT)
+
+
+def _agent(tolerance: float, extra: int, explicit: Mapping[str, float]) -> tuple[dict[str, float], list[str]]:
+    """Return pgha-agent's timing. The windows that protect commits (fresh, lagging, cut_off) are not derived."""
+    lonely = max(tolerance + 1, explicit.get("fresh", 0))
+    if "silent" in explicit and lonely > explicit["silent"] - AGENT_GAP:
+        lonely = max(explicit["silent"] - AGENT_GAP, explicit.get("fresh", 1.0))
+    lonely = explicit.get("lonely", lonely)
+    timing = {
+        "lonely": lonely,
+        "silent": max(tolerance + 1, lonely) + AGENT_GAP,
+        "standby_drop": tolerance + 0.5,
+        "unreachable": tolerance + 2,
+        # An explicit `ailing` is the limit for every kind of unhealthy PostgreSQL.
+        "slow": explicit.get("ailing", 30.0 + extra),
+        "stuck": 15.0 + extra,
+        **explicit,
+    }
+    short = [f"{name} is {timing[name]:g} s" for name in timing if name in _AGENT_LIMITS and timing[name] < tolerance]
+    return timing, [f"with failover_agent_timing, {' and '.join(short)}"] * bool(short)
+
+
+def derive(
+    tolerance: float = DEFAULT,
+    explicit: Explicit | None = None,
+    *,
+    stack: str = "pacemaker",
+    nodes: int = 2,
+    ping_targets: int = 1,
+) -> Timeouts:
+    """Return the timeouts with which a silence shorter than the tolerance has no consequence.
+
+    :param tolerance: seconds.
+    :param stack: decides which ordering is needed, and which warnings apply.
+    :param nodes: database nodes.
+    """
+    explicit = explicit or Explicit()
+    ordered, with_agent = stack == "pacemaker", stack in ("keepalived", "vote")
+    token, of_token = _token(tolerance, nodes, explicit, ordered)
+    detection = _detection(token, explicit.consensus, nodes)
+    postgresql, of_postgresql = _postgresql(tolerance, explicit)
+    extra = max(0, math.ceil(tolerance - DEFAULT))
+    drbd, of_drbd = _drbd(tolerance)
+    agent, of_agent = _agent(tolerance, extra, explicit.agent)
+    said = [*(of_agent if with_agent else of_token), *(of_drbd if stack == "drbd" else of_postgresql)]
+    return Timeouts(
+        tolerance=tolerance,
+        corosync=_corosync(token, detection),
+        pacemaker={"extra_seconds": extra, "ping_dampen_seconds": _dampen(tolerance, stack, ping_targets)},
+        postgresql=postgresql,
+        conninfo=_conninfo(tolerance, detection if ordered else 0, explicit),
+        drbd=drbd,
+        agent=agent,
+        services={
+            "agent_watchdog_seconds": max(5, math.ceil(tolerance + 1)),
+            "keepalived_check_failures": math.ceil(tolerance / 2) + 1,
+        },
+        warnings=[f"{VARIABLE} is {tolerance:g}, but {one}." for one in said],
+        conflict=_conflict(detection, explicit.wal_sender_timeout) if ordered else "",
+    )
+
+
+def _dampen(tolerance: float, stack: str, targets: int) -> int:
+    """Return for how long a change of connectivity is held back: the tolerance, and a whole round of pings.
+
+    The round that ends an outage comes up to one monitor interval after the last one that failed, and each target costs
+    the wait of a failed ping and of a successful one.
+    """
+    interval, per_target = (10, 4) if stack == "drbd" else (3, 3)
+    return math.ceil(tolerance) + interval + per_target * max(targets, 1)
+
+
+def _conflict(detection: float, sender: float | None) -> str:
+    # Zero waits for ever.
+    if not sender or sender >= detection + QUORUM_MARGIN_MS:
+        return ""
+    return (
+        f"Corosync detects a lost node after {_seconds(detection)}, and wal_sender_timeout drops the standby after "
+        f"{_seconds(sender)}: an isolated primary would not know yet that it has no quorum. Remove wal_sender_timeout "
+        f"from pgha_postgresql_settings, or raise it to at least {(detection + QUORUM_MARGIN_MS) / 1000:g}s"
+    )

@@ -1,0 +1,149 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""S7: every derived timeout outlasts the failure tolerance, in the order that safety needs."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import asdict
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Timing
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import (
+    Explicit,
+    Timeouts,
+    derive,
+    milliseconds,
+    tolerance_of,
+)
+from hypothesis import given
+from hypothesis import strategies as st
+
+TOLERANCES = st.integers(10, 600).map(lambda tenths: tenths / 10)
+NODES = st.integers(2, 5)
+STACKS = st.sampled_from(["pacemaker", "keepalived", "vote", "drbd"])
+
+
+def connection(timeouts: Timeouts) -> dict[str, int]:
+    return {name: int(value) for name, value in re.findall(r"(?:-c)?([a-z_]+)=(\d+)", timeouts.conninfo)}
+
+
+def detection(timeouts: Timeouts, nodes: int, consensus: int | None = None) -> float:
+    token = timeouts.corosync["token_ms"]
+    return token + (consensus or (300 if nodes == 2 else 1.2 * token))
+
+
+@given(TOLERANCES, NODES, STACKS)
+def test_no_timeout_ends_within_the_tolerance(tolerance: float, nodes: int, stack: str) -> None:
+    found = derive(tolerance, stack=stack, nodes=nodes)
+    standby = connection(found)
+    receiver = milliseconds(found.postgresql["wal_receiver_timeout"])
+    assert receiver is not None
+    shortest_stall_that_ends_it = {
+        "token": found.corosync["token_ms"] / 1000,
+        "qdevice": found.corosync["qdevice_timeout_ms"] / 1000,
+        "sender": standby["wal_sender_timeout"] / 1000 - 1,
+        "receiver": receiver / 2000,
+        "tcp": standby["tcp_user_timeout"] / 2000,
+        "standby's keepalives": standby["keepalives_count"] * standby["keepalives_interval"],
+        "server's keepalives": (int(found.postgresql["tcp_keepalives_count"]) - 1) * 2,
+        "shortest Pacemaker operation": 20 + found.pacemaker["extra_seconds"],
+        "ping": found.pacemaker["ping_dampen_seconds"] - 3,
+        "drbd's requests": 7 * found.drbd["timeout"] / 10,
+        "watchdog": found.services["agent_watchdog_seconds"],
+        "keepalived": 2 * found.services["keepalived_check_failures"],
+        **found.agent,
+    }
+    assert {name: one for name, one in shortest_stall_that_ends_it.items() if one <= tolerance} == {}
+    assert found.drbd["ping_timeout"] / 10 >= tolerance or stack != "drbd" or found.warnings
+    assert found.warnings == [] or (stack == "drbd" and tolerance > 30)
+
+
+@given(TOLERANCES, NODES)
+def test_every_value_is_one_that_its_program_takes(tolerance: float, nodes: int) -> None:
+    found = derive(tolerance, nodes=nodes)
+    drbd, corosync = found.drbd, found.corosync
+    assert drbd["timeout"] < 10 * min(drbd["ping_int"], drbd["connect_int"])
+    assert drbd["ping_timeout"] <= 300
+    assert connection(found)["keepalives_count"] <= 127
+    assert 1.5 * corosync["qdevice_heartbeat_ms"] <= detection(found, nodes)
+    assert corosync["qdevice_heartbeat_ms"] <= 0.8 * corosync["qdevice_timeout_ms"]
+
+
+@given(
+    TOLERANCES,
+    NODES,
+    st.builds(
+        Explicit,
+        token=st.none() | st.integers(500, 90_000),
+        consensus=st.none() | st.integers(0, 20_000),
+        wal_sender_timeout=st.none() | st.integers(0, 200_000),
+        wal_receiver_status_interval=st.none() | st.integers(0, 100_000),
+    ),
+)
+def test_explicit_values_win_and_corosync_still_comes_first(tolerance: float, nodes: int, explicit: Explicit) -> None:
+    found = derive(tolerance, explicit, nodes=nodes)
+    token, sender = found.corosync["token_ms"], connection(found)["wal_sender_timeout"]
+    assert explicit.token in (None, token)
+    assert explicit.wal_sender_timeout in (None, sender)
+    assert bool(found.conflict) is (0 < sender < detection(found, nodes, explicit.consensus) + 1000)
+    assert not found.conflict or explicit.wal_sender_timeout
+    assert token >= tolerance * 1000 or found.warnings
+
+
+@given(TOLERANCES, st.dictionaries(st.sampled_from(["fresh", "lonely", "silent"]), st.integers(2, 90), max_size=1))
+def test_the_primary_s_agent_acts_first_whichever_value_is_explicit(tolerance: float, own: dict[str, float]) -> None:
+    found = derive(tolerance, Explicit(agent=own), stack="keepalived")
+    timing = Timing(**found.agent)
+    assert own.items() <= asdict(timing).items()
+    assert timing.fresh <= timing.lonely < timing.silent
+    assert timing.lonely >= tolerance or found.warnings
+
+
+@given(TOLERANCES)
+def test_the_windows_that_protect_commits_do_not_grow(tolerance: float) -> None:
+    timing = Timing(**derive(tolerance).agent)
+    assert (timing.fresh, timing.lagging, timing.cut_off) == (1.0, 1.5, 2.0)
+    assert (timing.ailing, timing.slow >= 30) == (5.0, True)
+
+
+def test_an_explicit_ailing_also_limits_slowness() -> None:
+    assert derive(5, Explicit(agent={"ailing": 90})).agent["slow"] == 90
+
+
+def test_the_agent_s_defaults_are_those_of_the_default_tolerance() -> None:
+    assert Timing(**derive().agent) == Timing()
+
+
+def test_the_lowest_tolerance_is_close_to_the_first_release() -> None:
+    found = derive(1)
+    assert (found.corosync["token_ms"], found.corosync["qdevice_heartbeat_ms"]) == (1250, 900)
+    assert (connection(found)["wal_sender_timeout"], connection(found)["tcp_user_timeout"]) == (5000, 5000)
+    assert found.drbd == {"timeout": 40, "ping_int": 5, "connect_int": 5, "ping_timeout": 20}
+    assert (found.agent["lonely"], found.agent["silent"], found.agent["unreachable"]) == (2, 2.5, 3)
+
+
+def test_backups_and_subscribers_keep_a_long_timeout() -> None:
+    assert derive(1).postgresql["wal_sender_timeout"] == "60s"
+
+
+@pytest.mark.parametrize("written", [5, 5.0, "5", " 5 ", "5s", "5 S", "5 seconds", "5000ms", "05", None, ""])
+def test_ordinary_spellings_of_the_tolerance(written: Any) -> None:
+    assert tolerance_of(written) == 5
+
+
+@pytest.mark.parametrize("written", [0, 0.9, 61, -5, 5000, True, "five", "5,5", [5], "nan", float("inf"), "2min"])
+def test_what_is_no_tolerance_is_refused(written: Any) -> None:
+    with pytest.raises(PghaError, match="from 1 to 60"):
+        tolerance_of(written)
+
+
+@pytest.mark.parametrize(
+    ("written", "expected"),
+    [("5s", 5000), ("5000", 5000), (5000, 5000), ("1min", 60_000), ("0.5 h", 1_800_000), ("5 S", None), ("", None)],
+)
+def test_a_time_as_postgresql_reads_it(written: Any, expected: float | None) -> None:
+    assert milliseconds(written) == expected
