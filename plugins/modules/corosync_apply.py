@@ -93,7 +93,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary impor
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.gateway import CorosyncGateway
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import node_ids, parse_config
+from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import (
+    ignored_ringnumbers,
+    node_ids,
+    parse_config,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.plan import ConfigPlan, Effort, plan_config
 
 
@@ -142,6 +146,8 @@ def _apply_config(gateway: CorosyncGateway, desired: dict[str, str], plan: Confi
 def _apply(module: AnsibleModule, gateway: CorosyncGateway) -> dict[str, Any]:
     result: dict[str, Any] = {"changed": False, "effort": "none", "changes": [], "qdevice_restarted": False}
     desired = parse_config(module.params["content"])
+    for warning in ignored_ringnumbers(module.params["content"]):
+        module.warn(warning)
     if not gateway.is_active("corosync"):
         return result
     plan = plan_config(gateway.settings(), desired)

@@ -12,6 +12,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Mapping
 
@@ -22,10 +23,16 @@ Settings = Mapping[str, str]
 # What the daemon keeps in its map beside the configuration, or adds to it by itself.
 _CONFIGURATION = ("totem.", "logging.", "quorum.", "nodelist.", "system.")
 _ADDED_BY_DAEMON = re.compile(
-    r"nodelist\.local_node_pos|totem\.interface\.\d+\.bindnetaddr|quorum\.cancel_wait_for_all"
+    r"nodelist\.local_node_pos|totem\.interface\.(\d+\.bindnetaddr|ringnumber)|quorum\.cancel_wait_for_all"
 )
 _CMAP_LINE = re.compile(r"^(?P<key>\S+) \(\w+\) = ?(?P<value>.*)$")
 _NODE_KEY = re.compile(r"^nodelist\.node\.(?P<index>\d+)\.(?P<name>\S+)$")
+
+
+def _link(values: dict[str, str]) -> str:
+    """Take the number out of an interface section. ``ringnumber`` is its name in Corosync 2."""
+    numbers = [values.pop(key) for key in list(values) if key in ("linknumber", "ringnumber")]
+    return (numbers[-1].lstrip("0") or "0") if numbers else "0"
 
 
 def parse_config(text: str) -> dict[str, str]:
@@ -39,7 +46,7 @@ def parse_config(text: str) -> dict[str, str]:
         if not line or line.startswith("#"):
             continue
         if line.endswith("{"):
-            path.append(line[:-1].strip())
+            path.append(line[:-1].rstrip(": \t"))
             opened.append({})
         elif line == "}":
             if not path:
@@ -48,7 +55,7 @@ def parse_config(text: str) -> dict[str, str]:
             if section == "nodelist.node":
                 section, nodes = f"{section}.{nodes}", nodes + 1
             elif section == "totem.interface":
-                section = f"{section}.{values.pop('linknumber', '0')}"
+                section = f"{section}.{_link(values)}"
             elif section == "logging.logger_subsys":
                 section = f"{section}.{values.get('subsys', '')}"
             settings.update({f"{section}.{key}": value for key, value in values.items()})
@@ -60,7 +67,20 @@ def parse_config(text: str) -> dict[str, str]:
             raise ParseError("Neither a section nor a setting", where=f"line {number}", said=line)
     if path:
         raise ParseError(f"The section {'.'.join(path)} is never closed", where="the end of the text")
-    return _by_node_name(settings)
+    return _by_node_name({key: value for key, value in settings.items() if _comparable(key)})
+
+
+def _comparable(key: str) -> bool:
+    """Tell whether the daemon's map has a key exactly when the file has it."""
+    return key.startswith(_CONFIGURATION) and not _ADDED_BY_DAEMON.fullmatch(key)
+
+
+def ignored_ringnumbers(text: str) -> list[str]:
+    """Return a warning for each link number that Corosync 3 does not see."""
+    return [
+        f"Corosync 3 ignores 'ringnumber: {number}' and applies that interface section to link 0. Write linknumber."
+        for number in re.findall(r"^\s*ringnumber\s*:\s*0*([1-9][0-9]*)", text, re.MULTILINE)
+    ]
 
 
 def parse_cmap(text: str) -> dict[str, str]:
@@ -72,7 +92,7 @@ def parse_cmap(text: str) -> dict[str, str]:
         match = _CMAP_LINE.match(line)
         if match is None:
             raise ParseError("Not a line of corosync-cmapctl", where=f"line {number}", said=line)
-        if not _ADDED_BY_DAEMON.fullmatch(match["key"]):
+        if _comparable(match["key"]):
             settings[match["key"]] = match["value"].strip()
     return _by_node_name(settings)
 
@@ -92,8 +112,16 @@ def _by_node_name(settings: Settings) -> dict[str, str]:
             renamed[key] = value
         else:
             label = labels.get(match["index"], match["index"])
-            renamed[f"nodelist.node.{label}.{match['name']}"] = value
+            renamed[f"nodelist.node.{label}.{match['name']}"] = _address(value) if key.endswith("_addr") else value
     return renamed
+
+
+def _address(text: str) -> str:
+    """Another spelling of the same IPv6 address is no change of a link."""
+    try:
+        return str(ipaddress.ip_address(text))
+    except ValueError:
+        return text
 
 
 def node_ids(text: str) -> dict[str, int]:

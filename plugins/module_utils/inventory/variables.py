@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import canonical_sections
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory import spellings
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import canonical_settings
 
@@ -198,7 +199,11 @@ def canonical_server(server: Any) -> Any:
     if not isinstance(server, Mapping):
         return server
     names = {"settings": "postgresql_settings"}
-    return {key: canonical(names.get(key, key), value) for key, value in server.items()}
+    found = {key: canonical(names.get(key, key), value) for key, value in server.items()}
+    corosync = found.get("corosync")
+    if isinstance(corosync, Mapping) and "corosync_settings" in corosync:
+        found["corosync"] = {**corosync, "corosync_settings": canonical_sections(corosync["corosync_settings"])}
+    return found
 
 
 def conflicting_prefixes(addresses: Any, networks: Any) -> Iterator[tuple[str, str]]:

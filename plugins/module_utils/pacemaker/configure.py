@@ -53,7 +53,7 @@ def look(gateway: Gateway, wanted: Wanted) -> Plan:
     """Read the live CIB and plan."""
     live = cib.read(gateway.query_cib())
     base = scratch(live, wanted.statements, wanted.name)
-    text, said = gateway.load(cib.write(base), wanted.text)
+    text, said = gateway.load(cib.write(base), crmtext.portable(wanted.text))
     hidden = crmtext.secret_values(wanted.text)
     found = tuple(crmtext.without_secrets(line, hidden) for line in crmtext.complaints(said, wanted.statements))
     # crmsh takes a group with a missing member for valid, and quietly leaves the member out.

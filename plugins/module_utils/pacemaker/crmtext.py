@@ -11,7 +11,9 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import re
+import shlex
 from collections.abc import Iterable
 from dataclasses import dataclass
 
@@ -35,6 +37,7 @@ OBJECTS = frozenset(
 )
 SETS = {"property": "crm_config", "rsc_defaults": "rsc_defaults", "op_defaults": "op_defaults"}
 TOPOLOGY = "fencing_topology"
+_ALIASES = {"master": "ms", "collocation": "colocation", "fencing-topology": TOPOLOGY}
 
 # The cluster writes these by itself: whoever owned them would fight with it for ever.
 CLUSTERS_OWN = frozenset({"dc-version", "cluster-infrastructure", "have-watchdog", "last-lrm-refresh"})
@@ -43,6 +46,7 @@ SECRET_NAME = re.compile(r"passw|secret|community|credential|api[_-]?key|(^|[_-]
 # Files and scripts that hold a secret are no secret themselves, and an operator has to see which one is used.
 SECRET_PLACE = re.compile(r"(script|file|path)$", re.IGNORECASE)
 _PAIR = re.compile(r"""(?<!\S)(?P<name>[\w.:#-]+)=(?P<value>"(?:[^"\\]|\\.)*"|'[^']*'|\S+)""")
+_WORD_PAIR = re.compile(r"(\$[^:=]+:)?(?P<name>[\w.:#-]+)=(?P<value>.*)")
 _ANSI = re.compile(r"\x1b\[[0-9;]*m")
 # crmsh checks the text in a file that has no nodes up and no quorum; what pacemaker says of that is no news.
 _NOISE = re.compile(r"\(cluster_status\)|\(unpack_config\)|Blind faith|got no meta-data|Cluster is not running")
@@ -71,25 +75,42 @@ def is_secret(name: str) -> bool:
 
 
 def _logical_lines(text: str) -> Iterable[tuple[int, str]]:
+    """Join lines as crmsh does: without adding a blank, and also after a comment that ends in a backslash."""
     start = 0
     parts: list[str] = []
-    for number, raw in enumerate(text.splitlines(), 1):
+    for number, raw in enumerate(text.removesuffix("\n").split("\n"), 1):
         line = raw.strip()
-        if not parts and (not line or line.startswith("#")):
-            continue
         start = start if parts else number
-        parts.append(line[:-1].rstrip() if line.endswith("\\") else line)
-        if not line.endswith("\\"):
-            yield start, " ".join(part for part in parts if part)
-            parts = []
-    if parts:
+        parts.append(line.rstrip("\\"))
+        if line.endswith("\\"):
+            continue
+        logical, parts = "".join(parts).strip(), []
+        if logical and not logical.startswith("#"):
+            yield start, logical
+    if parts and not parts[0].startswith("#"):
         raise ParseError("The text ends after a backslash, which promises one more line", where=f"line {start}")
+
+
+def _words(logical: str, where: str) -> list[str]:
+    try:
+        return shlex.split(logical)
+    except ValueError:
+        raise ParseError("A quotation mark is not closed", where=where) from None
+
+
+def _pairs(words: Iterable[str]) -> Iterable[tuple[str, str]]:
+    return [(found["name"], found["value"]) for found in map(_WORD_PAIR.fullmatch, words) if found]
+
+
+def portable(text: str) -> str:
+    """Write ``primitive id=a`` as ``primitive a``: crmsh 4.4 refuses the former in a file. Line numbers stay."""
+    return re.sub(rf"(?im)^([ \t]*(?:{'|'.join([*OBJECTS, *_ALIASES])})[\s\\]+)id=", r"\1", text)
 
 
 def _set_name(words: list[str]) -> str:
     first = words[1] if len(words) > 1 else ""
-    if first.startswith("$id="):
-        return first[4:].strip("\"'")
+    if first.lower().startswith("$id="):
+        return first[4:]
     return first[:-1] if first.endswith(":") and "=" not in first else ""
 
 
@@ -97,14 +118,15 @@ def parse_text(text: str) -> tuple[Statement, ...]:
     """Read the statements; refuse what is not configuration or is not ours to set."""
     statements: list[Statement] = []
     seen: dict[str, int] = {}
-    for line, logical in _logical_lines(text):
-        words = logical.split()
-        kind, where = words[0], f"line {line}"
-        pairs = frozenset(match["name"] for match in _PAIR.finditer(logical))
+    for line, logical in _logical_lines(portable(text)):
+        where = f"line {line}"
+        words = _words(logical, where)
+        kind = _ALIASES.get(words[0].lower(), words[0].lower())
+        pairs = frozenset(name for name, _value in _pairs(words))
         if kind in OBJECTS:
             if len(words) < 2:
                 raise ParseError(f"{kind} needs a name", where=where)
-            name = words[1]
+            name = words[1].removesuffix(":") if kind == "tag" else words[1]
             if name in seen:
                 raise ParseError(f"{name} is defined twice, first in line {seen[name]}", where=where)
             seen[name] = line
@@ -128,6 +150,10 @@ def secret_values(text: str) -> frozenset[str]:
     for match in _PAIR.finditer(text):
         if is_secret(match["name"]):
             values.update({match["value"], match["value"].strip("\"'")})
+    # And as crmsh reads them, which differs with quotes inside a word. parse_text refuses what cannot be read.
+    with contextlib.suppress(ParseError):
+        for _line, logical in _logical_lines(text):
+            values.update(value for name, value in _pairs(_words(logical, "")) if is_secret(name))
     return frozenset(value for value in values if value)
 
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 import datetime
 import math
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import Any
 
@@ -125,7 +125,7 @@ def render_settings(settings: Any, variable: str = "postgresql_settings") -> str
     return "".join(lines)
 
 
-def password_text(password: Any, variable: str) -> str:
+def _password(password: Any, variable: str) -> str:
     """Return a password that both ``CREATE ROLE`` and ``.pgpass`` take literally.
 
     :raises PghaError: names the variable, never the password.
@@ -139,10 +139,10 @@ def password_text(password: Any, variable: str) -> str:
     return str(password)
 
 
-def render_pgpass(logins: Iterable[Sequence[Any]]) -> str:
-    """Return one line of ``.pgpass`` for each pair of role and password, valid for any host, port and database."""
+def render_pgpass(passwords: Mapping[str, Any], variable: str = "password") -> str:
+    """Return one line of ``.pgpass`` for each role, valid for any host, port and database."""
     lines = []
-    for role, password in logins:
-        fields = (str(role), password_text(password, f"the password of {role}"))
+    for role, password in passwords.items():
+        fields = (str(role), _password(password, f"{variable}: {role}"))
         lines.append(":".join(["*", "*", "*", *(re.sub(r"[\\:]", r"\\\g<0>", field) for field in fields)]) + "\n")
     return "".join(lines)

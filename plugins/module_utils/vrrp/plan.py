@@ -92,6 +92,18 @@ def instances(
     ]
 
 
+def _device_of_alias(facts: Mapping[str, Any], alias: str) -> str:
+    """Return the device of an address label. Ansible lists ``eth0:1`` as an interface ``eth0_1`` without a device."""
+    default = facts.get("default_ipv4") or {}
+    if default.get("interface") and str(default.get("alias")).replace(":", "_") == alias:
+        return str(default["interface"])
+    devices = [str(one) for one in facts["interfaces"] if (facts.get(str(one).replace("-", "_")) or {}).get("device")]
+    parents = [one for one in devices if alias.startswith(f"{one}_")] or [
+        one for one in devices if alias.startswith(one)
+    ]
+    return max(parents, key=len, default=alias)
+
+
 def interface_of(facts: Mapping[str, Any], address: str) -> str:
     """Return the interface that holds an address, from the facts of a server.
 
@@ -104,7 +116,7 @@ def interface_of(facts: Mapping[str, Any], address: str) -> str:
         first = found.get("ipv4") or {}
         held = [first, *(found.get("ipv4_secondaries") or ()), *(found.get("ipv6") or ())]
         if any(same(one.get("address", "")) == wanted for one in held):
-            return str(found.get("device") or device)
+            return str(found.get("device") or _device_of_alias(facts, str(device)))
     raise PghaError(
         f"No interface of this server has the address {address}.",
         next_step="configure it on the server, or correct pgha_addresses in the inventory",

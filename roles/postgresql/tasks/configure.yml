@@ -41,14 +41,9 @@
     create: true
     insertbefore: BOF
     marker: "# {mark} pgha.cluster"
-    block: |
-      {% for user, password in __postgresql_logins %}
-      *:*:*:{{ user }}:{{ password | replace('\\', '\\\\') | replace(':', '\\:') }}
-      {% endfor %}
-  vars:
-    __postgresql_logins:
-      - ["{{ postgresql_replication_user }}", "{{ postgresql_replication_password }}"]
-      - ["{{ postgresql_rewind_user }}", "{{ postgresql_rewind_password }}"]
+    block: >-
+      {{ {postgresql_replication_user: postgresql_replication_password, postgresql_rewind_user: postgresql_rewind_password}
+      | pgha.cluster.pgpass }}
   no_log: true
 
 - name: Give the server its certificate

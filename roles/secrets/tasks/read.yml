@@ -19,3 +19,11 @@
       drbd_secret: "{{ (('drbd ' ~ __secrets_known.corosync_key) | hash('sha256'))[:48] }}"
     __secrets_known: "{{ (__secrets_stored | default({})).pgha_secrets | default(__secrets_generated) }}"
   no_log: true
+
+# The filter's error names the key and never the value. On the nodes no_log would hide it, halfway through a deploy.
+- name: Refuse a password that .pgpass cannot hold
+  ansible.builtin.assert:
+    that: >-
+      secrets_values | dict2items | selectattr('key', 'in', ['replication_password', 'rewind_password']) | items2dict
+      | pgha.cluster.pgpass(secrets_file) is string
+    quiet: true

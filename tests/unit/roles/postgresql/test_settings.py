@@ -5,15 +5,12 @@
 
 from __future__ import annotations
 
-import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from jinja2 import Template
+from pathlib import Path
 
-ROLE = PROJECT / "roles/postgresql"
+from ansible_collections.pgha.cluster.tests.support.rendering import render
 
 
-def test_the_archive_takes_the_place_of_one_from_before() -> None:
+def test_the_archive_takes_the_place_of_one_from_before(tmp_path: Path) -> None:
     """From PostgreSQL 16 on nothing is archived where both a library and a command are to do it."""
-    archive = yaml.safe_load((ROLE / "vars/main.yml").read_text("utf-8"))["__postgresql_archive"]
-    text = Template((ROLE / "templates/settings.conf.j2").read_text("utf-8")).render(__postgresql_wanted=archive)
+    text = render(tmp_path, "postgresql", "settings.conf.j2", "postgresql_archive_directory: /archive")
     assert {"archive_command = ''", "archive_library = 'basic_archive'"} <= set(text.splitlines())

@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Filters that serialise values for the configuration files of PostgreSQL and Corosync."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import sections
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import conf_file, hba_file
+
+
+def hba_entries(written: Any) -> dict[str, list[str]]:
+    """Return the lines for Unix sockets and those for TCP, each in the given order."""
+    found = hba_file.entries(written)
+    return {
+        "local": [str(entry) for entry in found if entry.type == "local"],
+        "host": [str(entry) for entry in found if entry.type != "local"],
+    }
+
+
+def _as_filter(serialise: Callable[..., Any]) -> Callable[..., Any]:
+    @functools.wraps(serialise)
+    def run(*arguments: Any, **options: Any) -> Any:
+        try:
+            return serialise(*arguments, **options)
+        except PghaError as error:
+            raise AnsibleFilterError(error.message) from None
+
+    return run
+
+
+class FilterModule:
+    """The filters of this file."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """Return them by name."""
+        return {
+            "corosync_sections": _as_filter(sections),
+            "hba_entries": _as_filter(hba_entries),
+            "hba_name": _as_filter(hba_file.token),
+            "pgpass": _as_filter(conf_file.render_pgpass),
+            "postgresql_conf": _as_filter(conf_file.render_settings),
+        }
