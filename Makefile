@@ -104,6 +104,7 @@ STACK_OF_default = pacemaker
 STACK_OF_drbd_operations = drbd
 STACK_OF_web = drbd
 STACK_OF_shared_disk = shared
+STACK_OF_upgrade = $(STACK)
 
 molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
 	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(or $(STACK_OF_$*),$*); \

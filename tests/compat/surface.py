@@ -1,0 +1,193 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the public surface of a tree of this collection through the tools that a user has.
+
+``PYTHONPATH=.collections python -m tests.compat.surface`` writes the snapshot of format 1 from the clone's history.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+import yaml
+from ansible_collections.pgha.cluster.tests.compat.shape import ANY, Shape, shape_of
+from ansible_collections.pgha.cluster.tests.support import releases
+from ansible_collections.pgha.cluster.tests.unit.meta import house
+
+HERE = Path(__file__).parent
+SNAPSHOT = HERE / "format-1.json"
+PREFIX = "pgha.cluster."
+Entries = Iterator[tuple[str, list[str]]]
+_TYPES = {"string": "str", "integer": "int", "boolean": "bool", "dictionary": "dict", "raw": ANY, "any": ANY}
+
+
+def _run(tree: Path, program: str, *words: str) -> str:
+    argv = [program if program == "make" else str(Path(sys.executable).with_name(program)), *words]
+    env = releases.environment_of(tree)
+    done = subprocess.run(
+        argv, cwd=tree, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, f"{program} failed:\n{done.stdout[-3000:]}\n{done.stderr[-3000:]}"
+    return done.stdout
+
+
+def _type(spec: Mapping[str, Any]) -> str:
+    outer, inner = (_TYPES.get(name, name) for name in (spec.get("type", "str"), spec.get("elements", "raw")))
+    return f"list of {inner}" if outer == "list" else str(outer)
+
+
+def _options(owner: str, options: Mapping[str, Any] | None) -> Entries:
+    """Return documented options or return values, each also under its aliases."""
+    for key, spec in (options or {}).items():
+        spellings = [key, *spec.get("aliases", ())]
+        for name in (f"{owner}.{one}" for one in spellings):
+            yield name, [_type(spec)]
+            if "choices" in spec:
+                yield f"{name} choices", sorted(map(str, spec["choices"]))
+            if spec.get("required"):
+                yield f"{name} required", spellings
+            yield from _options(name, spec.get("options") or spec.get("suboptions") or spec.get("contains"))
+
+
+def playbooks(tree: Path) -> Shape:
+    """Return the playbooks."""
+    return {path.stem: [] for path in tree.glob("playbooks/*.yml")}
+
+
+def roles(tree: Path) -> Shape:
+    """Return the roles with their variables."""
+    found: Shape = {}
+    for path in tree.glob("roles/*/meta/argument_specs.yml"):
+        for entry, spec in house.load(path)["argument_specs"].items():
+            name = f"{path.parents[1].name}/{entry}"
+            found |= {name: [], **dict(_options(name, spec.get("options")))}
+    return found
+
+
+def entry_points(tree: Path) -> Shape:
+    """Return everything that ``tasks_from`` can name."""
+    return {f"{path.parents[1].name}/{path.stem}": [] for path in tree.glob("roles/*/tasks/*.yml")}
+
+
+def _called_entry_points(tree: Path) -> set[str]:
+    """Return the task files that a playbook or role calls by ``tasks_from``, or that a role's README offers."""
+    names = {path.name for path in (tree / "roles").iterdir()}
+    called = {f"{role}/main" for role in names}
+    for path in (*tree.glob("playbooks/**/*.yml"), *tree.glob("roles/*/tasks/*.yml")):
+        for task in (one for one in house.mappings(house.load(path)) if "tasks_from" in one):
+            start, templated, _rest = task["name"].removeprefix(PREFIX).partition("{{")
+            meant = {role for role in names if role.startswith(start)} if templated else {start}
+            called |= {f"{role}/{task['tasks_from'].removesuffix('.yml')}" for role in meant}
+    for path in tree.glob("roles/*/README.md"):
+        called |= {f"{path.parent.name}/{one}" for one in re.findall(r"tasks_from: (\w+)", path.read_text("utf-8"))}
+    return called
+
+
+def _plugins(tree: Path, kind: str, routed_as: str) -> Shape:
+    listed = json.loads(_run(tree, "ansible-doc", "--type", kind, "--list", "--json", PREFIX.rstrip(".")))
+    routing = house.load(tree / "meta/runtime.yml").get("plugin_routing", {}).get(routed_as, {})
+    targets = {name.removeprefix(PREFIX): name for name in listed}
+    targets |= {name: route["redirect"] for name, route in routing.items() if "redirect" in route}
+    pages = json.loads(_run(tree, "ansible-doc", "--type", kind, "--json", *set(targets.values())))
+    found: Shape = {}
+    for name, target in targets.items():
+        doc = pages[target]["doc"]
+        found |= {name: [], **dict(_options(name, doc.get("options")))}
+        found |= dict(_options(f"{name} returns", pages[target].get("return")))
+        for number, option in enumerate(re.findall(r"\w+", str(doc.get("positional", ""))), 1):
+            found[f"{name} argument {number}"] = [option, *doc["options"].get(option, {}).get("aliases", ())]
+    return found
+
+
+def modules(tree: Path) -> Shape:
+    """Return the modules with their options and return values."""
+    return _plugins(tree, "module", "modules")
+
+
+def filters(tree: Path) -> Shape:
+    """Return the filters with their arguments."""
+    return _plugins(tree, "filter", "filter")
+
+
+def make_targets(tree: Path) -> Shape:
+    """Return the make targets, with one for each molecule scenario."""
+    targets = [line.split()[0] for line in _run(tree, "make", "--no-print-directory", "help").splitlines()]
+    scenarios = [path.parent.name for path in tree.glob("molecule/*/molecule.yml")]
+    return {target.replace("%", scenario): [] for target in targets for scenario in scenarios}
+
+
+def _play(tree: Path, scratch: str, inventory: Mapping[str, Any], plays: Sequence[Mapping[str, Any]]) -> None:
+    hosts, playbook = Path(scratch, "hosts.yml"), Path(scratch, "play.yml")
+    hosts.write_text(yaml.safe_dump(inventory), encoding="utf-8")
+    playbook.write_text(yaml.safe_dump(plays), encoding="utf-8")
+    _run(tree, "ansible-playbook", "--inventory", str(hosts), str(playbook))
+
+
+def variables(tree: Path) -> Shape:
+    """Return the ``pgha_*`` variables of variables.yml with their types; fail if the inventory check refuses one."""
+    given = house.load(HERE / "variables.yml")
+    groups = {group: {"hosts": hosts} for group, hosts in given["hosts"].items()}
+    accepted = [host for hosts in given["hosts"].values() for host in hosts.values()]
+    for cluster in given["clusters"]:
+        accepted.append(given["common"] | cluster)
+        with tempfile.TemporaryDirectory() as scratch:
+            inventory = {"all": {"children": groups, "vars": accepted[-1]}}
+            _play(tree, scratch, inventory, [{"import_playbook": f"{PREFIX}refuse"}])
+    return {path.lstrip("."): kinds for path, kinds in shape_of(*accepted).items() if path}
+
+
+def status(tree: Path) -> Shape:
+    """Return the status JSON of recorded clusters: healthy, and with each node unreachable."""
+    cases = []
+    for path in sorted(HERE.parent.glob("fixtures/status/*.json")):
+        healthy = json.loads(path.read_text(encoding="utf-8"))
+        lost = {"reached": False, "postgres": {}, "crm": {}, "disk": {}, "fencing": {}, "addresses": []}
+        for name in ("", "n1", "n2"):
+            servers = [{**one, **lost} if one["name"] == name else one for one in healthy["servers"]]
+            cases.append({**healthy, "servers": servers})
+    with tempfile.TemporaryDirectory() as scratch:
+        files = [Path(scratch, f"{number}.json") for number in range(len(cases))]
+        tasks = [
+            {f"{PREFIX}cluster_status": {**one, "path": str(file)}} for one, file in zip(cases, files, strict=True)
+        ]
+        _play(tree, scratch, {"all": {}}, [{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])
+        return shape_of(*(json.loads(file.read_text(encoding="utf-8")) for file in files), name="status")
+
+
+def agent(tree: Path) -> Shape:
+    """Return the verbs, options, exit codes, JSON and timing keys of ``pgha-agent``."""
+    probed = json.loads(_run(tree, "python", "-P", str(HERE / "agent_probe.py"), str(tree)))
+    found: Shape = probed["names"]
+    for verb, documents in probed["documents"].items():
+        found |= shape_of(*documents, name=f"{verb} --json ")
+    return found
+
+
+PARTS: dict[str, Callable[[Path], Shape]] = {
+    part.__name__: part
+    for part in (playbooks, roles, entry_points, variables, modules, filters, make_targets, agent, status)
+}
+
+
+def main() -> None:
+    """Write the snapshot, one name per line."""
+    with tempfile.TemporaryDirectory() as scratch:
+        tree = releases.export(releases.FORMAT_1, Path(scratch))
+        surface = {name: read(tree) for name, read in PARTS.items()}
+        called = _called_entry_points(tree)
+    surface["entry_points"] = {name: [] for name in surface["entry_points"] if name in called}
+    text = json.dumps(surface, indent=1, sort_keys=True)
+    lines = re.sub(r"(?<=: )\[\n(.*?)\n *\]", lambda found: f"[{' '.join(found[1].split())}]", text, flags=re.DOTALL)
+    SNAPSHOT.write_text(lines + "\n", encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

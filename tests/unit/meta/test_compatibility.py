@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whatever was written against format 1 still finds its names, with the same types."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+from ansible_collections.pgha.cluster.tests.compat.shape import Shape, breaks
+from ansible_collections.pgha.cluster.tests.compat.surface import PARTS, SNAPSHOT, modules
+from ansible_collections.pgha.cluster.tests.support import releases
+
+from . import house
+
+PROMISED: dict[str, Shape] = json.loads(SNAPSHOT.read_text(encoding="utf-8"))
+BEFORE: Shape = {"m": [], "m.a": ["str"], "m.a choices": ["x", "y"], "m.b": ["list of int"], "m.b required": ["b"]}
+
+
+@pytest.mark.parametrize("part", PARTS)
+def test_no_public_name_is_removed_or_retyped(part: str) -> None:
+    assert PROMISED[part]
+    assert not breaks(PROMISED[part], PARTS[part](house.ROOT))
+
+
+@pytest.mark.parametrize(
+    ("removed", "changed", "broken"),
+    [
+        ("m.a", {}, ["m.a: removed"]),
+        ("", {"m.a": ["int"]}, ["m.a: was ['str'], is ['int']"]),
+        ("", {"m.a choices": ["x"]}, ["m.a choices: was ['x', 'y'], is ['x']"]),
+        ("", {"m.c": ["str"], "m.c required": ["c"]}, ["m.c: now required"]),
+        ("", {"m.c": ["str"], "m.a choices": ["x", "y", "z"], "n": [], "n.a required": ["a"]}, []),
+        ("", {"m.c": ["list of int"], "m.c required": ["c", "b"], "m.b required": ["c", "b"]}, []),
+        ("m.a choices", {"m.a": ["any"], "m.b": ["list of any"]}, []),
+    ],
+)
+def test_what_counts_as_a_break(removed: str, changed: Shape, broken: list[str]) -> None:
+    assert breaks(BEFORE, {name: kinds for name, kinds in BEFORE.items() if name != removed} | changed) == broken
+
+
+def test_a_renamed_module_counts_under_its_redirect_and_aliases(tmp_path: Path) -> None:
+    namespace = tmp_path / ".collections/ansible_collections/pgha"
+    for directory in (namespace, tmp_path / "meta", tmp_path / "plugins/modules"):
+        directory.mkdir(parents=True)
+    (namespace / "cluster").symlink_to(tmp_path)
+    (tmp_path / "meta/runtime.yml").write_text("plugin_routing: {modules: {old: {redirect: pgha.cluster.new}}}")
+    (tmp_path / "plugins/modules/new.py").write_text(
+        'DOCUMENTATION = """{module: new, short_description: x, description: x,'
+        ' options: {after: {description: x, type: int, aliases: [before]}}}"""'
+    )
+    assert breaks({"old": [], "old.before": ["int"], "gone": []}, modules(tmp_path)) == ["gone: removed"]
+
+
+def test_a_clone_without_the_commit_says_how_to_get_it(tmp_path: Path) -> None:
+    subprocess.run(["git", "init", "--quiet", str(tmp_path)], check=True)
+    with pytest.raises(releases.HistoryError, match="git fetch --unshallow"):
+        releases.export(releases.FORMAT_1, tmp_path / "tree", tmp_path)
