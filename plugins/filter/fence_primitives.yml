@@ -12,6 +12,8 @@ DOCUMENTATION:
       otherwise show it on ipmitool's command line.
     - A device of C(fence_scsi) gets the key of its server, and C(unfences) says that the server has to use it for itself when
       it joins the cluster.
+    - A device that may report a suspended node as off gets C(pcmk_reboot_action=off), and one with a C(plug) or C(port) gets
+      C(pcmk_host_map) or C(pcmk_host_argument). The device's own options win.
   positional: directory, ipmitool_agents
   options:
     _input:
@@ -33,7 +35,8 @@ EXAMPLES: |
 RETURN:
   _value:
     description: >-
-      One dictionary a device with the keys C(name), C(server), C(agent), C(level), C(params), C(unfences) and
-      C(off_means_no_power). The last is false where the fence agent may report a suspended node as off, and for unknown agents.
+      One dictionary a device with the keys C(name), C(server), C(agent), C(level), C(params), C(unfences), C(off_seconds),
+      C(defaulted) (the names of the Pacemaker parameters that were added to C(params)) and C(off_means_no_power). The last is
+      false where the fence agent may report a suspended node as off, and for unknown agents.
     type: list
     elements: dict

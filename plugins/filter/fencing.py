@@ -12,6 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import devices_of, files, primitive
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import fence_delay
 
 
 def fence_primitives(
@@ -63,6 +64,7 @@ class FilterModule:
         """Return them by name."""
         return {
             "fence_primitives": fence_primitives,
+            "fence_delay": fence_delay,
             "fence_files": fence_files,
             "fence_topology": fence_topology,
         }

@@ -113,6 +113,11 @@ def _refuse(target: str, found: dict[str, Any], cluster: Cluster, unproven: bool
         raise PghaError(f"{target} is the primary and is not fenced for a test.", next_step="name a standby")
     if target not in found:
         raise PghaError(f"{target} is not fenced for a test: no device of it is known here.")
+    if any(one["code"] == "off_or_suspended" for one in found[target]["reasons"]):
+        raise PghaError(
+            f"{target} is not fenced for a test: it is off or suspended, and the test could resume it.",
+            next_step="power it off in the hypervisor, boot it, and run the test again",
+        )
     open_reasons = [one for one in found[target]["reasons"] if one["verdict"] != "safe"]
     if unproven and {one["code"] for one in open_reasons} <= UNPROVEN:
         return
@@ -125,10 +130,12 @@ def _refuse(target: str, found: dict[str, Any], cluster: Cluster, unproven: bool
 
 
 def _test(target: str, devices: list[dict[str, Any]], manager: str, wait: float) -> None:
+    own = [one for one in devices if one["server"] == target]
     if manager == "pacemaker":
         gateway.power_cycle(target, run, 120)
+        gateway.power_on_after_test(own, run)
     else:
-        gateway.power_cycle_directly([one for one in devices if one["server"] == target], run)
+        gateway.power_cycle_directly(own, run)
     gone, back = f"{target}, which was fenced, has left", f"{target}, which was fenced, is a member again"
     wait_until(lambda: target in _must_ask(manager).absent, time.monotonic() + 60, gone, LOOK_SECONDS)
     wait_until(lambda: target in _must_ask(manager).present, time.monotonic() + wait, back, LOOK_SECONDS)

@@ -13,7 +13,7 @@ on is read from root's files and never from its caller. Whatever concerns Postgr
 - ``expedite``: see to it that no client holds up the shutdown of a switchover, which is about to begin.
 - ``sync on``, ``sync off``: set or reset ``synchronous_standby_names`` where ``ALTER SYSTEM`` is disabled.
 - ``fence off``, ``fence on``, ``fence status``: the other server's power. ``off`` ends well only when every device of a
-  level says that the power is off.
+  level says that the power is off. ``on`` refuses a machine that may be suspended.
 - ``fence ask``: whether all these devices answer. Changes nothing.
 
 This module util is private to the collection.
@@ -47,6 +47,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.place import mark_standby
 
 CONFIG, DEVICES = Path("/etc/pgha/agent.json"), Path("/etc/pgha/fence.json")
+MARKERS = Path("/run")
+"""Holds a file for each fence device that has stopped a running VM, until that VM is powered on."""
 OWNER = "postgres"
 IN_ORDER = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
 SWITCH_SECONDS = 40.0
@@ -198,7 +200,10 @@ def fence(
 def _switched(plug: Plug, word: str, runner: Runner, pause: Callable[[float], None]) -> str:
     """Return a device's complaint."""
     try:
-        complaint = fencing.switch(plug.agent, plug.params, word, runner, SWITCH_SECONDS)
+        marker = MARKERS / f"pgha-powered-off.{plug.name}"
+        complaint = fencing.switch_without_resuming(
+            plug.agent, plug.params, word, runner, SWITCH_SECONDS, marker=marker
+        )
         if complaint:
             return f"{plug.name}: {complaint}"
         if word == "on":

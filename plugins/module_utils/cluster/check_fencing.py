@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import Problem, address, same
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import addressed
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import (
     IPMI_PASSWORD_BYTES,
     IPMITOOL_AGENTS,
@@ -92,7 +93,8 @@ def shared_devices(servers: Sequence[Mapping[str, Any]]) -> Iterator[Problem]:
         names.setdefault(name, server)
         if not options.get("ip"):
             continue
-        plug = str(options.get("plug") or options.get("port") or "")
+        named = addressed({str(key): str(value) for key, value in options.items() if value is not None}, server)
+        plug = named.get("plug") or named.get("port") or ""
         key = (same(options["ip"]), str(options.get("ipport", "")), plug)
         if plugs.setdefault(key, server) != server:
             what = f"{options['ip']}, plug {plug}," if plug else str(options["ip"])

@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.pgha.cluster.plugins.module_utils.agent import gateway as agent
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.fence_view import Cluster, of_agent, of_pacemaker
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
+from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Reason, judge
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import (
     Target,
@@ -22,28 +23,63 @@ from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import 
     addressed,
     combine,
     fingerprint,
+    stays_off,
     verdict,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import off_means_no_power
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import race
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import parse
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state as pacemaker
 
 
+def _race(run: Runner, answering: list[tuple[dict[str, Any], dict[str, str], float]], cluster: Cluster) -> list[Reason]:
+    """Judge the first level that answers against the fence delay.
+
+    :param answering: device, parameters and the seconds of a status request, by level.
+    """
+    if len(cluster.servers) != 2:
+        # Only one partition can have quorum.
+        return []
+    delay = milliseconds(cluster.properties.get("priority-fencing-delay", ""), 0) / 1000
+    level = [one for one in answering if one[0]["level"] == answering[0][0]["level"]]
+    if not race({device["name"]: seconds for device, _params, seconds in level}, delay):
+        return []
+    # One slow answer may be this node's own load.
+    best = {
+        device["name"]: min(seconds, gateway.ask(device["agent"], params, run).seconds)
+        for device, params, seconds in level
+    }
+    return race(best, delay)
+
+
 def _server(run: Runner, devices: list[dict[str, Any]], target: Target, cluster: Cluster) -> dict[str, Any]:
     """Ask all devices of one server."""
-    views, powers, seconds = [], [], 0.0
+    views, powers, answering, seconds = [], [], [], 0.0
     # A test goes through all levels until one succeeds: with several devices it does not prove a single one.
     mark = ""
     for device in sorted(devices, key=lambda one: int(one["level"])):
         params = addressed({key: str(value) for key, value in device["params"].items()}, target.name)
-        mark = fingerprint(device["agent"], params, target.hardware) if len(devices) == 1 else ""
+        # A new default of a later release does not void the test.
+        chosen = {key: value for key, value in params.items() if key not in device.get("defaulted", ())}
+        mark = fingerprint(device["agent"], chosen, target.hardware) if len(devices) == 1 else ""
         asked = gateway.ask(device["agent"], params, run)
-        judged = replace(target, configured=cluster.has(device["name"]), start=cluster.start(device["name"]))
+        judged = replace(
+            target,
+            configured=cluster.has(device["name"]),
+            start=cluster.start(device["name"]),
+            may_be_suspended=stays_off(params) and not off_means_no_power(device["agent"]),
+        )
         said = verdict(judged, asked, cluster.properties, mark, params.get("pcmk_reboot_timeout", ""))
         views.append(View(device["name"], int(device["level"]), said))
         powers.append(asked.power)
         seconds = max(seconds, asked.seconds)
+        # A SCSI reservation has no race: a node that has lost its key cannot remove the other one's.
+        if asked.power and not asked.disk:
+            answering.append((device, params, asked.seconds))
+    combined = judge([*combine(views).reasons, *_race(run, answering, cluster)])
     answered = next((power for power in powers if power), "")
-    return {**combine(views).as_result(), "power": answered, "seconds": round(seconds, 2), "fingerprint": mark}
+    return {**combined.as_result(), "power": answered, "seconds": round(seconds, 2), "fingerprint": mark}
 
 
 def by_pacemaker(observed: pacemaker.Observed | None) -> Cluster | None:

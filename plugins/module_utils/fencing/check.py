@@ -27,6 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import
     unknown,
     unsafe,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import effective, milliseconds, name_of
 
 # A fencing action asks and switches about three times as often as a look at the power state.
 ACTION_FACTOR = 6
@@ -64,6 +65,7 @@ class Target:
     :ivar others: the other servers of the cluster, with the identity of each one's hardware as far as it is known.
     :ivar forget: how the cluster is told that the cause of a failed fencing is mended.
     :ivar start: how it is told to use the device again, which somebody has switched off; empty when nobody has.
+    :ivar may_be_suspended: its device reports a suspended machine as off.
     """
 
     name: str
@@ -75,6 +77,7 @@ class Target:
     others: Mapping[str, str] = field(default_factory=dict)
     forget: str = ""
     start: str = ""
+    may_be_suspended: bool = False
 
 
 @dataclass(frozen=True)
@@ -102,9 +105,16 @@ def fingerprint(agent: str, params: Mapping[str, str], hardware: str) -> str:
 
 def addressed(params: Mapping[str, str], server: str) -> dict[str, str]:
     """Return a device's parameters with the plug that the cluster would look up for the server."""
-    pairs = [pair.partition(":") for pair in re.split(r"[;,\s]+", params.get("pcmk_host_map", ""))]
-    plug = next((plug for name, _colon, plug in pairs if name == server and plug), "")
+    # As Pacemaker reads it: a comma joins several plugs of one node, and a backslash escapes the next character.
+    pairs = re.findall(r"([^\s;,:=]+)[:=]((?:\\.|[^\s;\\])*)", params.get("pcmk_host_map", ""))
+    plug = next((plug for name, plug in pairs if name.lower() == server.lower() and plug), "")
+    plug = re.sub(r"\\(.)", r"\1", plug).rstrip(",")
     return {**({"plug": plug} if plug and "port" not in params else {}), **params}
+
+
+def stays_off(params: Mapping[str, str]) -> bool:
+    """Whether a node that this device reports as off must not be powered on automatically."""
+    return params.get("pcmk_reboot_action") == "off"
 
 
 def same_hardware(guid: str, hardware: str) -> bool:
@@ -116,15 +126,6 @@ def same_hardware(guid: str, hardware: str) -> bool:
     return other.bytes in (one.bytes, one.bytes_le, one.bytes[::-1])
 
 
-def milliseconds(text: str, default: float) -> float:
-    """Read a pacemaker time such as ``60s``, ``2min`` or ``500ms``; plain numbers are seconds."""
-    units = {"": 1000.0, "s": 1000.0, "sec": 1000.0, "ms": 1.0, "msec": 1.0, "m": 60000.0, "min": 60000.0}
-    found = re.fullmatch(r"\s*(\d+)\s*([a-z]*)\s*", text)
-    if not found or found.group(2) not in units:
-        return default
-    return int(found.group(1)) * units[found.group(2)]
-
-
 def _power(target: Target, asked: Asked) -> Reason:
     if asked.power == "off" and target.online:
         return unsafe(
@@ -132,6 +133,8 @@ def _power(target: Target, asked: Asked) -> Reason:
         )
     if asked.power == "on" and not target.online:
         return safe("lost_but_on", f"{target.name} has power and is no member")
+    if asked.power == "off" and target.may_be_suspended:
+        return safe("off_or_suspended", f"{target.name} is off or suspended; its fence device cannot tell which")
     return safe("power_agrees", f"the power is {asked.power}, as the cluster says")
 
 
@@ -180,8 +183,9 @@ def verdict(target: Target, asked: Asked, properties: Mapping[str, str], mark: s
     :param limit: the device's own time limit (``pcmk_reboot_timeout``), empty when the cluster's counts.
     """
     reasons: list[Reason] = []
-    if properties.get("stonith-enabled", "true") != "true":
-        reasons.append(unsafe("disabled", "fencing is switched off in the cluster (stonith-enabled)"))
+    properties = effective(properties)
+    if properties.get("stonith-enabled") == "false":
+        reasons.append(unsafe("disabled", f"fencing is switched off in the cluster ({name_of('enabled', properties)})"))
     if not target.configured:
         reasons.append(unsafe("not_configured", f"the cluster has no device for {target.name}"))
     if target.start:
@@ -194,7 +198,7 @@ def verdict(target: Target, asked: Asked, properties: Mapping[str, str], mark: s
         reasons.append(unsafe("no_answer", f"the device does not answer: {asked.said}"))
         return judge(reasons)
     reasons += [_registration(target, asked)] if asked.disk else [_power(target, asked), _identity(target, asked, mark)]
-    name = "pcmk_reboot_timeout" if limit else "stonith-timeout"
+    name = "pcmk_reboot_timeout" if limit else name_of("timeout", properties)
     allowed = milliseconds(limit or properties.get("stonith-timeout", "60s"), 60000.0) / 1000
     if asked.seconds * ACTION_FACTOR > allowed:
         reasons.append(

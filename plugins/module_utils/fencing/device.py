@@ -17,6 +17,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import hashlib
+import math
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -51,9 +52,11 @@ _PDUS = frozenset(
         *("raritan", "raritan_px3", "tripplite_snmp", "wti"),
     )
 )
-# Only "Halted" is off; a paused or suspended VM is on. The other hypervisor agents report a suspended, saved or hibernated
-# VM as off (VMware, libvirt, VirtualBox, Proxmox, the clouds), or one that they cannot find (oVirt, KubeVirt).
+# Only "Halted" is off; a paused or suspended VM is on. The other hypervisor agents report a suspended, saved or
+# hibernated VM as off (VMware, libvirt, VirtualBox, Proxmox, the clouds), or one that they cannot find (oVirt).
 _HYPERVISORS = frozenset({"fence_xenapi"})
+# The default of off_seconds: IPMI and SCSI reservations need no login, all others open a session first.
+FAST_OFF_SECONDS, SLOW_OFF_SECONDS, MAX_OFF_SECONDS = 3, 15, 40
 
 
 @dataclass(frozen=True)
@@ -66,6 +69,7 @@ class Device:
     level: int
     options: Mapping[str, str]
     secrets: Mapping[str, str]
+    off_seconds: int = FAST_OFF_SECONDS
 
 
 def device_of(raw: Mapping[str, Any]) -> Device:
@@ -82,14 +86,25 @@ def device_of(raw: Mapping[str, Any]) -> Device:
         raise refuse(f"names the agent '{agent}', which is no fence agent")
     if not server:
         raise refuse("does not say which server it powers off")
-    options = {str(key): _text(value) for key, value in (raw.get("options") or {}).items()}
+    options = {str(key): _text(str(key), value) for key, value in (raw.get("options") or {}).items()}
     # Agents know a password by its old name, too, and ipmitool's would get one that goes by it on a command line.
     secrets = {
         "password" if key == "passwd" else str(key): str(value) for key, value in (raw.get("secrets") or {}).items()
     }
     for what in _wrong(agent, options, secrets):
         raise refuse(what)
-    return Device(name, server, agent, int(raw.get("level", 1)), options, secrets)
+    off_seconds = _off_seconds(agent, raw.get("off_seconds"))
+    if not 1 <= off_seconds <= MAX_OFF_SECONDS:
+        raise refuse(f"has off_seconds {raw['off_seconds']!r}; expected a number from 1 to {MAX_OFF_SECONDS}")
+    return Device(name, server, agent, int(raw.get("level", 1)), options, secrets, off_seconds)
+
+
+def _off_seconds(agent: str, given: Any) -> int:
+    """Return whole seconds, rounded up; 0 for a value that is no duration."""
+    if given in (None, ""):
+        return FAST_OFF_SECONDS if agent in IPMITOOL_AGENTS | {RESERVING} else SLOW_OFF_SECONDS
+    found = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?s?", str(given).strip())
+    return math.ceil(float(found[1])) if found else 0
 
 
 def _wrong(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]) -> Iterator[str]:
@@ -105,12 +120,19 @@ def _wrong(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]) -
         yield f"has {unread} under secrets, where agents take only {taken}; under options, other users may read it"
     if any("\n" in value for value in secrets.values()):
         yield "has a secret of more than one line"
+    for key in (key for key, value in options.items() if "\n" in value.strip()):
+        yield f"has more than one line in the option {key}"
+    if "plug" in options and options.get("port", options["plug"]) != options["plug"]:
+        yield "has different values for plug and port, which are two names of one option; the TCP port is ipport"
     if agent == RESERVING and _WHO & set(options):
         yield f"has {', '.join(sorted(_WHO & set(options)))}: the key follows from the server's name, leave it out"
 
 
-def _text(value: Any) -> str:
+def _text(key: str, value: Any) -> str:
     if isinstance(value, bool):
+        # YAML reads the unquoted actions on and off as booleans.
+        if re.fullmatch(r"pcmk_\w+_action", key):
+            return "on" if value else "off"
         return "1" if value else "0"
     return str(value)
 
@@ -140,9 +162,27 @@ def uses_ipmitool(device: Device, ipmitool_agents: Sequence[str]) -> bool:
     return device.agent in ipmitool_agents and "password" in device.secrets
 
 
+def _pacemaker_defaults(device: Device) -> dict[str, str]:
+    """Return the Pacemaker parameters that a device needs and the inventory does not set."""
+    params = {}
+    if device.agent != RESERVING and not off_means_no_power(device.agent):
+        # A reboot skips the power-off of a VM that is reported as off. Its power-on would resume a suspended primary.
+        params["pcmk_reboot_action"] = "off"
+    key = next((key for key in ("plug", "port") if device.options.get(key)), "")
+    if key:
+        # Pacemaker passes the node's name as plug or port, by version, and the agent takes whichever line comes last.
+        if re.fullmatch(r"[\w.,/-]+", device.options[key], re.ASCII) and "pcmk_host_map" not in device.options:
+            params["pcmk_host_map"] = f"{device.server}:{device.options[key]}"
+        else:
+            # Not safe to write into a map. Pacemaker leaves a host argument alone that is configured already.
+            params["pcmk_host_argument"] = key
+    return {key: value for key, value in params.items() if key not in device.options}
+
+
 def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) -> dict[str, Any]:
     """The device as the cluster's configuration needs it, without any secret."""
-    params = dict(device.options)
+    defaults = _pacemaker_defaults(device)
+    params = {**device.options, **defaults}
     if device.agent in ipmitool_agents:
         # The agent sleeps this long after each of its six commands of a reboot: 12 seconds with its default of 2, in
         # which nobody takes writes. It asks for the state after each switch anyway, and that is the proof.
@@ -163,6 +203,8 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
         "params": params,
         "unfences": device.agent == RESERVING,
         "off_means_no_power": off_means_no_power(device.agent),
+        "off_seconds": device.off_seconds,
+        "defaulted": sorted(defaults),
     }
 
 

@@ -8,16 +8,19 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
+import math
 import re
 import time
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, Runner
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import wait_until
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import Asked, addressed
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import RESERVING
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import Asked, addressed, stays_off
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import RESERVING, off_means_no_power
 
 ANSWER_SECONDS = 20.0
 SWITCH_SECONDS = 60.0
@@ -26,6 +29,11 @@ LOOK_SECONDS = 0.2
 _LANPLUS = frozenset({"fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_ipmilanplus"})
 # The fence agents' interface: anything else is no answer.
 _POWER = {0: "on", 2: "off"}
+_TIMEOUTS = ("login_timeout", "power_timeout", "shell_timeout")
+MAY_BE_SUSPENDED = (
+    "the machine was reported as off before it was fenced, so it may be suspended. Do not resume it: "
+    "power it off in the hypervisor, which discards its memory, and then boot it"
+)
 
 
 def _last(text: str) -> str:
@@ -63,7 +71,7 @@ def names(agent: str, params: Mapping[str, str], runner: Runner) -> frozenset[st
     if not plug:
         return frozenset()
     try:
-        done = runner([f"/usr/sbin/{agent}"], timeout=ANSWER_SECONDS, stdin=_words(params, "list"))
+        done = _run(agent, params, "list", runner, ANSWER_SECONDS)
     except PghaError:
         return frozenset()
     separator = params.get("separator", ",")
@@ -72,16 +80,28 @@ def names(agent: str, params: Mapping[str, str], runner: Runner) -> frozenset[st
     return frozenset(found) if done.rc == 0 else frozenset()
 
 
-def _words(params: Mapping[str, str], action: str) -> str:
-    """Return an agent's standard input: nothing of it is on a command line."""
-    return "".join(f"{key}={value}\n" for key, value in sorted(agent_params(params).items())) + f"action={action}\n"
+def _timeouts(params: Mapping[str, str], seconds: float) -> dict[str, str]:
+    """Lift the fence agent's own limits, as Pacemaker does: by default it gives up on a request after 3 seconds."""
+    if "disable_timeout" in params:
+        return {}
+    if params.keys().isdisjoint(_TIMEOUTS):
+        return {"disable_timeout": "1"}
+    # disable_timeout would also override the limits that the inventory sets.
+    return dict.fromkeys(_TIMEOUTS, str(math.ceil(seconds)))
+
+
+def _run(agent: str, params: Mapping[str, str], action: str, runner: Runner, seconds: float) -> Completed:
+    """Run a fence agent. Its parameters go through standard input, so none of them is on a command line."""
+    given = sorted((_timeouts(params, seconds) | agent_params(params)).items())
+    stdin = "".join(f"{key}={value}\n" for key, value in [*given, ("action", action)])
+    return runner([f"/usr/sbin/{agent}"], timeout=seconds, stdin=stdin)
 
 
 def ask(agent: str, params: Mapping[str, str], runner: Runner) -> Asked:
     """Ask a device for the power state and for whose it is."""
     began = time.monotonic()
     try:
-        done = runner([f"/usr/sbin/{agent}"], timeout=ANSWER_SECONDS, stdin=_words(params, "status"))
+        done = _run(agent, params, "status", runner, ANSWER_SECONDS)
     except PghaError as silent:
         return Asked("", silent.message, time.monotonic() - began, "")
     seconds = time.monotonic() - began
@@ -96,13 +116,39 @@ def ask(agent: str, params: Mapping[str, str], runner: Runner) -> Asked:
 
 def switch(agent: str, params: Mapping[str, str], action: str, runner: Runner, timeout: float) -> str:
     """Let a device switch the power (``on``, ``off``); return its complaint, nothing when it says that it did."""
-    done = runner([f"/usr/sbin/{agent}"], timeout=timeout, stdin=_words(params, action))
+    done = _run(agent, params, action, runner, timeout)
     return "" if done.rc == 0 else _last(done.stderr or done.stdout)
+
+
+def switch_without_resuming(
+    agent: str, params: Mapping[str, str], action: str, runner: Runner, timeout: float, *, marker: Path
+) -> str:
+    """Like :func:`switch`, but never power on a machine that may be suspended: it would resume as the old primary.
+
+    :param marker: a file that exists while the last power-off has stopped a running machine.
+    """
+    if off_means_no_power(agent) or not stays_off(params):
+        return switch(agent, params, action, runner, timeout)
+    if action == "on" and not marker.exists():
+        return "" if power(agent, params, runner) == "on" else MAY_BE_SUSPENDED
+    if action == "off":
+        marker.unlink(missing_ok=True)
+    done = _run(agent, params, action, runner, timeout)
+    if done.rc != 0:
+        return _last(done.stderr or done.stdout)
+    # Fencing has succeeded even if the marker cannot be written; the node then stays off.
+    with contextlib.suppress(OSError):
+        # For a machine that it did not have to stop, the fence agent prints "Already OFF".
+        if "Powered OFF" in done.stdout:
+            marker.touch()
+        else:
+            marker.unlink(missing_ok=True)
+    return ""
 
 
 def power(agent: str, params: Mapping[str, str], runner: Runner, timeout: float = ANSWER_SECONDS) -> str:
     """Return what a device says of the power, ``on`` or ``off``; nothing when it does not say."""
-    return _POWER.get(runner([f"/usr/sbin/{agent}"], timeout=timeout, stdin=_words(params, "status")).rc, "")
+    return _POWER.get(_run(agent, params, "status", runner, timeout).rc, "")
 
 
 def power_cycle(target: str, runner: Runner, timeout: float) -> None:
@@ -119,9 +165,21 @@ def _must_switch(agent: str, params: Mapping[str, str], action: str, runner: Run
         raise PghaError(f"The device did not switch {action}.", ran=[agent], said=complaint)
 
 
+def _addressed(device: Mapping[str, Any]) -> dict[str, str]:
+    return addressed({key: str(value) for key, value in device["params"].items()}, device["server"])
+
+
+def power_on_after_test(devices: Sequence[Mapping[str, Any]], runner: Runner) -> None:
+    """Power on what Pacemaker leaves off. The node was a running member just before, so it is not suspended."""
+    for device in devices:
+        params = _addressed(device)
+        if device["agent"] != RESERVING and stays_off(params) and ask(device["agent"], params, runner).power == "off":
+            _must_switch(device["agent"], params, "on", runner)
+
+
 def _level(devices: Sequence[Mapping[str, Any]], runner: Runner) -> None:
     """All devices of a level off, seen off, and on again: a server with two power supplies runs on one of them."""
-    parts = [(one["agent"], addressed({k: str(v) for k, v in one["params"].items()}, one["server"])) for one in devices]
+    parts = [(one["agent"], _addressed(one)) for one in devices]
 
     def off() -> bool:
         return all(power(agent, params, runner) == "off" for agent, params in parts)

@@ -14,6 +14,7 @@ import xml.etree.ElementTree as ET
 from collections.abc import Iterator
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import effective
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import (
     Action,
     Constraint,
@@ -180,9 +181,9 @@ def _pairs(element: ET.Element, path: str) -> dict[str, str]:
 
 
 def parse_properties(cib: ET.Element) -> dict[str, str]:
-    """Return the cluster's properties."""
+    """Return the cluster's properties; the old name of a renamed fencing property has the value in effect."""
     path = "configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']/nvpair"
-    return _pairs(cib, path)
+    return effective(_pairs(cib, path))
 
 
 def parse_constraints(cib: ET.Element) -> tuple[Constraint, ...]:

@@ -17,6 +17,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import RENAMED
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import Key
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crmtext import SETS, Statement
@@ -124,6 +125,7 @@ def make_plan(live: ET.Element, base: ET.Element, loaded: ET.Element, *, name: s
     _refuse_others(wanted, owners, name)
     keep_ids = cib.refers_by_id(loaded) or cib.refers_by_id(live)
     changes = [Change(key, before[key], None) for key in before if key in mine and key not in wanted]
+    changes += [Change(key, before[key], None) for key in _overriding(wanted, before) if key not in mine]
     for key, element in wanted.items():
         old = before.get(key)
         if old is None or cib.canonical(old, keep_ids) != cib.canonical(element, keep_ids):
@@ -140,6 +142,13 @@ def make_plan(live: ET.Element, base: ET.Element, loaded: ET.Element, *, name: s
         desired.set("epoch", str(cib.version(live)[1] + 1))
         desired.set("num_updates", "0")
     return Plan(live, desired, tuple(changes), tuple(sorted(owned - mine)), tuple(sorted(mine - owned)))
+
+
+def _overriding(wanted: dict[Key, ET.Element], live: dict[Key, ET.Element]) -> list[Key]:
+    """Return the live properties that override a wanted one under its newer name."""
+    names = {key.id.rpartition("/")[2] for key in wanted if key.section == "crm_config"}
+    newer = {RENAMED[name] for name in names & RENAMED.keys()} - names
+    return [key for key in live if key.section == "crm_config" and key.id.rpartition("/")[2] in newer]
 
 
 def _refuse_others(wanted: dict[Key, ET.Element], owners: dict[str, frozenset[Key]], name: str) -> None:

@@ -32,6 +32,11 @@ argument_specs:
           level:
             description: Devices of one server are tried in the order of their levels.
             type: int
+          off_seconds:
+            description:
+              - How long the device may take to power the node off, from 1 to 40. It sets the fence delay of two nodes without a witness.
+              - The default is 3 for IPMI and C(fence_scsi), and 15 for every other fence agent.
+            type: raw
           options:
             description: Parameters of the agent, none of them secret.
             type: dict

@@ -118,6 +118,8 @@ def test_the_program_drops_the_agent_s_password_and_keeps_every_other_argument(t
         ({"agent": "rm"}, "no fence agent"),
         ({"server": ""}, "which server"),
         ({"options": {"password": "x"}}, "put it under secrets"),
+        ({"options": {"plug": "db1", "port": 443}}, "the TCP port is ipport"),
+        ({"options": {"plug": "two\nlines"}}, "more than one line in the option plug"),
         ({"options": {"a b": "x"}}, "no agent can have"),
         ({"secrets": {"password": "two\nlines"}}, "more than one line"),
         ({"agent": "fence_apc_snmp", "secrets": {"community": "two\nlines"}}, "community under secrets"),
@@ -169,3 +171,7 @@ def test_levels_are_tried_in_their_order_and_all_devices_of_one_must_succeed() -
 def test_off_proves_power_loss_only_for_listed_agents(agent: str, *, proof: bool) -> None:
     (one,) = fence_primitives([_device(agent=agent)], "/etc/x", _IPMI)
     assert one["off_means_no_power"] is proof
+
+
+def test_an_unquoted_off_is_the_action_off() -> None:
+    assert device_of(_device(options={"pcmk_reboot_action": False})).options == {"pcmk_reboot_action": "off"}

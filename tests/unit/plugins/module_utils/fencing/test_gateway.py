@@ -73,7 +73,7 @@ def test_a_disk_is_asked_for_nothing_but_a_key() -> None:
     rack = Rack()
     asked = gateway.ask("fence_scsi", {"devices": "/dev/x", "key": "a1", "pcmk_reboot_action": "off"}, rack)
     assert (asked.power, asked.disk) == ("on", True)
-    assert rack.asked == [(["/usr/sbin/fence_scsi"], "devices=/dev/x\nkey=a1\naction=status\n")]
+    assert rack.asked == [(["/usr/sbin/fence_scsi"], "devices=/dev/x\ndisable_timeout=1\nkey=a1\naction=status\n")]
 
 
 def test_a_device_that_hangs_has_no_power_state() -> None:

@@ -1,0 +1,46 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The fence delay follows from the devices, and the value that the check advises satisfies it."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import fence_delay, race
+
+BMC, VM, PDU = ({"agent": f"fence_{name}"} for name in ("ipmilan", "pve", "apc_snmp"))
+
+
+@pytest.mark.parametrize(
+    ("devices", "seconds"),
+    [
+        ([], 3),
+        ([BMC], 3),
+        ([VM], 15),
+        ([BMC, {**PDU, "level": 2}], 3),
+        ([BMC, {**VM, "server": "n2"}], 15),
+        ([{**PDU, "off_seconds": 4}, {**PDU, "off_seconds": "4.5s"}], 9),
+    ],
+)
+def test_the_delay_covers_the_slowest_first_level(devices: list[dict[str, Any]], seconds: int) -> None:
+    named = [{"name": f"d{number}", "server": "n1", **one} for number, one in enumerate(devices)]
+    assert fence_delay(fence_primitives(named, "/nowhere", [])) == seconds
+
+
+@pytest.mark.parametrize(("status", "delay"), [(2.0, 3), (2.6, 5), (9.9, 15)])
+def test_the_advised_value_ends_the_race(status: float, delay: int) -> None:
+    (reason,) = race({"vm": status}, delay)
+    (advised,) = re.findall(r"off_seconds: (\d+) on vm", reason.message)
+    assert not race({"vm": status}, device_of({**VM, "name": "vm", "server": "n1", "off_seconds": advised}).off_seconds)
+
+
+@pytest.mark.parametrize("value", [0, -1, 41, True, "soon", [5]])
+def test_an_invalid_duration_is_refused_by_name(value: object) -> None:
+    with pytest.raises(PghaError, match="off_seconds"):
+        device_of({**VM, "name": "vm", "server": "n1", "off_seconds": value})
