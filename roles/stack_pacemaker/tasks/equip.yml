@@ -14,6 +14,11 @@
     fencing_devices: "{{ __stack_pacemaker_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
+# A cluster that exists has to take a deploy all the same; its status goes on saying it.
+- name: Check the packaged resource agent for the hooks that ours relies on
+  pgha.cluster.pgsql_agent_check:
+    required: "{{ pgha_data_plan.first | length > 0 }}"
+
 - name: Place the resource agent, a pg_ctl that waits and asks before a primary goes on alone, and what runs beside them
   pgha.cluster.place:
     files: >-

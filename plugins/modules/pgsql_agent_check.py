@@ -1,0 +1,76 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pgsql_agent_check
+short_description: Checks the resource agent ocf:heartbeat:pgsql for the hooks that this collection relies on
+version_added: 0.1.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - Reads the installed agent, and warns of each hook that it lacks, with the protection that is lost by that.
+extends_documentation_fragment:
+  - pgha.cluster.attributes
+  - pgha.cluster.attributes.info
+options:
+  path:
+    description: The resource agent. In check mode it need not be installed yet.
+    type: path
+    default: /usr/lib/ocf/resource.d/heartbeat/pgsql
+  required:
+    description: Fail instead of warning.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Refuse a resource agent that lacks a hook
+  pgha.cluster.pgsql_agent_check:
+    required: true
+"""
+
+RETURN = r"""
+missing:
+  description: What the agent lacks, a sentence each.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.agent_hooks import AGENT, complaints
+
+
+def work(module: AnsibleModule) -> dict[str, Any]:
+    """Check."""
+    path = Path(module.params["path"])
+    found = [] if module.check_mode and not path.exists() else complaints(path)
+    if found and module.params["required"]:
+        raise PghaError(
+            f"This version of resource-agents is not supported: {'; '.join(found)}.",
+            next_step="install another version of the package resource-agents, or a newer release of pgha.cluster",
+        )
+    for complaint in found:
+        module.warn(complaint)
+    return {"changed": False, "missing": found}
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={"path": {"type": "path", "default": str(AGENT)}, "required": {"type": "bool", "default": False}},
+        supports_check_mode=True,
+    )
+    finish(module, lambda: work(module))
+
+
+if __name__ == "__main__":
+    main()
