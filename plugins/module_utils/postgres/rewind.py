@@ -35,6 +35,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.place import mark_standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import copy_options
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard import permitted
 
 ALL_WAL = 2**31 - 1
 """For wal_keep_size, in megabytes: the greatest value there is."""
@@ -129,6 +130,7 @@ class Rewinder:
         if self.config_file:
             call += ["-c", f"config_file={self.config_file}"]
         call += ["-c", f"wal_keep_size={ALL_WAL}", "-c", "archive_mode=off", "template1"]
+        call = permitted(call)
         try:
             _successful(self.runner(call, timeout=self.timeout, stdin=""), call)
         finally:

@@ -14,6 +14,11 @@
     tasks_from: bootstrap.yml
   when: __stack_keepalived_action == 'initialise'
 
+- name: Let only the agent start PostgreSQL
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: start_guard
+
 # A fencing check compares it with what the management controller says of itself, also while the server is down.
 - name: Note the identity of the hardware
   pgha.cluster.agent_note:

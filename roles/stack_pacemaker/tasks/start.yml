@@ -19,6 +19,11 @@
     tasks_from: bare.yml
   when: stack_pacemaker_discovered.postgres.role | default('none') == 'none'
 
+- name: Let only the cluster start PostgreSQL
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: start_guard
+
 - name: Configure the cluster
   pgha.cluster.crm_config:
     name: pgha
