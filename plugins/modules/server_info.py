@@ -73,6 +73,25 @@ options:
     description: The fence devices of all servers, as M(pgha.cluster.fence_check) takes them; the others' are asked.
     type: list
     elements: dict
+  drift:
+    description: Also look for changes to what the safety rules depend on.
+    type: dict
+    suboptions:
+      stack:
+        description: The stack.
+        type: str
+        required: true
+      mode:
+        description: The replication mode.
+        type: str
+        default: sync
+      record:
+        description: The file of M(pgha.cluster.deploy_record).
+        type: path
+        required: true
+      config_directory:
+        description: The directory of C(postgresql.conf).
+        type: path
 """
 
 EXAMPLES = r"""
@@ -94,7 +113,8 @@ EXAMPLES = r"""
 RETURN = r"""
 server:
   description:
-    - C(crm), what M(pgha.cluster.crm_info) or M(pgha.cluster.agent_info) says.
+    - C(crm), what M(pgha.cluster.crm_info) or M(pgha.cluster.agent_info) says. If asked, its C(drift) lists
+      each change as C(problem) and C(step).
     - C(addresses), those of this server, but for its own loopback.
     - C(postgres), what M(pgha.cluster.postgres_info) says, and C(ground), whether others have files beside its
       C(data_directory) (C(shared)), whether that is a mount point (C(mounted)), and what lies beside it
@@ -119,7 +139,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.pgha.cluster.plugins.module_utils.agent import gateway as agent
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster import fence_look
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster import drift, fence_look
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.unit import PROPERTIES, service_of
 from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
@@ -182,6 +202,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params["postgres"]:
         place = params["postgres"]
         found["postgres"]["ground"] = ground.look(Path(place["data_directory"]), place["owner"])
+    observed = None
     if params["manager"] == "agent":
         found["crm"] = agent.look(runner, name)
         cluster = fence_look.by_agent(found["crm"])
@@ -190,6 +211,11 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
         found["crm"], cluster = pacemaker.described(observed), fence_look.by_pacemaker(observed)
         if params["postgres"]:
             found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
+    if params.get("drift"):
+        data = Path(params["postgres"]["data_directory"]) if params["postgres"] else None
+        cib, fenced = observed.cib if observed else None, bool(params["fence_devices"])
+        changes = drift.look(runner, params["drift"], name=name, data_directory=data, cib=cib, fenced=fenced)
+        found["crm"] = {**found["crm"], "drift": changes}
     # It answers over its socket also where it listens for no client.
     if found["postgres"].get("running") and which("ss"):
         found["unheard"] = unheard(runner, params["postgres"]["port"], found["addresses"])
@@ -224,6 +250,7 @@ def main() -> None:
             "drbd": {"type": "str"},
             "shared_disk": {"type": "path"},
             "fence_devices": {"type": "list", "elements": "dict"},
+            "drift": {"type": "dict", "options": drift.OPTIONS},
         },
         supports_check_mode=True,
         mutually_exclusive=[["postgres", "unit"], ["drbd", "shared_disk"]],

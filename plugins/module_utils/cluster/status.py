@@ -81,6 +81,13 @@ def _judge_fencing(
     return verdicts
 
 
+def _judge_drift(report: Report, servers: Sequence[Seen], expected: Expected) -> None:
+    deploy = f"{expected.command}deploy.yml -e pgha_thorough=true undoes the drift"
+    for server in servers:
+        for one in server.crm.get("drift", ()):
+            report.add(one["problem"], one["step"] or deploy)
+
+
 def _judge_let_in(report: Report, view: Mapping[str, Any]) -> None:
     """Name the members that the cluster could not let back to their disk.
 
@@ -259,14 +266,14 @@ def status(servers: Sequence[Seen], expected: Expected) -> dict[str, Any]:
     verdicts = _judge_fencing(report, servers, expected, view)
     holders = judge_addresses(report, servers, expected)
     advise(report, servers, expected, view, primary)
-    state = _state(report, servers, expected, primary, waits)
-    if state == "down" and not report.steps:
+    if _state(report, servers, expected, primary, waits) == "down" and not report.steps:
         report.steps.append(last_step(expected))
+    _judge_drift(report, servers, expected)
     return {
         "cluster": expected.cluster,
         "stack": expected.stack,
         "mode": expected.mode,
-        "state": state,
+        "state": _state(report, servers, expected, primary, waits),
         "primary": primary or None,
         "redundant": redundant,
         "quorum": bool(view.get("with_quorum")),

@@ -25,4 +25,8 @@
     drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
     shared_disk: "{{ __stack_drbd_input_disk if __stack_drbd_shared | bool else omit }}"
     fence_devices: "{{ fencing_primitives }}"
+    drift:
+      stack: drbd
+      record: "/var/lib/pgha-deploy-{{ __stack_drbd_input_cluster_name }}.json"
+      config_directory: "{{ omit if __stack_drbd_unit | bool else postgresql_config_directory }}"
   register: stack_drbd_observed

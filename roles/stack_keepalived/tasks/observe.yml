@@ -21,4 +21,8 @@
     manager: agent
     postgres: "{{ __postgresql_place }}"
     fence_devices: "{{ fencing_primitives }}"
+    drift:
+      stack: keepalived
+      record: "/var/lib/pgha-deploy-{{ __stack_keepalived_input_cluster_name }}.json"
+      config_directory: "{{ postgresql_config_directory }}"
   register: stack_keepalived_observed

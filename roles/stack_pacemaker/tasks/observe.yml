@@ -21,4 +21,9 @@
     manager: pacemaker
     postgres: "{{ __postgresql_place }}"
     fence_devices: "{{ fencing_primitives }}"
+    drift:
+      stack: pacemaker
+      mode: "{{ __stack_pacemaker_input_replication_mode }}"
+      record: "/var/lib/pgha-deploy-{{ __stack_pacemaker_input_cluster_name }}.json"
+      config_directory: "{{ postgresql_config_directory }}"
   register: stack_pacemaker_observed

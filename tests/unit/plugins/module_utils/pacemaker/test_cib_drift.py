@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changes to the CIB of a deployed cluster."""
+
+from __future__ import annotations
+
+import xml.etree.ElementTree as ET
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib_drift import drift
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+
+DEPLOYED = (PROJECT / "tests/fixtures/pacemaker/2.1/configuration-deployed.xml").read_text(encoding="utf-8")
+
+
+def said(text: str, mode: str = "sync") -> list[str]:
+    cib = ET.fromstring(f"<cib>{text}</cib>")
+    return [problem for problem, _step in drift(cib, stack="pacemaker", mode=mode, fenced=True)]
+
+
+def test_a_deployed_cluster_has_none() -> None:
+    assert said(DEPLOYED) == []
+
+
+def test_another_replication_mode_than_the_inventory_s_is_drift() -> None:
+    assert "rep_mode of the resource postgresql is sync instead of async" in said(DEPLOYED, "async")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "problem"),
+    [
+        ('"stonith-enabled" value="true"', '"stonith-enabled" value="No"', "stonith-enabled is false"),
+        ('value="freeze"', 'value="ignore"', "no-quorum-policy is ignore"),
+        ('"load-threshold" value="1000%"', '"startup-fencing" value="off"', "startup-fencing is false"),
+        ('"resource-stickiness" value="100"', '"requires" value="quorum"', "requires is quorum for rsc_defaults"),
+        ('id="data-must-be-proven"', 'id="other"', "data-must-be-proven is missing"),
+        ('"-INFINITY" id="only-who-answers-rule"', '"-10" id="only-who-answers-rule"', "only-who-answers has been"),
+        ('operation="ne" attribute="pgha-data"', 'operation="eq" attribute="pgha-data"', "data-must-be-proven has"),
+        ('"write-with-primary" score="INFINITY"', '"write-with-primary" score="5"', "write-with-primary has been"),
+        ('provider="pgha"', 'provider="heartbeat"', "does not use the wrapper"),
+        ("/usr/local/sbin/pgha-pg-ctl", "/usr/bin/pg_ctl", "the parameter pgctl"),
+        ('"promoted-max" value="1"', '"promoted-max" value="2"', "promoted-max of the resource postgresql is 2"),
+        ('id="postgresql-stop-0"', 'id="postgresql-stop-0" on-fail="ignore"', "the operation postgresql-stop-0"),
+    ],
+)
+def test_a_change_is_named(old: str, new: str, problem: str) -> None:
+    (found,) = said(DEPLOYED.replace(old, new))
+    assert problem in found
