@@ -76,7 +76,7 @@ fencing:
   type: list
   elements: dict
 properties:
-  description: C(stonith-enabled) says whether the agent has a fence device.
+  description: C(stonith-enabled) says whether the agent has a fence device, C(priority-fencing-delay) is its delay.
   returned: always
   type: dict
 hardware:

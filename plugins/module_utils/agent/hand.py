@@ -40,6 +40,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import wait_until
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gateway as fencing
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import addressed
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import OFF_FACTOR
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, shutdown
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import WAY, senders
@@ -169,12 +170,24 @@ class Plug:
     agent: str
     level: int
     params: Mapping[str, str]
+    off_seconds: float = 0.0
+
+    @property
+    def ask_seconds(self) -> float:
+        """How long a status request may take while clients wait."""
+        return max(ASK_SECONDS, self.off_seconds / OFF_FACTOR)
 
 
 def plugs_of(raw: Sequence[Mapping[str, Any]], server: str) -> list[list[Plug]]:
     """Return a server's devices level by level, in the order in which they are tried."""
     plugs = [
-        Plug(str(one["name"]), str(one["agent"]), int(one["level"]), addressed(one["params"], server))
+        Plug(
+            str(one["name"]),
+            str(one["agent"]),
+            int(one["level"]),
+            addressed(one["params"], server),
+            float(one.get("off_seconds", 0)),
+        )
         for one in raw
         if one["server"] == server
     ]
@@ -227,7 +240,7 @@ def must_be_off(levels: Sequence[Sequence[Plug]], runner: Runner = run) -> None:
     :raises PghaError: it is on, or nobody knows.
     """
     for level in levels:
-        said = {_power(plug, runner) for plug in level}
+        said = {_power(plug, runner, plug.ask_seconds) for plug in level}
         if said == {"off"}:
             return
         if "on" in said:
@@ -251,7 +264,7 @@ def must_answer(
         raise PghaError(f"No answer from {', '.join(plug.name for plug in silent)}.")
 
 
-def _power(plug: Plug, runner: Runner, seconds: float = ASK_SECONDS) -> str:
+def _power(plug: Plug, runner: Runner, seconds: float) -> str:
     with contextlib.suppress(PghaError):
         return fencing.power(plug.agent, plug.params, runner, seconds)
     return ""

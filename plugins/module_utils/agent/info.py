@@ -153,7 +153,10 @@ def view_of(
         "itself": {name: {**notes.get(name, {}), **itself}},
         "promoted": promoted,
         "fencing": _fencing(status),
-        "properties": {"stonith-enabled": "true" if status.get("fencing") else "false"},
+        "properties": {
+            "stonith-enabled": "true" if status.get("fencing") else "false",
+            "priority-fencing-delay": f"{round(status.get('fence_delay_seconds', 0) * 1000)}ms",
+        },
         "hardware": hardware,
         "decision": dict(status.get("decision") or {}),
     }

@@ -62,6 +62,8 @@ def of_cluster(config: Config) -> dict[str, Any]:
         "stack": config.stack,
         "strict": config.strict,
         "fencing": config.fencing,
+        # A strict primary never fences, so there is no race.
+        "fence_delay_seconds": 0.0 if config.strict else config.timing.head_start,
         "lag_limit_bytes": config.lag_limit_bytes,
     }
 

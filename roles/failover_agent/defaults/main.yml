@@ -20,5 +20,6 @@ failover_agent_process_group: ""
 failover_agent_hooks: {}
 failover_agent_lag_limit_bytes: 67108864
 failover_agent_timing: {}
+failover_agent_fence_delay_seconds: 3
 failover_agent_watchdog_seconds: "{{ (failover_agent_failure_tolerance_seconds | pgha.cluster.timeouts).services.agent_watchdog_seconds }}"
 failover_agent_failure_tolerance_seconds: 5

@@ -139,6 +139,12 @@ argument_specs:
         type: int
         default: 67108864
         description: From this lag on C(pgha-agent check) warns.
+      failover_agent_fence_delay_seconds:
+        type: int
+        default: 3
+        description:
+          - On the stack C(keepalived), how long a standby waits before it fences a primary that still has power.
+          - It has to cover a power-off of the standby. C(head_start) in O(failover_agent_timing) overrides it.
       failover_agent_timing:
         type: dict
         default: {}

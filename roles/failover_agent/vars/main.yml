@@ -45,4 +45,4 @@ __failover_agent_config:
     {{ failover_agent_fence_devices | length > 0
     and failover_agent_fence_devices | map(attribute='off_means_no_power', default=false) is all }}
   tolerance: "{{ failover_agent_failure_tolerance_seconds }}"
-  timing: "{{ failover_agent_timing }}"
+  timing: "{{ {'head_start': failover_agent_fence_delay_seconds | float} | combine(failover_agent_timing) }}"

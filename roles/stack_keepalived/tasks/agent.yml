@@ -15,6 +15,7 @@
     failover_agent_strict: "{{ __stack_keepalived_input_replication_mode == 'strict' }}"
     failover_agent_fencing: "{{ __stack_keepalived_peer in __stack_keepalived_fenced }}"
     failover_agent_fence_devices: "{{ fencing_primitives | selectattr('server', 'eq', __stack_keepalived_peer) }}"
+    failover_agent_fence_delay_seconds: "{{ fencing_primitives | pgha.cluster.fence_delay }}"
     failover_agent_process_group: "{{ host_process_group | default('') }}"
     failover_agent_postgresql_port: "{{ postgresql_port }}"
     failover_agent_data_directory: "{{ postgresql_data_directory }}"

@@ -48,7 +48,7 @@ def test_a_recovery_is_not_cut_off() -> None:
 
 def rendered(template: str, **known: object) -> str:
     surroundings = Environment(undefined=ChainableUndefined, trim_blocks=True)
-    surroundings.filters |= {"bool": bool, "pgha.cluster.fence_topology": list}
+    surroundings.filters |= {"bool": bool, "pgha.cluster.fence_topology": list, "pgha.cluster.fence_delay": len}
     return surroundings.from_string((PROJECT / "roles" / template).read_text("utf-8")).render(known)
 
 

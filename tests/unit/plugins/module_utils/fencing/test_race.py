@@ -6,13 +6,18 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
+from ansible_collections.pgha.cluster.plugins.module_utils.agent import config, info, report
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import fence_delay, race
+from ansible_collections.pgha.cluster.tests.support.agents import STATUS, settings
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
 
 BMC, VM, PDU = ({"agent": f"fence_{name}"} for name in ("ipmilan", "pve", "apc_snmp"))
 
@@ -44,3 +49,25 @@ def test_the_advised_value_ends_the_race(status: float, delay: int) -> None:
 def test_an_invalid_duration_is_refused_by_name(value: object) -> None:
     with pytest.raises(PghaError, match="off_seconds"):
         device_of({**VM, "name": "vm", "server": "n1", "off_seconds": value})
+
+
+@pytest.mark.parametrize(
+    ("changed", "seconds"), [({}, 15), ({"strict": True}, 0), ({"stack": "vote", "relay": ["10.0.0.19", 5433]}, 0)]
+)
+def test_pgha_agent_reports_its_delay_only_where_a_race_is_possible(changed: dict[str, Any], seconds: int) -> None:
+    told = report.of_cluster(config.config_of(settings(timing={"head_start": 15}, **changed)))
+    assert milliseconds(info.view_of(STATUS | told)["properties"]["priority-fencing-delay"], -1) == seconds * 1000
+
+
+def test_both_cib_templates_have_the_delay_of_the_devices(tmp_path: Path) -> None:
+    cases = [(VM, "", "15s"), (BMC, "", "5s"), (VM, "v1", "0")]
+    tasks = []
+    for stack in ("pacemaker", "drbd"):
+        template = (PROJECT / f"roles/stack_{stack}/templates/cluster.crm.j2").read_text(encoding="utf-8")
+        (line,) = re.findall(r"priority-fencing-delay=\{\{.*?\}\}", template)
+        for device, witness, delay in cases:
+            primitives = fence_primitives([{"name": "d", "server": "n1", **device}], "/nowhere", [])
+            known = {"line": line, "fencing_primitives": primitives, f"__stack_{stack}_topology": {"vote": witness}}
+            tasks.append({"assert": {"that": f"line == 'priority-fencing-delay={delay}'"}, "vars": known})
+    played = play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": tasks})
+    assert played.returncode == 0, played.stdout
