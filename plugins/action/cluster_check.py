@@ -11,19 +11,29 @@ Every playbook asks one of them before it changes anything: here it turns out wh
 
 from __future__ import annotations
 
+import contextlib
 import json
+from collections.abc import Mapping
 from importlib import import_module
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.names import refuse_different, refuse_unknown
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.names import (
+    OPTIONS,
+    PREFIX,
+    refuse_different,
+    refuse_unknown,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import system_refused
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.config_files import SERIALISERS, check_config_files
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import normalise
 
 # Ansible loads an action once, before it forks, and filters in the fork of each task that uses one. It keeps no
 # bytecode of a collection: each of those tasks would compile forty files, for a sixth of a second.
-for _used_by_filters in ("cluster.topology", "fencing.device", "inventory.variables", "vrrp.plan"):
+for _used_by_filters in ("cluster.topology", "fencing.device", "vrrp.plan"):
     import_module(f"ansible_collections.pgha.cluster.plugins.module_utils.{_used_by_filters}")
 
 
@@ -39,18 +49,45 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         told = task_vars or {}
         # An inventory is checked where it is deployed. No word that came into it since keeps anybody from a failover.
         inventory = name == "cluster_check"
+        warnings = []
         try:
+            self._refuse_invalid_options(load_extra_vars(self._loader))
             if inventory:
                 groups = told["groups"]
                 servers = [told["hostvars"].raw_get(one) for one in groups.get("pgha_database", ())]
                 others = [told["hostvars"].raw_get(one) for one in groups.get("pgha_vote", ())]
                 refuse_unknown({name for one in (told, *servers, *others) for name in one})
                 refuse_different(told, servers)
+                warnings = check_config_files(self._config_values(one) for one in servers)
             else:
                 refuse_unknown(load_extra_vars(self._loader))
             # Plain data, as a module of its own would return it.
-            return dict(json.loads(json.dumps(module.decide(arguments))))
+            result = dict(json.loads(json.dumps(module.decide(arguments))))
         except PghaError as wrong:
             return {"failed": True, **wrong.as_result()}
         except OSError as refused:
             return {"failed": True, **system_refused(refused).as_result()}
+        return {**result, "warnings": result.get("warnings", []) + warnings} if warnings else result
+
+    def _refuse_invalid_options(self, extra_vars: Mapping[str, Any]) -> None:
+        """Some options are read only halfway through an operation."""
+        for name in OPTIONS:
+            with contextlib.suppress(AnsibleError):
+                if PREFIX + name in extra_vars:
+                    normalise(name, self._templar.template(extra_vars[PREFIX + name]))
+
+    def _config_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
+        """Return a node's values for configuration files. What needs its facts is left to the role that writes it."""
+        templar = self._templar.copy_with_new_env(available_variables=variables)
+
+        def known(written: Any) -> Any:
+            with contextlib.suppress(AnsibleError):
+                return templar.template(written)
+            return None
+
+        found = {name: variables[name] for name in SERIALISERS if name in variables}
+        # One by one: a shared_buffers that needs facts must not hide the other settings.
+        settings = found.get("pgha_postgresql_settings")
+        if isinstance(settings, Mapping):
+            found["pgha_postgresql_settings"] = {name: known(value) for name, value in settings.items()}
+        return {name: known(value) for name, value in found.items()}

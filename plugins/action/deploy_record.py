@@ -19,6 +19,7 @@ from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.names import INVENTORY, PREFIX
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 
 HERE = Path(__file__).resolve().parents[2]
 WORD = re.compile(r"[A-Za-z_]\w*")
@@ -78,6 +79,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         super().run(tmp, task_vars)
         told = task_vars or {}
         asked = {name: self._value(told[name], told) for name in names() if name in told}
+        asked |= {PREFIX + name: canonical(name, asked[PREFIX + name]) for name in INVENTORY if PREFIX + name in asked}
         text = json.dumps([own_digest(), asked], sort_keys=True, default=str)
         arguments = {**self._task.args, "asked": hashlib.sha256(text.encode()).hexdigest()}
         return dict(self._execute_module(module_args=arguments, task_vars=told))

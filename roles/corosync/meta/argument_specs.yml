@@ -54,8 +54,10 @@ argument_specs:
         default: sha256
         choices: [sha512, sha384, sha256]
       corosync_settings:
-        description: Further settings of corosync.conf by section (C(totem), C(quorum), C(logging)).
-        type: dict
+        description: >-
+          A mapping of further settings of corosync.conf by section (C(totem), C(quorum), C(logging), C(system)), or null. A mapping or a
+          list of mappings in a section gives subsections.
+        type: raw
         default: {}
       corosync_qdevice:
         description: The vote host, or nothing.

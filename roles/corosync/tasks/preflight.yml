@@ -15,7 +15,7 @@
       - corosync_key | length in range(128, 4097)
       - not (__corosync_has_qdevice | bool) or corosync_qdevice_delegate | length > 0
       - not (__corosync_has_qdevice | bool) or corosync_qdevice.host | default('') | length > 0
-      - corosync_qdevice_heartbeat_ms >= 500
+      - corosync_qdevice_heartbeat_ms | int >= 500
     fail_msg: >-
       Every server needs its own name and number (from 1), the same count of one to eight addresses, and a key of
       128 to 4096 characters; a vote host needs an address, a name for Ansible, and a heartbeat of 500 ms or more;

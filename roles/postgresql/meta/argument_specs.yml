@@ -56,10 +56,11 @@ argument_specs:
             V(max_locks_per_transaction) can be raised only. PostgreSQL starts no standby with less than its log was written
             with, so that the deploy playbook refuses a lower value.
       postgresql_hba:
-        type: list
-        elements: dict
+        type: raw
         default: []
-        description: Further entries of pg_hba.conf, before the ones for clients.
+        description: >-
+          A list of further entries of pg_hba.conf, one entry, or null. They come after the cluster's own logins and before the defaults.
+          P(pgha.cluster.hba_entries#filter) validates them.
         options:
           type:
             type: str
@@ -67,26 +68,26 @@ argument_specs:
             default: hostssl
             description: The kind of connection.
           database:
-            type: str
+            type: raw
             required: true
-            description: Databases, as pg_hba.conf names them.
+            description: Databases, as a list or as pg_hba.conf names them.
           user:
-            type: str
+            type: raw
             required: true
-            description: Roles, as pg_hba.conf names them.
+            description: Roles, as a list or as pg_hba.conf names them.
           address:
-            type: str
+            type: raw
             default: ""
-            description: The network; empty for C(local).
+            description: A network, address or host name, or a list of them; empty for C(local).
           method:
             type: str
             choices: [scram-sha-256, cert, peer, ldap, radius, gss, pam, reject]
             default: scram-sha-256
             description: How the client proves who it is. C(trust) is no proof.
           options:
-            type: str
+            type: raw
             default: ""
-            description: Options of the method.
+            description: Options of the method, as a string or a mapping.
       postgresql_socket_users:
         type: list
         elements: dict

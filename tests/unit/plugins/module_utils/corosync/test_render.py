@@ -9,6 +9,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -20,6 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.plan import plan_config
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import sections
+from ansible_collections.pgha.cluster.tests.support.rendering import render
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -61,6 +63,41 @@ def running(text: str) -> dict[str, str]:
         )
     assert done.returncode == 0, done.stderr
     return parse_cmap(done.stdout)
+
+
+ORDINARY = """
+corosync_cluster_name: test
+corosync_nodes: [{name: n1, id: 1, addresses: [127.0.0.1, 127.0.0.2]}]
+corosync_settings:
+  Logging:
+    debug: on
+    to_syslog: "off"
+    logger_subsys: {subsys: QUORUM, debug: no}
+  quorum: {wait_for_all: no, last_man_standing: true, auto_tie_breaker_node: [1, 2]}
+  system: {sched_rr: no, move_to_root_cgroup: false, priority: }
+  totem:
+    interface:
+      - {linknumber: 0, knet_link_priority: "2"}
+      - {ringnumber: 1, knet_link_priority: 1}
+"""
+
+
+def test_corosync_runs_with_ordinary_yaml_through_the_template(tmp_path: Path) -> None:
+    text = render(tmp_path, "corosync", "corosync.conf.j2", ORDINARY)
+    found = running(text)
+    wanted = {
+        "logging.debug": "on",
+        "logging.to_syslog": "no",
+        "logging.logger_subsys.QUORUM.debug": "off",
+        "quorum.wait_for_all": "0",
+        "quorum.last_man_standing": "1",
+        "quorum.auto_tie_breaker_node": "1 2",
+        "system.sched_rr": "no",
+        "totem.interface.0.knet_link_priority": "2",
+        "totem.interface.1.knet_link_priority": "1",
+    }
+    assert {key: found.get(key) for key in wanted} == wanted
+    assert plan_config(found, parse_config(text)).changes == ()
 
 
 @settings(max_examples=5)

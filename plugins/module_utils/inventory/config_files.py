@@ -1,0 +1,53 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Serialises the values for configuration files on the controller, so that a mistake stops no deploy halfway.
+
+Pure.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import sections
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import render_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.hba_file import entries, shadowed
+
+SERIALISERS: dict[str, Callable[[Any], object]] = {
+    "pgha_postgresql_settings": lambda value: render_settings(
+        canonical("postgresql_settings", value), "pgha_postgresql_settings"
+    ),
+    "postgresql_hba": entries,
+    "corosync_settings": sections,
+}
+"""By the name of the variable."""
+
+
+def check_config_files(nodes: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return warnings.
+
+    :param nodes: for each node, the values of those variables in ``SERIALISERS`` that it has.
+    :raises PghaError: with every variable that cannot be serialised.
+    """
+    problems, warnings = [], []
+    for variables in nodes:
+        for name, value in variables.items():
+            try:
+                SERIALISERS[name](value)
+            except PghaError as error:
+                problems.append(error.message)
+            else:
+                warnings += shadowed(value) if name == "postgresql_hba" else []
+    if problems:
+        raise PghaError(
+            "The inventory has values that cannot be written to a configuration file:\n"
+            + "\n".join(f"  - {problem}" for problem in dict.fromkeys(problems)),
+            next_step="correct the inventory and run this again. No server was touched.",
+        )
+    return list(dict.fromkeys(warnings))
