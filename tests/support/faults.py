@@ -231,3 +231,22 @@ def network_dead(server: Server, network: str) -> Iterator[None]:
     interface = server.must(f"ip -o -4 address show to {server.addresses[network]}").split()[1]
     with _vanishing(server, ("input", f"iifname {interface}"), ("output", f"oifname {interface}")):
         yield
+
+
+@contextlib.contextmanager
+def pings_lost(*servers: Server) -> Iterator[None]:
+    """Let no ping of these servers get an answer, as while their gateway reboots."""
+    with contextlib.ExitStack() as undo:
+        for server in servers:
+            undo.enter_context(_vanishing(server, ("input", "icmp type echo-reply")))
+        yield
+
+
+def network_stall(server: Server, seconds: float) -> None:
+    """Let all packets of a server vanish for so many seconds. Unlike a frozen one, its kernel answers nothing either."""
+    chains = "".join(
+        f"add chain inet pgha_fault {way} {{ type filter hook {way} priority -300; policy drop; }}; "
+        f"add rule inet pgha_fault {way} {side} lo accept; "
+        for way, side in (("input", "iif"), ("output", "oif"))
+    )
+    server.must(f"nft 'add table inet pgha_fault; {chains}'; sleep {seconds}; nft delete table inet pgha_fault")
