@@ -16,10 +16,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import 
     View,
     combine,
     join,
-    milliseconds,
     same_hardware,
     verdict,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -112,7 +112,7 @@ def test_the_named_vm_is_fenced_whatever_the_parameter_order(
     hypervisor: Hypervisor, name: str, key: str, host_argument: str
 ) -> None:
     hypervisor.machines[name] = ON
-    reboot_as_pacemaker(device(hypervisor, **{"plug": None, key: name}), host_argument)
+    reboot_as_pacemaker(device(hypervisor, "fence_vmware_rest", **{"plug": None, key: name}), host_argument)
     assert hypervisor.events == [f"stopped {name}"]
 
 
