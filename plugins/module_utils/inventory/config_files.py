@@ -19,10 +19,20 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables i
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import render_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.hba_file import entries, shadowed
 
+
+def _hooks(written: Any) -> None:
+    hooks = canonical("hooks", written)
+    if not isinstance(hooks, Mapping) or not all(
+        name in ("command", "webhook", "mail") and isinstance(value, str) for name, value in hooks.items()
+    ):
+        raise PghaError("pgha_hooks: must be a mapping with a command, one webhook and mail addresses, each optional")
+
+
 SERIALISERS: dict[str, Callable[[Any], object]] = {
     "pgha_postgresql_settings": lambda value: render_settings(
         canonical("postgresql_settings", value), "pgha_postgresql_settings"
     ),
+    "pgha_hooks": _hooks,
     "postgresql_hba": entries,
     "corosync_settings": sections,
 }

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import copy
 import re
+import shlex
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -82,6 +83,19 @@ def _poolers(value: Any) -> list[Any]:
     ]
 
 
+def _command(value: Any) -> Any:
+    """A list is the program and its arguments; a list of one is the whole command line."""
+    return shlex.join(map(str, value)) if isinstance(value, list | tuple) and len(value) != 1 else spellings.text(value)
+
+
+def _recipients(value: Any) -> str:
+    return ", ".join(str(one).strip() for one in spellings.sequence(value))
+
+
+def _hooks(value: Any) -> Any:
+    return _fields(value, command=_command, webhook=spellings.text, mail=_recipients)
+
+
 def _unit(value: Any) -> Any:
     value = spellings.text(value)
     return value.removesuffix(".service") if isinstance(value, str) else value
@@ -139,7 +153,7 @@ VARIABLES = {
     "disk": Variable(spellings.text),
     "fence_devices": Variable(_fence_devices, []),
     "firewall": _OFF,
-    "hooks": Variable(lambda value: spellings.mapping(value, spellings.text), {}),
+    "hooks": Variable(_hooks, {}),
     "networks": Variable(lambda value: spellings.mapping(value, _subnet)),
     "ping_targets": Variable(lambda value: [spellings.host(one) for one in spellings.ip_list(value)], []),
     "poolers": Variable(_poolers, []),
@@ -199,7 +213,7 @@ def canonical_server(server: Any) -> Any:
     if not isinstance(server, Mapping):
         return server
     names = {"settings": "postgresql_settings"}
-    found = {key: canonical(names.get(key, key), value) for key, value in server.items()}
+    found = {key: canonical(names.get(key) or key, value) for key, value in server.items()}
     corosync = found.get("corosync")
     if isinstance(corosync, Mapping) and "corosync_settings" in corosync:
         found["corosync"] = {**corosync, "corosync_settings": canonical_sections(corosync["corosync_settings"])}

@@ -10,6 +10,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import copy
+import ipaddress
 import re
 import xml.etree.ElementTree as ET
 from collections import Counter
@@ -128,6 +129,8 @@ def make_plan(live: ET.Element, base: ET.Element, loaded: ET.Element, *, name: s
     changes += [Change(key, before[key], None) for key in _overriding(wanted, before) if key not in mine]
     for key, element in wanted.items():
         old = before.get(key)
+        if old is not None:
+            _keep_address_spelling(old, element)
         if old is None or cib.canonical(old, keep_ids) != cib.canonical(element, keep_ids):
             changes.append(Change(key, old, element))
     desired = copy.deepcopy(live)
@@ -149,6 +152,21 @@ def _overriding(wanted: dict[Key, ET.Element], live: dict[Key, ET.Element]) -> l
     names = {key.id.rpartition("/")[2] for key in wanted if key.section == "crm_config"}
     newer = {RENAMED[name] for name in names & RENAMED.keys()} - names
     return [key for key in live if key.section == "crm_config" and key.id.rpartition("/")[2] in newer]
+
+
+def _ipv6(pair: ET.Element) -> ipaddress.IPv6Address | None:
+    try:
+        return ipaddress.IPv6Address(pair.get("value", "")) if pair.get("name") in ("ip", "master_ip") else None
+    except ValueError:
+        return None
+
+
+def _keep_address_spelling(old: ET.Element, new: ET.Element) -> None:
+    """Another spelling of the same IPv6 address would make Pacemaker restart the resource."""
+    spelt = {(pair.get("name"), _ipv6(pair)): pair.get("value", "") for pair in old.iter("nvpair") if _ipv6(pair)}
+    for pair in new.iter("nvpair"):
+        if (key := (pair.get("name"), _ipv6(pair))) in spelt:
+            pair.set("value", spelt[key])
 
 
 def _refuse_others(wanted: dict[Key, ET.Element], owners: dict[str, frozenset[Key]], name: str) -> None:

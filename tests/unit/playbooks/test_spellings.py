@@ -68,12 +68,14 @@ def test_values_for_configuration_files_are_refused_on_the_controller(tmp_path: 
     variables = {
         "pgha_postgresql_settings": {"work_mem": "{{ ansible_facts.memtotal_mb }}kB", "archive_command": ["a", "b"]},
         "postgresql_hba": [{"type": "local", "database": "all", "user": "alice bob"}],
+        "pgha_hooks": {"email": "dba@example.com"},
         "corosync_settings": {"loging": {"debug": True}},
     }
     said = played(tmp_path, "deploy", inventory=yaml.safe_dump({"all": {"hosts": {"n2": variables}}}))
     assert "pgha_postgresql_settings: archive_command: takes one value" in said
     assert "postgresql_hba: entry 1: user: " in said
     assert "corosync_settings: the section loging" in said
+    assert "pgha_hooks: must be" in said
     assert "(2/5)" not in said
 
 

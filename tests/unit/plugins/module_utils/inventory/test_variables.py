@@ -49,6 +49,7 @@ SPELLINGS: list[tuple[str, Any, list[Any]]] = [
     ),
     ("poolers", [{"host": "p", "port": 6432, "password": " a "}], [{"host": "p ", "port": "6432", "password": " a "}]),
     ("hooks", {}, [None, {"mail": None}, []]),
+    ("hooks", {"command": "tell 'a b'", "mail": "a@x, b@x"}, [{"command": ["tell", "a b"], "mail": ["a@x", "b@x"]}]),
     ("service", SERVICE, [{"unit": "nginx.service", "packages": "nginx", "directory": "/srv/www/"}]),
     ("service", "", [None, {}]),
     ("postgresql_settings", {"datestyle": "iso, mdy"}, [{"DateStyle": ["iso", "mdy"]}, '{"datestyle": "iso, mdy"}']),

@@ -55,3 +55,12 @@ def test_crmsh_makes_the_objects_that_we_read(live: Path) -> None:
 def test_an_unclosed_quote_is_refused_with_its_line() -> None:
     with pytest.raises(ParseError, match=r"quotation mark is not closed.* line 2"):
         parse_text('group g a\nprimitive a Dummy description="x\n')
+
+
+def test_another_spelling_of_an_ipv6_address_changes_no_resource(live: Path) -> None:
+    text = "property stonith-enabled=false\nprimitive vip ocf:heartbeat:IPaddr2 params ip={}\n"
+    live.write_text(
+        cib.write(configure.look(Gateway(run), configure.Wanted(text.format("FD00::0100"), "test")).desired)
+    )
+    assert configure.look(Gateway(run), configure.Wanted(text.format("fd00::100"), "test")).changes == ()
+    assert configure.look(Gateway(run), configure.Wanted(text.format("fd00::101"), "test")).changes
