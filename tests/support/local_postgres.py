@@ -17,6 +17,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files
+
+from .lab import wait_until
 
 OWNER = "postgres"
 
@@ -90,6 +93,14 @@ class LocalPostgres:
     def stop(self) -> None:
         """Shut it down cleanly."""
         self.must("pg_ctl", "stop", "-D", self.data, "-m", "fast")
+
+    def kill(self) -> None:
+        """Kill the postmaster, and wait until its children have ended."""
+        os.kill(int((self.data / "postmaster.pid").read_text().split()[0]), signal.SIGKILL)
+        wait_until(lambda: not files.processes(self.data), 30, "PostgreSQL has ended")
+        # Where no init process reaps it, the postmaster's number stays taken.
+        (self.data / "postmaster.pid").unlink()
+        (self.directory / f".s.PGSQL.{self.port}.lock").unlink()
 
     def beside(self, name: str) -> LocalPostgres:
         """Return a second server of this directory, without data yet."""

@@ -50,7 +50,8 @@ def _withdraw(report: Report, playbook: str, names: Collection[str]) -> None:
 def _promotion(best: Copy, command: str, copies: Sequence[Copy], view: Mapping[str, Any]) -> str:
     """Return the step that promotes a node, with what has to come before it."""
     attributes = view.get("node_attributes", {})
-    ready = membership(members(view).get(best.name)) == "online" and (view.get("with_quorum") or view.get("decision"))
+    online = all(membership(members(view).get(one.name)) == "online" for one in copies)
+    ready = online and (view.get("with_quorum") or view.get("decision"))
     if not ready or view.get("properties", {}).get("maintenance-mode") == "true":
         return f"take the steps above; or, if no node is promoted after them: {command}"
     # pgha-agent does not take over from a peer that has itself on record as primary.
@@ -58,7 +59,9 @@ def _promotion(best: Copy, command: str, copies: Sequence[Copy], view: Mapping[s
     if rivals:
         command = f"on {rivals[0]}: systemctl stop pgha-agent; then {command}"
     failed = {one["node"] for one in view.get("failures", []) if str(one.get("resource", "")).startswith(SERVICES)}
-    if rivals or any(one.recorded and one.name not in failed for one in copies):
+    # The cluster manager may be about to promote such a node by itself.
+    eligible = {name for name, own in attributes.items() if own.get("pgha-data") and own.get(RECORD) != "DISCONNECT"}
+    if rivals or eligible - failed:
         return f"look again in half a minute; or, if no node has been promoted by then: {command}"
     return command
 

@@ -6,32 +6,29 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard import NAME, PERMIT, StartGuard
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
-from ansible_collections.pgha.cluster.tests.support.scratch_postgres import (
-    BINARIES,
-    Instance,
-    as_postgres,
-    must,
-    scratch,
-)
 
 
 class Node:
     """A running PostgreSQL with its configuration outside the data directory, as on Debian."""
 
-    def __init__(self, place: Path) -> None:
-        self.postgres, self.config = Instance(place / "main").create(), place / "etc"
+    def __init__(self, postgres: LocalPostgres) -> None:
+        place, data = postgres.directory, postgres.data
+        self.postgres, self.config, self.log = postgres, place / "etc", place / "log"
         self.permit, self.program = place / PERMIT.name, place / "pgha-start-permit"
         self.config.mkdir()
-        (self.config / "postgresql.conf").write_text(f"data_directory = '{self.postgres.data}'")
-        self.debian_start = [*self.postgres.start_command, "-o", f"-c config_file={self.config}/postgresql.conf"]
+        (self.config / "postgresql.conf").write_text(
+            f"{(data / 'postgresql.conf').read_text()}data_directory = '{data}'"
+        )
+        self.plain_start = [postgres.bin / "pg_ctl", "start", "-D", data, "-l", self.log]
+        self.debian_start = [*self.plain_start, "-o", f"-c config_file={self.config}/postgresql.conf"]
         template = {"src": str(PROJECT / "roles/postgresql/templates/pgha-start-permit.j2"), "dest": str(self.program)}
         variables = {
             "ansible_managed": "", "postgresql_version": 15, "postgresql_cluster": "main",
@@ -41,7 +38,17 @@ class Node:
         played = play_here(place, {"hosts": "all", "gather_facts": False, "vars": variables, "tasks": [task]})
         assert played.returncode == 0, played.stdout
         self.program.write_text(self.program.read_text().replace(str(PERMIT), str(self.permit)))
-        must(*self.debian_start)
+        postgres.stop()
+        self.must(*self.debian_start)
+
+    def must(self, program: object, *words: object) -> None:
+        self.postgres.must(str(program), *words)
+
+    def refusal(self, program: object, *words: object) -> str:
+        with self.postgres.spawn(str(program), *words) as process:
+            _output, errors = process.communicate(timeout=60)
+        assert process.returncode == 1
+        return errors
 
     def guard(self, *, check_mode: bool = False) -> dict[str, Any]:
         places = {"config_directory": self.config, "data_directory": self.postgres.data}
@@ -50,14 +57,14 @@ class Node:
 
     def must_reload(self, megabytes: int) -> None:
         self.postgres.sql(f"ALTER SYSTEM SET work_mem = '{megabytes}MB'")
-        self.postgres.control("reload")
+        self.must("pg_ctl", "reload", "-D", self.postgres.data)
         wait_until(lambda: self.postgres.sql("SHOW work_mem") == f"{megabytes}MB", 10, "the reload is in effect")
 
 
 @pytest.fixture(name="node")
 def _node() -> Iterator[Node]:
-    with scratch() as place:
-        yield Node(place)
+    with local_postgres() as postgres:
+        yield Node(postgres)
 
 
 def test_it_comes_into_effect_without_a_restart_and_outlasts_a_crash(node: Node) -> None:
@@ -65,31 +72,29 @@ def test_it_comes_into_effect_without_a_restart_and_outlasts_a_crash(node: Node)
     assert node.guard()["changed"] is False
     node.must_reload(5)
     node.postgres.kill()
-    single = [BINARIES / "postgres", "--single", "-D", node.postgres.data, "postgres"]
-    for start in (node.debian_start, node.postgres.start_command, single):
-        assert as_postgres(*start).returncode != 0
-    assert node.postgres.log.read_text().count("only-the-cluster-manager-starts-PostgreSQL") == 2
+    single = ["/bin/sh", "-c", f"{node.postgres.bin}/postgres --single -D {node.postgres.data} postgres </dev/null"]
+    for start in (node.debian_start, node.plain_start, single):
+        assert node.refusal(*start)
+    assert node.log.read_text().count("only-the-cluster-manager-starts-PostgreSQL") == 2
 
-    must(node.program, "run", *single)
-    assert as_postgres(*node.debian_start).returncode != 0, "the permit is for one start"
-    must(node.program, "run", *node.debian_start)
+    node.must(node.program, "run", *single)
+    assert node.refusal(*node.debian_start), "the permit is for one start"
+    node.must(node.program, "run", *node.debian_start)
     node.must_reload(6)
-    node.postgres.control("stop")
-    assert as_postgres(*node.debian_start).returncode != 0
+    node.postgres.stop()
+    assert node.refusal(*node.debian_start)
 
 
 def test_systemd_gets_the_permit_only_for_the_agent(node: Node) -> None:
     node.guard()
-    node.postgres.control("stop")
+    node.postgres.stop()
     request = node.config.with_name("start-request")
-    refused = as_postgres(node.program, "claim", request)
-    assert refused.returncode == 1
-    assert "pgha-start-permit run pg_ctlcluster 15 main start" in refused.stderr
+    assert "pgha-start-permit run pg_ctlcluster 15 main start" in node.refusal(node.program, "claim", request)
     request.touch()
-    must(node.program, "claim", request)
+    node.must(node.program, "claim", request)
     guard = StartGuard(node.config, node.postgres.data, node.permit)
     assert guard.is_open() and not request.exists()
-    must(node.program, "settle")
+    node.must(node.program, "settle")
     assert not guard.is_open()
 
 
@@ -99,8 +104,10 @@ def test_what_was_disabled_is_put_back_and_a_backup_starts_elsewhere(node: Node)
     main.write_text(main.read_text().replace("include_if_exists", "#include_if_exists"))
     node.permit.unlink()
     assert len(node.guard()["fixed"]) == 2
-    backup = node.postgres.clone("backup")
-    node.postgres.control("stop")
+    backup = node.postgres.standby("backup")
+    backup.stop()
+    node.postgres.stop()
     # A host that is no node has no such file.
     (node.config / NAME).unlink()
-    assert backup.start().sql("SELECT 1") == "1"
+    backup.start()
+    assert backup.sql("SELECT 1") == "1"
