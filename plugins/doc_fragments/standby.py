@@ -79,6 +79,11 @@ options:
       - One that the primary does not have is refused, where O(catalog_user) is there to ask.
     type: dict
     default: {}
+  wal_directory:
+    description:
+      - A directory for the WAL of a clone, to which C(pg_wal) then links. PostgreSQL's user must own it.
+      - Without it, a C(pg_wal) that is a symbolic link or a mount point stays one.
+    type: path
   timeout:
     description: Seconds that the whole copy may take.
     type: int

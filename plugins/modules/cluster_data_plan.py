@@ -24,6 +24,7 @@ description:
     with them (C(max_connections), C(max_worker_processes), C(max_wal_senders), C(max_prepared_transactions),
     C(max_locks_per_transaction)). The stack C(drbd) has no standby, and takes any.
   - Refuses to start a cluster from a database with C(wal_level=logical) where another value is wanted.
+  - Refuses limits that leave no room for the replication slots, origins and prepared transactions in the data.
   - Refuses servers that would run different versions of PostgreSQL, or another one than their data is of.
   - Refuses data beside the files of others, and right on a mount point.
   - Refuses servers that cannot have the disk which the cluster's data is to be on, and a new cluster on such a disk
@@ -115,6 +116,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.membership im
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.settings import (
     refuse_lowered,
     refuse_other_versions,
+    refuse_too_few,
     refuse_without_logical,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
@@ -135,6 +137,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     ground.refuse(params["servers"], {step.server for step in steps if step.action is Action.KEEP})
     first = next((step.server for step in steps if step.action in (Action.INITIALISE, Action.ADOPT)), "")
     refuse_without_logical(params["servers"], first)
+    refuse_too_few(params["servers"], kept)
     return {
         "changed": False,
         "actions": {step.server: step.action.value for step in steps},

@@ -55,7 +55,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.reload import reload_verdict, waiting
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.settings import refuse_lowered
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.settings import refuse_lowered, refuse_too_few
 from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 
@@ -81,6 +81,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
             "and add_standby.yml adds a server to one",
         )
     refuse_lowered(found, {str(one["name"]) for one in found})
+    refuse_too_few(found, {str(one["name"]) for one in found})
     settings = waiting(found)
     return {
         "changed": False,

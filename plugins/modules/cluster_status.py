@@ -59,6 +59,7 @@ report:
       answers takes writes), C(unknown) (nobody answers) or C(dangerous) (two take writes).
     - C(primary) is a name or null, C(redundant) tells whether a server could be lost now. C(problems), C(next) (what to
       do) and C(failures) (what the cluster remembers) are texts.
+    - C(warnings) are texts about settings and replication slots. They do not change C(state).
     - C(restart_pending) has, by server, what waits for a restart, which is settings and an update of PostgreSQL.
   returned: success
   type: dict

@@ -122,6 +122,18 @@ postgres:
     settings:
       description: The settings that replication depends on.
       type: dict
+    configured:
+      description:
+        - The values in the configuration files and of roles and databases, each with C(name), C(value), C(sources),
+          C(deployed) and an C(origin) of V(deploy), V(system), V(file) or V(catalog). Most strings are shown as V(...).
+      type: list
+      elements: dict
+    stored:
+      description: The replication C(slots) on disk, and the number of C(origins) and of C(prepared) transactions.
+      type: dict
+    unarchived:
+      description: On a standby with C(archive_mode=on), the WAL files that it did not archive while it was primary.
+      type: int
     replicas:
       description: Who receives from this server. Lags are behind what this server has written.
       type: list

@@ -27,7 +27,9 @@ from .writer import TABLE as WRITTEN
 
 DATABASE_SERVERS = ("n1", "n2")
 WHOLE_SECONDS = 90.0
-PSQL = "cd / && runuser -u postgres -- /usr/lib/postgresql/*/bin/psql -XAtq -v ON_ERROR_STOP=1"
+# With these two, whatever defaults a test has given the server.
+SESSION = r"PGOPTIONS='-c default_transaction_isolation=read\ committed -c statement_timeout=0'"
+PSQL = f"cd / && {SESSION} runuser -u postgres -- /usr/lib/postgresql/*/bin/psql -XAtq -v ON_ERROR_STOP=1"
 ROLES = {"f": "primary", "t": "standby"}
 FOLLOWERS = "SELECT application_name || ' ' || state || ' ' || sync_state FROM pg_stat_replication"
 

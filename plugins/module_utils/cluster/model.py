@@ -76,6 +76,12 @@ class Report:
 
     problems: list[str] = field(default_factory=list)
     steps: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+
+    def warn(self, warning: str) -> None:
+        """Note once what the operator should know, and what does not make the cluster degraded."""
+        if warning not in self.warnings:
+            self.warnings.append(warning)
 
     def add(self, problem: str, step: str = "") -> None:
         """Note a problem once, with its next step."""

@@ -84,6 +84,8 @@ def lines(report: Mapping[str, Any], commands: Sequence[str]) -> list[str]:
         out += ["", "Problems", *(f"  - {problem}" for problem in report["problems"])]
     if report["next"]:
         out += ["", "What to do", *(f"  - {step}" for step in report["next"])]
+    if report.get("warnings"):
+        out += ["", "Warnings", *(f"  - {warning}" for warning in report["warnings"])]
     for name, settings in report["restart_pending"].items():
         out += ["", f"In force on {name} only after a restart of PostgreSQL there: {', '.join(settings)}"]
     if report["failures"]:

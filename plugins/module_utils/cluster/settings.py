@@ -15,12 +15,15 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_stack import rules_of
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.setting_values import integer, word
 
+OWN_SLOT = "pgha_"
+"""How the names of the standbys' replication slots begin."""
 # What PostgreSQL takes for a setting that is in no file: whoever takes it out of the inventory lowers it, too.
 OWN = {
     "max_connections": 100,
@@ -146,4 +149,50 @@ def refuse_without_logical(found: Sequence[Mapping[str, Any]], first: str) -> No
                 "logical replication slot PostgreSQL does not start then.",
                 next_step="write wal_level: logical into pgha_postgresql_settings, for all servers. Where nothing "
                 "needs it, it can be taken out again when the cluster runs. Nothing was changed.",
+            )
+
+
+def _needs(one: Mapping[str, Any], standbys: int) -> Iterator[tuple[str, int, int, str]]:
+    """Yield each limit with PostgreSQL's default, what this server's data needs of it, and for what."""
+    stored = one["postgres"]["stored"]
+    users = sum(not slot["name"].startswith(OWN_SLOT) for slot in stored["slots"])
+    own = max(len(stored["slots"]) - users, standbys)
+    yield "max_replication_slots", 10, users + own, f"{users} replication slots, and {own} for the cluster's standbys"
+    origins = (
+        "max_active_replication_origins" if (one["postgres"].get("version") or 0) >= 18 else "max_replication_slots"
+    )
+    yield origins, 10, stored["origins"], f"{stored['origins']} replication origins"
+    yield "max_prepared_transactions", 0, stored["prepared"], f"{stored['prepared']} prepared transactions"
+
+
+def _outranking(configured: Sequence[Mapping[str, Any]]) -> set[str]:
+    """Return the settings that outrank the inventory on a node that is deployed already; status judges those."""
+    deployed = any(row["origin"] == "deploy" for row in configured)
+    return {row["name"] for row in configured if deployed and row["origin"] in ("system", "file")}
+
+
+def refuse_too_few(found: Sequence[Mapping[str, Any]], kept: Collection[str]) -> None:
+    """Refuse settings that leave no room for the slots, origins and prepared transactions in the data that stays.
+
+    :raises PghaError: with what to set; PostgreSQL would not start, or no standby would get its slot.
+    """
+    for one in found:
+        postgres = one.get("postgres") or {}
+        if one["name"] not in kept or not postgres.get("stored") or not one.get("settings"):
+            continue
+        elsewhere = _outranking(postgres.get("configured") or ())
+        wanted = {str(key).lower(): value for key, value in one["settings"].items()}
+        for name, default, needed, what in _needs(one, len(found) - 1 if starts_as_standby(one) else 0):
+            limit = integer(wanted.get(name, default))
+            if name not in elsewhere and limit is not None and limit < needed:
+                raise PghaError(
+                    f"{name} = {limit} is too low for the data of {one['name']}: {what}.",
+                    next_step=f"set {name} to {needed} or more in pgha_postgresql_settings. Nothing was changed.",
+                )
+        logical = [slot["name"] for slot in postgres["stored"]["slots"] if slot["type"] == "logical"]
+        if logical and "wal_level" not in elsewhere and word(wanted.get("wal_level", "replica")) != "logical":
+            raise PghaError(
+                f"{one['name']} has the logical replication slots {', '.join(logical)}, with which PostgreSQL does not "
+                "start unless wal_level is logical.",
+                next_step="set wal_level: logical in pgha_postgresql_settings, or drop the slots. Nothing was changed.",
             )

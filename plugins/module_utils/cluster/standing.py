@@ -22,53 +22,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import 
     membership,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.render import size
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.settings import OWN
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import SOME_COMMITS
 
-# Settings of PostgreSQL under which a commit is acknowledged before it is safe, by what it may cost (PostgreSQL's
-# documentation, "Write Ahead Log" and "Asynchronous Commit"). Local is as safe as any where no standby is waited for.
-CARELESS = {
-    ("synchronous_commit", "off"): "a failover or a power cut may lose the last commits",
-    ("synchronous_commit", "local"): "no commit waits for the standby, and a failover may lose the last ones",
-    ("synchronous_commit", "remote_write"): "a standby that loses its power lacks the last commits, and may take over",
-    ("data_sync_retry", "on"): "what a disk failed to write counts as written",
-    ("fsync", "off"): "a power cut may destroy the data",
-    ("full_page_writes", "off"): "a power cut may destroy the data",
-}
-CARELESS |= {(SOME_COMMITS, value): cost for (name, value), cost in CARELESS.items() if name == "synchronous_commit"}
 LITTLE, ENOUGH = 0.05, 10 * 2**30
 """Of a disk, and in bytes: less than both is little room. On a large disk a twentieth lasts for weeks."""
-
-
-def _too_small(report: Report, servers: Sequence[Seen], expected: Expected) -> None:
-    """Name a standby that would stop replaying, and could not be promoted (documentation, "Hot Standby Parameters")."""
-    found = {server.name: server.postgres.get("settings") or {} for server in servers}
-    for primary in (server.name for server in servers if server.role == "primary"):
-        for name, own in found.items():
-            less = [one for one in OWN if int(own.get(one) or 0) < int(found[primary].get(one) or 0)] if own else []
-            if less:
-                report.add(
-                    f"{' and '.join(less)} of {name} is less than that of {primary}: it stops replaying, and could not "
-                    "take over",
-                    f"set it in pgha_postgresql_settings, run {expected.command}deploy.yml, then "
-                    f"{expected.command}rolling_restart.yml",
-                )
-
-
-def judge_settings(report: Report, servers: Sequence[Seen], expected: Expected) -> None:
-    """Add what a primary has been told that breaks the promise, by whomever."""
-    if expected.stack != "drbd":
-        _too_small(report, servers, expected)
-    waited_for = expected.mode != "async" and expected.stack != "drbd"
-    for server in servers:
-        settings = server.postgres.get("settings") or {} if server.postgres.get("role") == "primary" else {}
-        for (name, value), cost in CARELESS.items():
-            if settings.get(name) == value and (value not in ("local", "remote_write") or waited_for):
-                report.add(
-                    f"{name} is {value} on {server.name}: {cost}",
-                    f"take {name} out of pgha_postgresql_settings and run {expected.command}reload.yml; or, where "
-                    f"ALTER SYSTEM or ALTER ROLE has set it, RESET it in the same way",
-                )
 
 
 def _quorum(report: Report, expected: Expected, view: Mapping[str, Any]) -> None:

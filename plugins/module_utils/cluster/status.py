@@ -32,9 +32,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import 
     witness,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.recovery_advice import advise, last_step
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.setting_findings import judge_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.standing import (
     judge_held,
-    judge_settings,
     judge_standing,
     judge_waiting,
     remembered,
@@ -288,6 +288,7 @@ def status(servers: Sequence[Seen], expected: Expected) -> dict[str, Any]:
         "restart_pending": restart_pending(servers),
         "problems": report.problems,
         "next": report.steps,
+        "warnings": report.warnings,
     }
 
 

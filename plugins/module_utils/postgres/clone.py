@@ -34,6 +34,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.files import backup, beside, record
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import copy_options
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_directory import STAGING
 
 TABLESPACE_COPY = "pgha-clone"
 STOP_SECONDS = 10
@@ -48,6 +49,7 @@ class CloneOptions:
     :ivar max_rate: kilobytes a second, 0 without limit.
     :ivar tablespaces: directory of a tablespace on the primary to the directory that it gets here.
     :ivar timeout: seconds for the whole copy.
+    :ivar wal_directory: where the WAL goes, if not into the data directory.
     """
 
     connection: Mapping[str, Any]
@@ -57,6 +59,7 @@ class CloneOptions:
     tablespaces: Mapping[str, str]
     timeout: float
     password: str | None = field(default=None, repr=False)
+    wal_directory: Path | None = None
 
 
 def _quoted(value: Any) -> str:
@@ -94,6 +97,8 @@ def argv(options: CloneOptions, bin_directory: Path, place: Path) -> list[str]:
     ]
     if options.slot:
         call.append(f"--slot={options.slot}")
+    if options.wal_directory:
+        call.append(f"--waldir={options.wal_directory / STAGING}")
     if options.max_rate:
         call.append(f"--max-rate={options.max_rate}k")
     for old, new in sorted(options.tablespaces.items()):
@@ -226,7 +231,7 @@ def left_over(data_directory: Path) -> bool:
     return any(beside(data_directory, name).exists() for name in ("clone", "checked"))
 
 
-def sweep(data_directory: Path, tablespaces: Mapping[str, str], stamp: str) -> None:
+def sweep(data_directory: Path, tablespaces: Mapping[str, str], stamp: str, wal: Path | None = None) -> None:
     """Remove what interrupted runs left, so that half a copy is never taken for a whole one."""
     place, checked = beside(data_directory, "clone"), beside(data_directory, "checked")
     own = checked.exists() and checked.stat().st_ino == record(data_directory).get("inode")
@@ -234,10 +239,12 @@ def sweep(data_directory: Path, tablespaces: Mapping[str, str], stamp: str) -> N
         # Not provably a copy of ours: it may be what was in service (S4).
         checked.rename(beside(data_directory, f"old-{stamp}-interrupted"))
     left = {Path(directory) / TABLESPACE_COPY for directory in tablespaces.values()}
+    left |= {wal / STAGING} if wal else set()
     for copy in (place, checked):
+        left.update(target for target in [(copy / "pg_wal").resolve()] if target.name == STAGING)
         left.update(target for target in links(copy).values() if target.name == TABLESPACE_COPY)
         left.add(copy)
-    for directory in left - set(links(data_directory).values()):
+    for directory in left - {*links(data_directory).values(), (data_directory / "pg_wal").resolve()}:
         if directory.exists():
             shutil.rmtree(directory)
 
@@ -264,14 +271,14 @@ def clone(
     :param origin: whose copy it is, and when: ``stamp`` goes into the name of what is moved aside later.
     """
     place = beside(data_directory, "clone")
-    sweep(data_directory, options.tablespaces, origin["stamp"])
+    sweep(data_directory, options.tablespaces, origin["stamp"], options.wal_directory)
     try:
         follow(argv(options, bin_directory, place), options.password, options.timeout, progress)
         with receiving(options, bin_directory, place, Path(progress.name)):
             _verify(bin_directory, place, options.timeout, runner)
     except PghaError:
         # The disk may be full of it.
-        sweep(data_directory, options.tablespaces, origin["stamp"])
+        sweep(data_directory, options.tablespaces, origin["stamp"], options.wal_directory)
         raise
     # S2: whoever starts this directory by hand gets a standby and no second primary.
     signal = place / "standby.signal"
@@ -281,6 +288,7 @@ def clone(
     label = backup(place)
     wal = {"timeline": label.timeline, "start": str(label.start), "end": str(label.end)} if label else {}
     known = {**origin, "wal": wal, "inode": place.stat().st_ino, "in_place": False}
+    known |= {"wal_directory": str(options.wal_directory)} if options.wal_directory else {}
     write_json(beside(data_directory, "clone.json"), known)
     place.rename(beside(data_directory, "checked"))
     sync(data_directory.parent)

@@ -214,7 +214,11 @@ def beside(data_directory: Path, what: str) -> Path:
 
 def bare(directory: Path) -> bool:
     """Tell whether there is nothing to keep: no directory, or the bare one with PG_VERSION that the role places."""
-    return not directory.exists() or {one.name for one in directory.iterdir()} <= {"PG_VERSION"}
+    names = {one.name for one in directory.iterdir()} if directory.exists() else set()
+    wal = directory / "pg_wal"
+    # A disk for the WAL that has been prepared.
+    empty = wal.is_dir() and {one.name for one in wal.iterdir()} <= {"lost+found", "pgha-clone"}
+    return names <= {"PG_VERSION", *(["pg_wal"] if empty else [])}
 
 
 def record(data_directory: Path) -> dict[str, Any]:
@@ -246,6 +250,9 @@ def history(data_directory: Path, timeline: int) -> History | None:
 def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> Target:
     """Observe the data directory that is to follow."""
     exists = has_data(data_directory)
+    if in_service(data_directory) and not record(data_directory).get("in_place", True):
+        # Its WAL, or a part of its files, may not be in place yet: there is nothing to read.
+        return Target(exists=exists, running=served(data_directory), unfinished=True)
     if not exists and not bare(data_directory):
         raise PghaError(
             f"{data_directory} is not empty, and holds no PostgreSQL data.",
@@ -264,7 +271,6 @@ def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> T
         history=history(data_directory, found.reached_timeline) if found else None,
         half_rewound=half_rewound(data_directory),
         signal=(data_directory / "standby.signal").exists(),
-        unfinished=in_service(data_directory) and not record(data_directory).get("in_place", True),
         obstacle=obstacle(data_directory),
         free_bytes=room.f_bavail * room.f_frsize if room else None,
         programs=major_version(bin_directory, runner),

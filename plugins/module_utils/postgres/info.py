@@ -15,7 +15,13 @@ from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, gateway, wal_extent
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import (
+    auto_conf,
+    configured,
+    files,
+    gateway,
+    wal_extent,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
     HALF_REWOUND,
     REPLAYS,
@@ -74,7 +80,7 @@ SELECT name, setting FROM pg_settings
 WHERE name IN ('synchronous_standby_names', 'synchronous_commit', 'wal_log_hints', 'data_checksums', 'wal_level',
                'max_slot_wal_keep_size', 'primary_slot_name', 'fsync', 'full_page_writes', 'data_sync_retry',
                'max_connections', 'max_worker_processes', 'max_wal_senders', 'max_prepared_transactions',
-               'max_locks_per_transaction')
+               'max_locks_per_transaction', 'max_replication_slots')
 UNION ALL
 SELECT name, setting FROM pg_file_settings WHERE name LIKE 'recovery_target%'
 UNION ALL
@@ -121,6 +127,11 @@ SELECT
                 0)::int AS archive_waits
 FROM pg_settings
 """
+# What a former primary's archiver has left: with archive_mode = on a standby archives nothing.
+UNARCHIVED = """
+SELECT count(*)::int AS unarchived FROM pg_ls_archive_statusdir()
+WHERE name ~ '^[0-9A-F]{24}[.]ready$' AND pg_is_in_recovery() AND current_setting('archive_mode') = 'on'
+"""
 
 
 def stopped(control: Control | None, version: int | None, *, exists: bool) -> dict[str, Any]:
@@ -156,6 +167,9 @@ def stopped(control: Control | None, version: int | None, *, exists: bool) -> di
         "control": control.as_result() if control else None,
         "elsewhere": "",
         "altered": [],
+        "configured": [],
+        "stored": {},
+        "unarchived": 0,
         "room": [],
         "problem": "the control data cannot be read" if exists and control is None else "",
     }
@@ -200,6 +214,9 @@ def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dic
         "control": control.as_result() if control else None,
         "elsewhere": "",
         "altered": [],
+        "configured": [],
+        "stored": {},
+        "unarchived": 0,
         "room": [],
         # After a copy that took hours it answers long before it has replayed what was written meanwhile.
         "problem": REPLAYS if standby and row["replays"] and row["receiver"] != "streaming" else "",
@@ -240,7 +257,8 @@ def observe(
         control, problem = None, unreadable.message
     version = files.data_version(data_directory)
     without = stopped(control, version, exists=files.has_data(data_directory))
-    seen = {"altered": auto_conf.names(auto_conf.read(data_directory)), "room": room(data_directory)}
+    seen: dict[str, Any] = {"altered": auto_conf.names(auto_conf.read(data_directory)), "room": room(data_directory)}
+    seen |= {"stored": configured.stored(data_directory)}
     without |= {"problem": problem or without["problem"], **seen}
     pid = files.postmaster_pid(data_directory)
     if pid is None:
@@ -248,14 +266,15 @@ def observe(
         return _with_wal({**without, "elsewhere": str(holder or "")}, data_directory, bin_directory, control, runner)
     place = {"host": socket_directory, "port": port, "owner": owner} | ({"user": owner} if owner else {})
     try:
-        answers = gateway.query(place, [SERVER, REPLICAS, SLOTS, SETTINGS, PENDING], LOOK_SECONDS)
+        statements = [SERVER, REPLICAS, SLOTS, SETTINGS, PENDING, configured.CONFIGURED, UNARCHIVED]
+        *answers, values, (unarchived,) = gateway.query(place, statements, LOOK_SECONDS)
     except PghaError as silent:
         said = REPLAYS if files.replays(data_directory) else (silent.said or silent.message).strip()
         without |= {"running": True, "role": "not answering", "problem": said}
         return _with_wal(without, data_directory, bin_directory, control, runner)
     found = _with_wal(running(control, answers), data_directory, bin_directory, control, runner)
     waits = found["restart_pending"] + files.outdated(pid)
-    return {**found, **seen, "restart_pending": waits}
+    return {**found, **seen, **unarchived, "restart_pending": waits, "configured": values}
 
 
 def look(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -15,10 +15,12 @@ from __future__ import annotations
 import ctypes
 import os
 import shutil
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import wal_directory
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import (
     TABLESPACE_COPY,
     links,
@@ -93,6 +95,44 @@ def _set_aside(before: Path, old: Path) -> None:
         before.rename(old)
 
 
+def _note(data_directory: Path, journal: dict[str, Any], **news: Any) -> None:
+    journal.update(news)
+    write_json(beside(data_directory, "clone.json"), journal)
+
+
+def _exchange_entries(checked: Path, data_directory: Path, entries: Mapping[str, int]) -> None:
+    """Swap the contents of two directories, all but pg_wal: a mount point would move with the directory above it.
+
+    :param entries: the clone's, each with its inode, which tells on which side it is.
+    """
+    # First, so that no mixture of the two ever starts as a primary.
+    for name in sorted(entries, key=lambda name: name != "standby.signal"):
+        place = data_directory / name
+        if not os.path.lexists(place):
+            (checked / name).rename(place)
+        elif place.lstat().st_ino != entries[name]:
+            _exchange(checked / name, place)
+    for place in sorted(data_directory.iterdir()):
+        if place.name not in (*entries, "pg_wal"):
+            place.rename(checked / place.name)
+    if (checked / "pg_wal").is_symlink():
+        (checked / "pg_wal").unlink()
+    sync(data_directory)
+
+
+def _place_wal(data_directory: Path, old: Path, journal: dict[str, Any]) -> None:
+    """Replace the old WAL in a WAL directory by the clone's."""
+    directory = Path(journal["wal_directory"])
+    if not journal.get("old_wal_aside"):
+        wal_directory.move_out(directory, old)
+        sync(directory)
+        _note(data_directory, journal, old_wal_aside=True)
+    wal_directory.move_in(directory)
+    sync(directory)
+    if (data_directory / "pg_wal").is_symlink():
+        _relink(data_directory / "pg_wal", directory)
+
+
 def put_in_place(data_directory: Path) -> str:
     """Let the checked clone take the data directory's place; return where the old data went, empty without any.
 
@@ -110,19 +150,27 @@ def put_in_place(data_directory: Path) -> str:
                 f"PostgreSQL was started in {data_directory} while its copy was made; nothing was replaced.",
                 next_step="stop it, and run this again: the copy is made anew",
             )
-        if data_directory.exists():
+        if wal_directory.is_mounted(data_directory):
+            # From here on the directory counts as an unfinished clone, which the cluster does not start.
+            entries = {one.name: one.lstat().st_ino for one in checked.iterdir() if one.name != "pg_wal"}
+            _note(data_directory, journal, inode=data_directory.stat().st_ino, entries=entries)
+        elif data_directory.exists():
             _exchange(checked, data_directory)
         else:
             checked.rename(data_directory)
         sync(data_directory.parent)
+    if "entries" in journal and checked.exists():
+        _exchange_entries(checked, data_directory, journal["entries"])
     _set_aside(checked, old)
+    if "wal_directory" in journal:
+        _place_wal(data_directory, old, journal)
     for link, target in links(data_directory).items():
         if target.name == TABLESPACE_COPY:
             _place_tablespace(link, target, aside_name)
     _keep_whole(old, aside_name)
     sync(data_directory.parent)
     moved = str(old) if old.exists() else ""
-    write_json(beside(data_directory, "clone.json"), {**journal, "in_place": True, "moved_aside": moved})
+    _note(data_directory, journal, in_place=True, moved_aside=moved)
     return moved
 
 

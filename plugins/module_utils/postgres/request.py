@@ -33,6 +33,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "checkpoint": {"type": "str", "default": "fast", "choices": ["fast", "spread"]},
     "max_rate": {"type": "int", "default": 0},
     "tablespace_mapping": {"type": "dict", "default": {}},
+    "wal_directory": {"type": "path"},
     "timeout": {"type": "int", "default": 604800},
     "force": {"type": "bool", "default": False},
     "connection_elsewhere": {"type": "bool", "default": False},

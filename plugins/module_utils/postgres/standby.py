@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, gateway, wal_directory
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import (
     CloneOptions,
     claimed,
@@ -98,6 +98,7 @@ class Job:
             step = decide(replace(target, wal_gone=gone))
         elif step.decision is Decision.CLONE:
             self._refuse_mapping(source)
+            self.wal_directory()
         elif step.decision is Decision.REWIND and target.control:
             against, cost = self._weigh_rewind(target.control, source)
             step = decide(replace(target, against_rewind=against))
@@ -129,6 +130,10 @@ class Job:
                 expected=", ".join(there or ()) or "no mapping: it has none",
             )
 
+    def wal_directory(self) -> Path | None:
+        """Return where a clone's WAL goes, if not into the data directory."""
+        return wal_directory.for_clone(self.data, self.given.get("wal_directory"))
+
     def tablespaces(self, source: Source) -> dict[str, str]:
         """Return each directory of a tablespace on the primary with the one that it gets here."""
         mapping = self.mapping
@@ -148,6 +153,7 @@ class Job:
             tablespaces=self.tablespaces(source),
             timeout=given["timeout"],
             password=given["password"],
+            wal_directory=self.wal_directory(),
         )
         origin = {"stamp": _stamp(), "source": given["host"], "system_identifier": source.system_identifier}
         copied = clone(self.data, self.binaries, options, origin, progress)

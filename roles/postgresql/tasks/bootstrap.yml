@@ -21,14 +21,11 @@
 
     - name: Make the data
       ansible.builtin.command:
-        argv:
-          - "{{ postgresql_bin_directory }}/initdb"
-          - --pgdata={{ postgresql_data_directory }}.pgha-initdb
-          - --data-checksums
-          - --encoding=UTF8
-          - --locale={{ postgresql_locale }}
-          - --auth-local=peer
-          - --auth-host=scram-sha-256
+        # initdb refuses a WAL directory that holds anything.
+        argv: >-
+          {{ [postgresql_bin_directory ~ '/initdb', '--pgdata=' ~ postgresql_data_directory ~ '.pgha-initdb', '--data-checksums',
+          '--encoding=UTF8', '--locale=' ~ postgresql_locale, '--auth-local=peer', '--auth-host=scram-sha-256']
+          + (['--waldir=' ~ postgresql_wal_directory] if postgresql_wal_directory | default('', true) else []) }}
         creates: "{{ postgresql_data_directory }}/global/pg_control"
 
     - name: Clear the way of a bare data directory

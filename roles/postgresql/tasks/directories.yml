@@ -1,13 +1,13 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make the directories of tablespaces
+- name: Make the directories of tablespaces and of the WAL
   ansible.builtin.file:
     path: "{{ item }}"
     state: directory
     owner: postgres
     group: postgres
     mode: "0700"
-  loop: "{{ postgresql_tablespace_directories }}"
+  loop: "{{ postgresql_tablespace_directories + [postgresql_wal_directory | default('')] | select | list }}"
 
 # Only made where nothing is: the owner of a share that is mounted there is its own affair.
 - name: Look for the archive

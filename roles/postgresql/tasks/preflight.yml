@@ -18,6 +18,16 @@
     fail_msg: "postgresql_data_directory has to be an absolute path without a slash at its end, not {{ postgresql_data_directory }}."
     quiet: true
 
+- name: Refuse a WAL directory that is not one of its own
+  ansible.builtin.assert:
+    that:
+      - postgresql_wal_directory is match('/+[^/]')
+      - not (postgresql_wal_directory | normpath ~ '/').startswith(postgresql_data_directory ~ '/')
+      - not postgresql_data_directory.startswith(postgresql_wal_directory | normpath ~ '/')
+    fail_msg: "postgresql_wal_directory must be an absolute path, neither in nor above postgresql_data_directory, not {{ postgresql_wal_directory }}."
+    quiet: true
+  when: postgresql_wal_directory | default('', true) | length > 0
+
 # They stand in pg_hba.conf, which would not be one any more.
 - name: Refuse a role whose name would have to be quoted
   ansible.builtin.assert:

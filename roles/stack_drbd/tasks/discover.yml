@@ -25,3 +25,8 @@
       {{ {} if __stack_drbd_look.server is not defined else __stack_drbd_look.server | combine({} if __stack_drbd_unit | bool else
       {'settings': __postgresql_wanted, 'version': __postgresql_release}) }}
     __stack_drbd_look: {}
+
+- name: Refuse WAL that would not move with the disk
+  ansible.builtin.fail:
+    msg: "postgresql_wal_directory cannot be used with pgha_stack drbd: the WAL must be on the disk that moves, or a failover loses commits."
+  when: postgresql_wal_directory | default('', true) | length > 0

@@ -23,6 +23,7 @@
   pgha.cluster.pg_standby:
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"
+    wal_directory: "{{ postgresql_wal_directory | default(omit, true) }}"
     config_file: "{{ postgresql_config_directory }}/postgresql.conf"
     host: "{{ __stack_keepalived_topology.peers[__stack_keepalived_peer] }}"
     port: "{{ postgresql_port }}"

@@ -17,6 +17,7 @@
   pgha.cluster.pg_standby:
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"
+    wal_directory: "{{ postgresql_wal_directory | default(omit, true) }}"
     config_file: "{{ postgresql_config_directory }}/postgresql.conf"
     host: "{{ __stack_pacemaker_topology.virtual.replication.address }}"
     port: "{{ postgresql_port }}"

@@ -17,10 +17,19 @@
   vars:
     __stack_pacemaker_async: "{{ __stack_pacemaker_input_replication_mode == 'async' }}"
 
+# The resource agent's file is included last. pgha-pg-ctl removes this line at each start; a running node may still have it.
+- name: Let the configured restore_command count
+  ansible.builtin.lineinfile:
+    path: "{{ __stack_pacemaker_state }}/recovery.conf"
+    line: restore_command = ''
+    state: absent
+  register: __stack_pacemaker_restores
+  when: stack_pacemaker_discovered.postgres.running | default(false) and 'restore_command' in postgresql_settings | map('lower')
+
 - name: Load the settings that an interrupted run or the resource agent left behind
   ansible.builtin.command:
     argv: ["{{ postgresql_bin_directory }}/pg_ctl", reload, -D, "{{ postgresql_data_directory }}"]
   become: true
   become_user: postgres
   changed_when: true
-  when: __stack_pacemaker_to_load
+  when: __stack_pacemaker_to_load or (__stack_pacemaker_restores is changed and not ansible_check_mode)

@@ -136,7 +136,8 @@ def test_root_allows_exactly_what_the_hands_may_need() -> None:
         command.replace("{{ failover_agent_unit }}", Terms().unit)
         for command in yaml.safe_load(RIGHTS.read_text(encoding="utf-8"))["__failover_agent_sudo_commands"]
     }
-    needed = {f"/usr/lib/pgha/pgha-agent-hand {words}" for words in ("control", "way", "fence status", "fence ask")}
+    others = ("control", "way", "expedite", "sync on", "sync off", "fence status", "fence ask")
+    needed = {f"/usr/lib/pgha/pgha-agent-hand {words}" for words in others}
     for action in (Action.START_STANDBY, Action.OFFER, Action.STOP, Action.PROMOTE):
         played = Played(None, HERE) if action is Action.START_STANDBY else Played(*[HERE] * 5, None)
         played.runner.answers = {"--kill-who main postgresql@15-main.service": FAILED}

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import Expected, Report, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.standing import judge_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.cluster.setting_findings import judge_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.cluster.status import status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.cluster.test_status import (
     EXPECTED,

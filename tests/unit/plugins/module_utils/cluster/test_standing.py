@@ -277,7 +277,6 @@ def test_whatever_is_seen_the_first_line_is_true(view: dict[str, Any], first: st
         ({"synchronous_commit": "local"}, "sync", "drbd", False),
         ({"fsync": "off"}, "async", "pacemaker", True),
         ({"synchronous_commit": "remote_write"}, "sync", "pacemaker", True),
-        ({"synchronous_commit, by ALTER ROLE or ALTER DATABASE,": "off"}, "sync", "pacemaker", True),
         ({"full_page_writes": "off"}, "sync", "drbd", True),
     ],
 )

@@ -141,7 +141,7 @@ def test_programs_that_were_updated_under_a_running_server_wait_for_a_restart(
 ) -> None:
     answers = [*json.loads((FIXTURES / "15" / "rows-primary.json").read_text()), [PENDING]]
     answers[0][0]["age_seconds"] = 2.5
-    monkeypatch.setattr(gateway, "query", lambda *_: answers)
+    monkeypatch.setattr(gateway, "query", lambda *_: [*answers, [], [{"unarchived": 0}]])
     program, update = tmp_path / "postgres", tmp_path / "postgres.dpkg-new"
     for place in (program, update):
         shutil.copy2("/bin/sleep", place)

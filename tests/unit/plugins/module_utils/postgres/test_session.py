@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import re
 import signal
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -97,7 +97,7 @@ def test_a_clone_survives_a_stall_that_is_longer_than_wal_sender_timeout() -> No
         def send(number: signal.Signals) -> None:
             plain.send_signal(number)
             # Its child receives the WAL.
-            subprocess.run(["pkill", f"-{number.value}", "-P", str(ours.pid)], check=True)
+            os.kill(int(Path(f"/proc/{ours.pid}/task/{ours.pid}/children").read_text()), number)
 
         send(signal.SIGSTOP)
         wait_until(lambda: "pg_receivewal" not in primary.sql(streams), 30, "the plain one has timed out")

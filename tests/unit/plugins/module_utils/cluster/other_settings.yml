@@ -1,0 +1,79 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The settings that are neither pinned, refused nor reported by name, each under the reason why it need not be.
+pgha-agent writes postgresql.auto.conf through its privileged helper: >-
+  allow_alter_system
+status reports an archive that takes no WAL, and a switchover does not wait for it: >-
+  archive_command archive_library archive_mode archive_timeout
+a promotion ends the readers that it would wait for: >-
+  max_standby_archive_delay max_standby_streaming_delay
+a switchover ends connections that send no startup packet: >-
+  authentication_timeout
+a switchover writes a checkpoint first; recovery after a crash has hours: >-
+  checkpoint_completion_target checkpoint_flush_after checkpoint_timeout max_wal_size min_wal_size
+  recovery_init_sync_method
+a deploy refuses too few for the data: >-
+  max_active_replication_origins
+a deploy tries the settings with PostgreSQL itself before it places them: >-
+  shared_buffers huge_pages huge_page_size shared_preload_libraries shared_memory_type dynamic_shared_memory_type
+  dynamic_library_path io_method debug_io_direct wal_sync_method
+without it the postmaster exits after a backend's crash, which is a failover: >-
+  restart_after_crash
+every transaction takes these anew from the pinned defaults; deferrable needs serializable: >-
+  transaction_isolation transaction_read_only transaction_deferrable default_transaction_deferrable
+the standbys have permanent slots: >-
+  wal_keep_size wal_receiver_create_temp_slot
+both ends use the same settings; status reports a standby that cannot connect: >-
+  ssl_ca_file ssl_ciphers ssl_crl_dir ssl_crl_file ssl_dh_params_file ssl_ecdh_curve ssl_groups
+  ssl_min_protocol_version ssl_passphrase_command ssl_passphrase_command_supports_reload ssl_prefer_server_ciphers
+  ssl_tls13_ciphers scram_iterations
+no effect on monitoring, replication, shutdown or promotion, other than on speed: >-
+  allow_in_place_tablespaces allow_system_table_mods application_name archive_cleanup_command autovacuum
+  autovacuum_analyze_scale_factor autovacuum_analyze_threshold autovacuum_freeze_max_age autovacuum_max_workers
+  autovacuum_multixact_freeze_max_age autovacuum_naptime autovacuum_vacuum_cost_delay autovacuum_vacuum_cost_limit
+  autovacuum_vacuum_insert_scale_factor autovacuum_vacuum_insert_threshold autovacuum_vacuum_max_threshold
+  autovacuum_vacuum_scale_factor autovacuum_vacuum_threshold autovacuum_work_mem autovacuum_worker_slots
+  backend_flush_after backslash_quote backtrace_functions bgwriter_delay bgwriter_flush_after bgwriter_lru_maxpages
+  bgwriter_lru_multiplier bonjour bonjour_name check_function_bodies checkpoint_warning
+  client_connection_check_interval cluster_name commit_delay commit_siblings commit_timestamp_buffers compute_query_id
+  constraint_exclusion cpu_index_tuple_cost cpu_operator_cost cpu_tuple_cost createrole_self_grant
+  cursor_tuple_fraction deadlock_timeout debug_discard_caches debug_logical_replication_streaming debug_parallel_query
+  debug_pretty_print default_statistics_target default_text_search_config default_toast_compression
+  effective_cache_size effective_io_concurrency enable_async_append enable_bitmapscan enable_distinct_reordering
+  enable_gathermerge enable_group_by_reordering enable_hashagg enable_hashjoin enable_incremental_sort
+  enable_indexonlyscan enable_indexscan enable_material enable_memoize enable_mergejoin enable_nestloop
+  enable_parallel_append enable_parallel_hash enable_partition_pruning enable_partitionwise_aggregate
+  enable_partitionwise_join enable_presorted_aggregate enable_self_join_elimination enable_seqscan enable_sort
+  enable_tidscan escape_string_warning event_source extension_control_path extension_destdir file_copy_method
+  file_extend_method force_parallel_mode from_collapse_limit geqo geqo_effort geqo_generations geqo_pool_size
+  geqo_seed geqo_selection_bias geqo_threshold gin_fuzzy_search_limit gin_pending_list_limit gss_accept_delegation
+  hash_mem_multiplier hot_standby_feedback icu_validation_level ignore_system_indexes io_combine_limit
+  io_max_combine_limit io_max_concurrency io_workers jit_above_cost jit_debugging_support jit_dump_bitcode
+  jit_expressions jit_inline_above_cost jit_optimize_above_cost jit_profiling_support jit_provider jit_tuple_deforming
+  join_collapse_limit krb_caseins_users krb_server_keyfile lc_messages lc_monetary lc_numeric lc_time
+  lo_compat_privileges log_autovacuum_min_duration log_checkpoints log_connections log_destination log_directory
+  log_disconnections log_duration log_error_verbosity log_executor_stats log_file_mode log_filename log_line_prefix
+  log_lock_failures log_lock_waits log_min_messages log_parameter_max_length log_parameter_max_length_on_error
+  log_parser_stats log_planner_stats log_recovery_conflict_waits log_replication_commands log_rotation_age
+  log_rotation_size log_startup_progress_interval log_statement_sample_rate log_statement_stats log_temp_files
+  log_timezone log_truncate_on_rotation logging_collector logical_decoding_work_mem maintenance_io_concurrency
+  maintenance_work_mem max_files_per_process max_logical_replication_workers max_notify_queue_pages
+  max_parallel_apply_workers_per_subscription max_parallel_maintenance_workers max_parallel_workers
+  max_pred_locks_per_page max_pred_locks_per_relation max_pred_locks_per_transaction max_stack_depth
+  max_sync_workers_per_subscription md5_password_warnings min_dynamic_shared_memory min_parallel_index_scan_size
+  min_parallel_table_scan_size multixact_member_buffers multixact_offset_buffers notify_buffers
+  oauth_validator_libraries old_snapshot_threshold output_plugin_libraries parallel_leader_participation
+  parallel_setup_cost parallel_tuple_cost plan_cache_mode random_page_cost recovery_prefetch
+  recursive_worktable_factor remove_temp_files_after_crash reserved_connections restrict_nonsystem_relation_kind
+  row_security send_abort_for_crash send_abort_for_kill seq_page_cost serializable_buffers session_replication_role
+  stats_fetch_consistency subtransaction_buffers summarize_wal synchronize_seqscans syslog_facility syslog_ident
+  syslog_sequence_numbers syslog_split_messages temp_buffers temp_file_limit temp_tablespaces timezone
+  timezone_abbreviations trace_connection_negotiation trace_notify trace_recovery_messages trace_sort
+  track_activity_query_size track_commit_timestamp track_cost_delay_timing track_functions track_io_timing
+  track_wal_io_timing transaction_buffers unix_socket_group update_process_title vacuum_buffer_usage_limit
+  vacuum_cost_delay vacuum_cost_limit vacuum_cost_page_dirty vacuum_cost_page_hit vacuum_cost_page_miss
+  vacuum_defer_cleanup_age vacuum_failsafe_age vacuum_freeze_min_age vacuum_freeze_table_age
+  vacuum_max_eager_freeze_failure_rate vacuum_multixact_failsafe_age vacuum_multixact_freeze_min_age
+  vacuum_multixact_freeze_table_age vacuum_truncate wal_buffers wal_compression wal_consistency_checking
+  wal_decode_buffer_size wal_init_zero wal_recycle wal_skip_threshold wal_summary_keep_time wal_writer_delay
+  wal_writer_flush_after xmlbinary xmloption
