@@ -24,6 +24,8 @@ def test_four_seconds_without_a_network_cause_no_fencing(clients: Cluster, book:
         for server in (trial.primary, trial.standby) * 2:
             faults.network_stall(server, 4)
             trial.traffic.wait_writes(time.monotonic(), 30, "clients commit")
+            # Or two stalls would be one of eight seconds.
+            clients.wait_whole()
         trial.must_stay()
         assert processes(clients) == before
 

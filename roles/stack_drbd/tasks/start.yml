@@ -18,6 +18,14 @@
   run_once: true
   when: not (ansible_check_mode and __fencing_installed is changed)
 
+# The ping agent hands its dampening to pacemaker-attrd only when it starts.
+- name: Put the dampening of the connectivity attribute in effect
+  ansible.builtin.command:
+    argv: [attrd_updater, --name, connectivity, --update-delay, --delay, "{{ stack_drbd_timeouts.pacemaker.ping_dampen_seconds }}s"]
+  changed_when: __stack_drbd_foretold is changed
+  run_once: true
+  when: __stack_drbd_input_ping_targets | length > 0 and not pgha_data_plan.first and not ansible_check_mode
+
 - name: Show what the cluster would do
   ansible.builtin.debug:
     msg: "{{ __stack_drbd_foretold.lines | default('A check installs no fence agent, and without it the cluster cannot be asked.') }}"

@@ -71,22 +71,15 @@ def failures(cluster: Cluster) -> str:
 def late_standby(cluster: Cluster) -> Iterator[None]:
     """A standby that is far behind, and whose connection the primary has not given up."""
     primary, standby = cluster.primary(), cluster.other(cluster.primary())
-    cluster.must_sql(primary, "ALTER SYSTEM SET wal_sender_timeout = '10min'")
-    cluster.must_sql(primary, "SELECT pg_reload_conf()")
-    wait_until(lambda: cluster.sql(primary, "SHOW wal_sender_timeout") == "10min", 15, "the primary is patient")
-    standby.must("pkill -STOP -f 'postgres.*walreceiver'")
-    try:
+    with cluster.deployed(pgha_postgresql_settings={"wal_sender_timeout": "10min"}), contextlib.ExitStack() as undo:
+        undo.callback(standby.must, "pkill -CONT -f 'postgres.*walreceiver'")
+        standby.must("pkill -STOP -f 'postgres.*walreceiver'")
         # No commit, which would wait for the standby: so that nothing but the distance forbids it.
         written = (
             "SELECT count(pg_logical_emit_message(false, 'far', repeat('x', 1048576))) FROM generate_series(1, 24)"
         )
         cluster.must_sql(primary, f"SET synchronous_commit = local; {written}", timeout=60)
         yield
-    finally:
-        standby.must("pkill -CONT -f 'postgres.*walreceiver'")
-        cluster.must_sql(primary, "ALTER SYSTEM RESET wal_sender_timeout")
-        cluster.must_sql(primary, "SELECT pg_reload_conf()")
-        cluster.wait_whole()
 
 
 @contextlib.contextmanager
