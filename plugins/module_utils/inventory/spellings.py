@@ -21,7 +21,6 @@ from ansible.module_utils.parsing.convert_bool import boolean as ansible_boolean
 if HAS_YAML:
     from yaml import YAMLError
 
-Interface = ipaddress.IPv4Interface | ipaddress.IPv6Interface
 _WITH_MASK = re.compile(r"\[?(?P<address>[0-9a-fA-F:.]+)\]?(?:(?:\s*/\s*|\s+)(?P<mask>[0-9a-fA-F:.]+))?")
 
 
@@ -106,7 +105,7 @@ def _prefix(ip: ipaddress.IPv4Address | ipaddress.IPv6Address, mask: str) -> int
     return bits.count("1")
 
 
-def interface(value: Any) -> Interface | None:
+def interface(value: Any) -> ipaddress.IPv4Interface | ipaddress.IPv6Interface | None:
     """Parse an IP address with an optional prefix length or netmask; None for anything else."""
     value = text(value)
     found = _WITH_MASK.fullmatch(value) if isinstance(value, str) else None

@@ -36,7 +36,8 @@ def server() -> Iterator[LocalPostgres]:
 
 
 def query(server: LocalPostgres, sql: str, *values: Any) -> list[Any]:
-    with closing(psycopg2.connect(**server.login)) as connection, connection, connection.cursor() as cursor:
+    with closing(psycopg2.connect(**server.login)) as connection, connection.cursor() as cursor:
+        connection.autocommit = True
         cursor.execute(sql, values or None)
         return list(cursor) if cursor.description else []
 
