@@ -45,9 +45,7 @@ def test_a_primary_that_crashed_does_not_start_in_the_same_boot(clients: Cluster
             trial.writes_return(60)
             trial.primary_is(trial.standby)
             clients.stack.settle(clients.servers())
-        # pgha-agent may have made it a standby again.
-        if not clients.look(trial.primary).role and trial.primary.ssh("pgrep -x postgres").rc == 1:
-            must_not_start(trial.primary)
+        must_not_start(trial.primary)
 
 
 def test_a_former_primary_that_boots_with_autostart_takes_no_write(clients: Cluster, book: Book) -> None:
