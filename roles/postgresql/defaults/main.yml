@@ -31,6 +31,8 @@ postgresql_locale: C.UTF-8
 postgresql_packages_from: distribution
 # Where the servers copy their WAL to, such as a mounted share. Empty for no archive.
 postgresql_archive_directory: ""
+# A directory for the WAL, on a disk of its own. Empty keeps it where it is.
+postgresql_wal_directory: ""
 # Directories for tablespaces, the same on every server.
 postgresql_tablespace_directories: []
 postgresql_timeouts: "{{ (none | pgha.cluster.timeouts).postgresql }}"

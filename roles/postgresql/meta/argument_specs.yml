@@ -174,6 +174,12 @@ argument_specs:
         description:
           - Where the packages come from. V(pgdg) sets up the repository of the PostgreSQL project with the script that the
             distribution ships for that, and needs C(postgresql_version).
+      postgresql_wal_directory:
+        type: str
+        default: ""
+        description:
+          - A directory for the WAL, to which C(pg_wal) links in new data and in a clone. Choose one below the mount point of
+            its disk. Empty keeps the WAL where it is.
       postgresql_archive_directory:
         type: str
         default: ""

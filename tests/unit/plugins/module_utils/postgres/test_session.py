@@ -85,7 +85,7 @@ def test_status_can_observe_such_a_server(standby: LocalPostgres) -> None:
 
 
 def test_a_clone_survives_a_stall_that_is_longer_than_wal_sender_timeout() -> None:
-    with local_postgres("wal_sender_timeout = 1s") as primary:
+    with local_postgres("wal_sender_timeout = 1s", "wal_keep_size = 1GB") as primary:
         options = clone.CloneOptions(primary.login, "", "fast", 4096, {}, 60)
         ours = primary.spawn(*clone.argv(options, primary.bin, primary.directory / "ours"))
         primary.must("/bin/mkdir", "plain")
@@ -112,7 +112,11 @@ def test_a_clone_survives_a_stall_that_is_longer_than_wal_sender_timeout() -> No
 CLIENTS = r"psql|pg_basebackup|pg_receivewal|pg_rewind"
 PYTHON = {
     r"(import|from) (psycopg|pg8000|asyncpg)": ("postgres/gateway.py",),
-    rf'"({CLIENTS})"(?!\), "--version")': ("postgres/clone.py", "postgres/rewind.py", "common/deployed.py"),
+    rf'(/ ?"?|\[")({CLIENTS})"(?!\), "--version"|\])|"({CLIENTS})", f?"-': (
+        "postgres/clone.py",
+        "postgres/rewind.py",
+        "common/deployed.py",
+    ),
 }
 """What opens a session, and the files that may."""
 
