@@ -66,6 +66,11 @@ def _judge_fencing(
         found = fencing_of(server.name, servers)
         verdicts[server.name] = found
         why = "; ".join(one["message"] for one in found["reasons"] if one.get("verdict") != "safe")
+        if any(one.get("code") == "off_or_suspended" for one in found["reasons"]):
+            report.add(
+                f"{server.name} is off or suspended; its fence device cannot tell which",
+                f"do not resume {server.name}: power it off in the hypervisor, which discards its memory, then boot it",
+            )
         if server.name not in expected.fenced:
             # In strict mode that costs the writes' waiting, which the status says anyway, and never a commit.
             if expected.mode != "strict":

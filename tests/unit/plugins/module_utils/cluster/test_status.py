@@ -148,6 +148,14 @@ def test_failed_fencing_blocks_the_promotion_and_says_so() -> None:
     assert says(report, "fencing of n1 is unsafe: does not answer")
 
 
+def test_a_vm_that_may_be_suspended_is_not_to_be_resumed() -> None:
+    view = crm(nodes=[node("n1", online=False), node("n2")])
+    off = {"n1": {"verdict": "safe", "reasons": [{"code": "off_or_suspended", "message": "", "verdict": "safe"}]}}
+    assert says(
+        status([gone("n1"), Seen("n2", True, {"role": "primary"}, view, off, ())], EXPECTED), "do not resume n1"
+    )
+
+
 def test_two_primaries_are_dangerous() -> None:
     report = status([primary("n1"), primary("n2")], EXPECTED)
     assert (report["state"], report["primary"]) == ("dangerous", None)
