@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pgsql_agent_check
 short_description: Checks the resource agent ocf:heartbeat:pgsql for the hooks that this collection relies on
-version_added: 0.1.0
+version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

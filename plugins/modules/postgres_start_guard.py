@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: postgres_start_guard
 short_description: Keeps PostgreSQL from starting without the start permit
-version_added: 0.1.0
+version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
@@ -61,7 +61,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard 
 
 def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Close every gap, and see that none is left."""
-    guard = StartGuard(*(Path(params[name]) for name in ("config_directory", "data_directory", "permit", "program")))
+    guard = StartGuard(
+        Path(params["config_directory"]),
+        Path(params["data_directory"]),
+        Path(params["permit"]),
+        Path(params["program"]),
+    )
     gaps = list(guard.gaps())
     if not check_mode:
         try:

@@ -76,6 +76,7 @@ options:
   drift:
     description: Also look for changes to what the safety rules depend on.
     type: dict
+    version_added: 0.2.0
     suboptions:
       stack:
         description: The stack.

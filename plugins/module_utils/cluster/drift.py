@@ -27,9 +27,11 @@ OPTIONS: dict[str, dict[str, Any]] = {
     "record": {"type": "path", "required": True},
     "config_directory": {"type": "path"},
 }
+PROGRAMS = "disk-lost disk-watch fence-peer guard is-followed is-superseded pg-ctl psql recall start-permit watch"
 FILES = (
-    "/usr/local/sbin/pgha-*",
+    *(f"/usr/local/sbin/pgha-{name}" for name in PROGRAMS.split()),
     "/usr/local/lib/pgha/ocf-shellfuncs",
+    "/usr/local/lib/pgha/drbd/*",
     "/usr/lib/ocf/resource.d/pgha/*",
     "/usr/lib/pgha/pgha-agent-hand",
     "/usr/bin/pgha-agent",
