@@ -62,12 +62,17 @@ demo-down: venv ## Take the demo's lab away, with its data
 	@echo 'What its servers were made of stays for the next lab. To remove that, too: make clean'
 
 .PHONY: test
-test: venv ## Every test: the clusters on lab servers, and the checks beside the first of them
+test: venv programs ## The checks, and the most telling scenarios on lab servers
 	+@$(MAKE) --jobs=3 molecule lint types unit sanity docs
 
 .PHONY: check
-check: venv ## The checks that need no server
+check: venv programs ## The checks that need no server
 	+@$(MAKE) --jobs=2 --output-sync=target lint types unit sanity docs
+
+# The real programs that unit tests run. Before anything runs in parallel, because apt takes a lock.
+.PHONY: programs
+programs: venv
+	@tools/prerequisites tests
 
 .PHONY: lint
 lint: venv ## Style and Ansible's production profile
@@ -82,7 +87,7 @@ types: venv ## Types, strictly
 	MYPYPATH=$(COLLECTIONS) mypy --no-error-summary
 
 .PHONY: unit
-unit: venv ## Unit tests
+unit: venv programs ## Unit tests
 	@mkdir -p build/results
 	pytest -q --junitxml=build/results/unit.xml tests/unit
 
@@ -113,6 +118,10 @@ molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|t
 .PHONY: bench
 bench: venv ## Measure deploys, write outages and the agent's own cost, of disks resyncs and commits; medians (STACK= RELEASE=)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench
+
+.PHONY: bench-outages
+bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pacemaker|keepalived|vote)
+	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench outages
 
 .PHONY: bench-rebuild
 bench-rebuild: venv ## Measure rewinds and clones over sizes of the database (half an hour); table, and plot in build/bench

@@ -17,7 +17,7 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../shared/every ../shared/one_disk/switchover tests/after
+    - verify ../shared/every ../shared/stalls ../shared/one_disk/switchover tests/after
     - destroy
 verifier:
   name: testinfra

@@ -9,7 +9,7 @@ scenario:
     - verify ../shared/before
     - converge
     - idempotence
-    - verify ../shared/every ../shared/every_long ../shared/after ../shared/corosync tests/after
+    - verify ../shared/every ../shared/every_long ../shared/stalls ../shared/after ../shared/corosync tests/after
     - destroy
 verifier:
   name: testinfra

@@ -19,7 +19,7 @@ scenario:
     - verify tests/before
     - converge
     - idempotence
-    - verify ../shared/every ../shared/every_long ../shared/after ../shared/agent tests/after
+    - verify ../shared/every ../shared/every_long ../shared/stalls ../shared/after ../shared/agent tests/after
     - destroy
 verifier:
   name: testinfra

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`make bench`: deploys, outages of writes and the agent's own cost, as medians, with the raw cost beside them.
 
-A stack with one disk has a list of its own: see `disk`.
+With the argument `outages` only those, all on one lab. A stack with one disk has a list of its own: see `disk`.
 
 PGHA_BENCH_RUNS says how often each is measured (3), PGHA_STACK on which stack and PGHA_RELEASE on which release,
 PGHA_LAB and PGHA_PREFIX where. The targets are shown for whoever reads the table; nothing fails by them.
@@ -12,6 +12,7 @@ PGHA_LAB and PGHA_PREFIX where. The targets are shown for whoever reads the tabl
 from __future__ import annotations
 
 import os
+import sys
 import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -25,16 +26,23 @@ from ansible_collections.pgha.cluster.tests.support.stacks import Agents, Drbd, 
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 ROLES = ("primary", "standby")
+PACEMAKER_TARGETS = ("1.5", "8.0", "3.5", "0.3")
+OUTAGES = ("kill", "power", "fast", "switchover")
 
 
 def rows_of(stack: Stack) -> dict[str, Row]:
     """Return the lines of a stack's table, nothing measured yet."""
+    kill, power, fast, switchover = ("0.5", "3.0", "3.0", "0.5") if isinstance(stack, Agents) else PACEMAKER_TARGETS
+    by_hand = "power off and pg_promote at once, by hand"
     rows = {
         "first": Row("first deploy [s]", "2 x raw", "apt-get install and pg_basebackup of the same"),
         "second": Row("second deploy, nothing to change [s]", "25.0"),
-        "kill": Row("no writes after kill -9 [s]", "3.0", "pg_ctlcluster start at once, by hand"),
-        "power": Row("no writes after a power cut [s]", "5.0", "power off and pg_promote at once, by hand"),
-        "switchover": Row("no writes in a switchover [s]", "1.0", "pg_ctl stop here and pg_promote there, by hand"),
+        "kill": Row("no writes after kill -9 [s]", kill, "pg_ctlcluster start at once, by hand"),
+        "power": Row("no writes after a power cut [s]", power, by_hand),
+        "fast": Row("the same at tolerance 1 [s]", fast),
+        "switchover": Row(
+            "no writes in a switchover [s]", switchover, "pg_ctl stop here and pg_promote there, by hand", 2
+        ),
     }
     if isinstance(stack, Agents):
         for role in ROLES:
@@ -43,21 +51,31 @@ def rows_of(stack: Stack) -> dict[str, Row]:
     return rows
 
 
-def measure(cluster: Cluster, book: Book, rows: Mapping[str, Row]) -> dict[str, set[str]]:
-    """Measure a cluster on a lab that was just made; return which packages the deploy installed on which server."""
+def measure(cluster: Cluster, book: Book, rows: Mapping[str, Row], strikes: int = 1) -> dict[str, set[str]]:
+    """Measure a cluster on a lab that was just made; return which packages the deploy installed on which server.
+
+    :param strikes: how often each outage is measured.
+    """
     before = {server.name: raw.packages_of(server) for server in cluster.lab}
     rows["first"].ours.append(cluster.playbooks.must("deploy").seconds)
     added = {server.name: raw.packages_of(server) - before[server.name] for server in cluster.lab}
     rows["second"].ours.append(cluster.playbooks.must("deploy").seconds)
     cluster.wait_whole()
-    if isinstance(cluster.stack, Agents):
+    if "memory primary" in rows:
         roles = cluster.roles()
         for name, cost in costs(cluster.servers()).items():
             rows[f"processor {roles[name]}"].ours.append(cost.percent)
             rows[f"memory {roles[name]}"].ours.append(cost.megabytes)
     cluster.prepare_clients()
-    for name in STRIKES:
+    for name in list(STRIKES) * strikes:
         rows[name].ours.append(outage(cluster, book, name))
+    usual = cluster.playbooks.variables
+    try:
+        cluster.playbooks.variables = {**usual, "pgha_failure_tolerance_seconds": 1}
+        cluster.playbooks.must("deploy")
+        rows["fast"].ours += [outage(cluster, book, "power") for _strike in range(strikes)]
+    finally:
+        cluster.playbooks.variables = usual
     return added
 
 
@@ -84,13 +102,22 @@ def tables(cluster: Cluster, book: Book, runs: int) -> Iterator[str]:
     yield "\n".join([HEADING, *(row.line() for row in rows.values())])
 
 
+def outage_tables(cluster: Cluster, book: Book, runs: int) -> Iterator[str]:
+    """Measure every outage so many times on one lab, and its raw cost once; return the table."""
+    rows = {name: row for name, row in rows_of(cluster.stack).items() if name in ("first", "second", *OUTAGES)}
+    raw.fresh(cluster)
+    measure_raw(cluster, measure(cluster, book, rows, runs), rows)
+    yield "\n".join([HEADING, *(rows[name].line() for name in OUTAGES)])
+
+
 def main() -> None:
     """Measure everything and print the tables."""
     runs = int(os.environ.get("PGHA_BENCH_RUNS", "3"))
     with tempfile.TemporaryDirectory() as directory:
         cluster = Cluster.chosen(Path(directory), {**raw.PLACE, **os.environ})
         book = Book(Path(directory) / "faults.json")
-        measured = disk.tables if isinstance(cluster.stack, Drbd) else tables
+        streaming = outage_tables if sys.argv[1:] == ["outages"] else tables
+        measured = disk.tables if isinstance(cluster.stack, Drbd) else streaming
         with raw.lab_removed(cluster):
             for table in measured(cluster, book, runs):
                 title = f"{cluster.stack.name}, {cluster.release}, median (least to most) of {runs}"

@@ -243,7 +243,7 @@ def pings_lost(*servers: Server) -> Iterator[None]:
 
 
 def network_stall(server: Server, seconds: float) -> None:
-    """Let all packets of a server vanish for so many seconds. Unlike a frozen one, its kernel answers nothing either."""
+    """Let all packets of a server vanish for so many seconds. Its kernel answers nothing either."""
     chains = "".join(
         f"add chain inet pgha_fault {way} {{ type filter hook {way} priority -300; policy drop; }}; "
         f"add rule inet pgha_fault {way} {side} lo accept; "

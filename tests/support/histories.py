@@ -67,8 +67,9 @@ class Faults:
         kind(server)
 
     def later(self, mend: Callable[[], None]) -> None:
-        """Mend it in a while."""
-        self.undo.append((self.world.now + self.rng.random() * 8, mend))
+        """Undo it in a while: often after the failure tolerance, often within it."""
+        longest = 4 + 2 * self.world.terms["n1"].timing.lonely
+        self.undo.append((self.world.now + self.rng.random() * longest, mend))
 
     def mend(self, now: float) -> None:
         """Mend what is due."""

@@ -112,3 +112,15 @@ def test_a_full_disk_of_the_standby_moves_nothing(disks: Cluster, book: Book) ->
         with full(trial.standby):
             trial.must_stay()
             trial.traffic.wait_writes(time.monotonic(), 30, "clients commit")
+
+
+def test_a_disk_that_stalls_for_twenty_seconds_moves_nothing(disks: Cluster, book: Book) -> None:
+    with book.trial(disks, "tablespace stalls") as trial, contextlib.ExitStack() as undo:
+        trial.strike()
+        undo.callback(trial.primary.ssh, f"fsfreeze --unfreeze {DISK}")
+        trial.primary.must(f"fsfreeze --freeze {DISK}")
+        trial.watch(20)
+        assert '"healthy": false' in trial.primary.must("pgha-agent status --json"), "the stall went unnoticed"
+        undo.close()
+        # Past the limit for a slow disk: the end of the stall has to be noticed, too.
+        trial.must_stay(15)

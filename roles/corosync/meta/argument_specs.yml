@@ -36,9 +36,8 @@ argument_specs:
         required: true
         no_log: true
       corosync_token_ms:
-        description: Milliseconds without a sign of a server after which it counts as lost.
+        description: Milliseconds without a sign of a server after which it counts as lost. By default derived from the failure tolerance.
         type: int
-        default: "{{ corosync_timeouts.token_ms }}"
       corosync_consensus_ms:
         description: Milliseconds to agree on the new membership; 0 chooses by the number of servers.
         type: int
@@ -72,17 +71,14 @@ argument_specs:
         type: str
         default: ""
       corosync_qdevice_timeout_ms:
-        description: Milliseconds that corosync waits for a sign of life of its device daemon.
+        description: Milliseconds that corosync waits for a sign of life of its device daemon. By default derived from the failure tolerance.
         type: int
-        default: "{{ corosync_timeouts.qdevice_timeout_ms }}"
       corosync_qdevice_sync_timeout_ms:
-        description: The same while the membership changes.
+        description: The same while the membership changes. By default derived from the failure tolerance.
         type: int
-        default: "{{ corosync_timeouts.qdevice_sync_timeout_ms }}"
       corosync_qdevice_heartbeat_ms:
-        description: Milliseconds between two greetings to the vote host, at least 500.
+        description: Milliseconds between two greetings to the vote host, at least 500. By default derived from the failure tolerance.
         type: int
-        default: "{{ corosync_timeouts.qdevice_heartbeat_ms }}"
       corosync_wait:
         description: Seconds that a restarted server may take to become a member of a cluster with quorum again.
         type: int
@@ -90,4 +86,3 @@ argument_specs:
       corosync_timeouts:
         description: What P(pgha.cluster.timeouts#filter) derives for Corosync. The playbooks set it from C(pgha_failure_tolerance_seconds).
         type: dict
-        default: "{{ (none | pgha.cluster.timeouts(nodes=corosync_nodes | length)).corosync }}"

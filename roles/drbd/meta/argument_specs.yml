@@ -87,4 +87,3 @@ argument_specs:
       drbd_timeouts:
         description: What P(pgha.cluster.timeouts#filter) derives for DRBD. The playbooks set it from C(pgha_failure_tolerance_seconds).
         type: dict
-        default: "{{ (none | pgha.cluster.timeouts).drbd }}"

@@ -151,8 +151,7 @@ argument_specs:
         description: Seconds that override the derived ones; docs/failure-tolerance.md lists the keys.
       failover_agent_watchdog_seconds:
         type: int
-        default: "{{ (failover_agent_failure_tolerance_seconds | pgha.cluster.timeouts).services.agent_watchdog_seconds }}"
-        description: systemd restarts an agent that shows no sign of life for this long.
+        description: systemd restarts an agent that shows no sign of life for this long. By default derived from the failure tolerance.
       failover_agent_failure_tolerance_seconds:
         description: A silence shorter than this has no consequence; from 1 to 60. The agent's timing derives from it.
         type: float

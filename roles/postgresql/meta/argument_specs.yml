@@ -197,4 +197,3 @@ argument_specs:
       postgresql_timeouts:
         description: What P(pgha.cluster.timeouts#filter) derives for PostgreSQL. The playbooks set it from C(pgha_failure_tolerance_seconds).
         type: dict
-        default: "{{ (none | pgha.cluster.timeouts).postgresql }}"

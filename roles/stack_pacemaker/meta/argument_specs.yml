@@ -24,4 +24,3 @@ argument_specs:
       stack_pacemaker_timeouts:
         description: What P(pgha.cluster.timeouts#filter) derives. The playbooks set it from C(pgha_failure_tolerance_seconds).
         type: dict
-        default: "{{ none | pgha.cluster.timeouts(stack='pacemaker') }}"

@@ -21,8 +21,9 @@ from ansible_collections.pgha.cluster.tests.support.stacks import STACKS
 @pytest.mark.parametrize("stack", ["pacemaker", "keepalived", "vote"])
 def test_a_stack_has_a_line_for_each_strike_and_only_an_agent_for_its_own_cost(stack: str) -> None:
     rows = bench.rows_of(STACKS[stack])
-    assert list(rows)[:5] == ["first", "second", *STRIKES]
-    assert [rows[name].target for name in STRIKES] == ["3.0", "5.0", "1.0"]
+    assert set(list(rows)[:6]) == {"first", "second", "fast", *STRIKES}
+    targets = ["1.5", "8.0", "3.5", "0.3"] if stack == "pacemaker" else ["0.5", "3.0", "3.0", "0.5"]
+    assert [rows[name].target for name in bench.OUTAGES] == targets
     costs = {name: row.target for name, row in rows.items() if name.startswith(("processor", "memory"))}
     wanted = {"processor primary": "0.50", "memory primary": "40.0"}
     wanted |= {"processor standby": "0.50", "memory standby": "40.0"}

@@ -33,9 +33,11 @@ def _entry_points(role: str) -> dict[str, dict[str, Any]]:
 
 def test_defaults_and_documentation_name_the_same_variables(role: str) -> None:
     options = _entry_points(role)["main"]
-    optional = {name for name, option in options.items() if "default" in option}
+    # The documentation can show a template as the default of a text only.
+    computed = {name for name, value in _defaults(role).items() if str(value).startswith("{{")} & set(options)
+    optional = {name for name, option in options.items() if "default" in option} | computed
     assert optional == set(_defaults(role)), "an option with a default in one place only"
-    without = {name for name, option in options.items() if "default" not in option and not option.get("required")}
+    without = {name for name, option in options.items() if name not in optional and not option.get("required")}
     assert not without, f"neither required nor with a default: {without}"
 
 

@@ -133,3 +133,24 @@ def test_a_standby_does_not_beat_and_is_not_ill() -> None:
 def test_an_error_that_is_no_refusal_is_not_hidden() -> None:
     played = Played(PghaError("The Python library psycopg2 is not installed on the server."))
     assert "psycopg2" in played.heart.turn().said
+
+
+@pytest.mark.parametrize(("error", "slow"), [(refusal("57014"), True), (silence(), True), (refusal("58030"), False)])
+def test_a_timeout_is_slowness_and_an_error_of_the_disk_is_not(error: PghaError, slow: bool) -> None:
+    beat = of_error(error, Beat(True))
+    assert (beat.works, beat.slow) == (False, slow)
+
+
+def test_a_write_that_hangs_is_slow_while_it_hangs_and_well_when_it_returns() -> None:
+    now, seen = [0.0], []
+
+    def hangs(_statement: str, _values: Any) -> list[Any]:
+        for moment in (2.0, 3.0):
+            now[0] = moment
+            seen.append((heart.last.works, heart.last.slow))
+        return []
+
+    heart = Heart("n1", lambda *_where: FakeSession(hangs), lambda: True, lambda: None, clock=lambda: now[0])
+    assert heart.turn().works
+    assert seen == [(True, False), (False, True)]
+    assert heart.last.works

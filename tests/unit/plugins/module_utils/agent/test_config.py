@@ -114,3 +114,9 @@ def test_a_file_that_is_of_no_use_is_named(tmp_path: Path, content: str | None, 
     with pytest.raises(PghaError, match=said) as raised:
         load(path)
     assert str(path) in raised.value.message
+
+
+def test_the_timing_derives_from_the_tolerance_and_gives_way_to_explicit_values() -> None:
+    assert config_of(told(tolerance=20)).timing.silent == 21.5
+    assert config_of(told(tolerance=20, timing={"silent": 3})).timing.lonely == 2.5
+    assert "tolerance 0 is not a number of seconds" in complaint(told(tolerance=0))

@@ -55,6 +55,8 @@ ALONE = replace(REIGNS, follows=False, silent_for=9.0, unfollowed_for=9.0)
 DOWN = replace(REIGNS, postgres=Postgres.STOPPED, follows=False, unfollowed_for=0.1)
 GIVEN_UP = replace(LOST, record=Record(4, Role.OUT, "b", yielded=True))
 RETURNED = replace(DOWN, record=Record(3, Role.PRIMARY, "before", waits=True))
+WITHDRAWN = replace(REIGNS, follows=False, handing=False, heard=replace(STANDBY, eligible=False, knows_withdrawn=True))
+SOON = {"silent_for": 2.1, "off_means_no_power": True}
 
 
 def change(o: Observation, **values: Any) -> Observation:
@@ -211,6 +213,27 @@ def change(o: Observation, **values: Any) -> Observation:
         (FOLLOWS, {"wanted": "failover", "heard_postgres": Postgres.STOPPED}, Action.NOTHING, "may_start"),
         (LOST, {"record_eligible": False, "wanted": "failover_seen_off"}, Action.PROMOTE, "by_order"),
         (RETURNED, {"silent_for": 9.0, "wanted": "failover_seen_off"}, Action.START_PRIMARY, "by_order"),
+        # S7: within the failure tolerance, only proof of death counts.
+        (ALONE, {"silent_for": 2.1, "arbiter": Arbiter.ALIVE}, Action.NOTHING, "patience"),
+        (ALONE, {"silent_for": 5.9, "fenced": Fenced.OFF}, Action.NOTHING, "patience"),
+        (ALONE, {**SOON}, Action.CHECK_POWER, "standby_silent"),
+        (ALONE, {**SOON, "silent_for": 4.1}, Action.NOTHING, "patience"),
+        (ALONE, {**SOON, "fenced": Fenced.OFF}, Action.GO_ON_ALONE, "standby_off"),
+        (ALONE, {**SOON, "fenced": Fenced.OFF, "doubtful": True}, Action.NOTHING, "patience"),
+        (LOST, {**SOON, "follows": True}, Action.CHECK_POWER, "primary_silent"),
+        (LOST, {**SOON, "fenced": Fenced.OFF}, Action.PROMOTE, "primary_off"),
+        (LOST, {**SOON, "fenced": Fenced.OFF, "follows": True}, Action.NOTHING, "receives"),
+        (LOST, {**SOON, "fenced": Fenced.OFF, "arbiter": Arbiter.ALIVE}, Action.NOTHING, "patience"),
+        (LOST, {**SOON, "fenced": Fenced.OFF, "arbiter": Arbiter.SILENT}, Action.NOTHING, "patience"),
+        (LOST, {**SOON, "fenced": Fenced.OFF, "off_means_no_power": False}, Action.NOTHING, "patience"),
+        (REIGNS, {"healthy": False, "slow": True, "unhealthy_for": 29.0}, Action.NOTHING, "redundant"),
+        (REIGNS, {"healthy": False, "slow": True, "unhealthy_for": 31.0}, Action.OFFER, "ailing"),
+        (REIGNS, {"healthy": False, "unhealthy_for": 5.1}, Action.OFFER, "ailing"),
+        (REIGNS, {"follows": False, "unfollowed_for": 1.6}, Action.WITHDRAW, "not_following"),
+        (WITHDRAWN, {"unfollowed_for": 5.4}, Action.NOTHING, "patience"),
+        (WITHDRAWN, {"unfollowed_for": 5.4, "heard_postgres": Postgres.UNKNOWN}, Action.NOTHING, "patience"),
+        (WITHDRAWN, {"unfollowed_for": 5.6}, Action.GO_ON_ALONE, "withdrawn"),
+        (WITHDRAWN, {"unfollowed_for": 0.1, "heard_postgres": Postgres.STOPPED}, Action.GO_ON_ALONE, "withdrawn"),
         # Data that nobody has proven.
         (FOLLOWS, {"record_role": Role.OUT}, Action.NOTHING, "out"),
         (LOST, {"record_role": Role.OUT}, Action.NOTHING, "out"),

@@ -259,3 +259,13 @@ def test_an_agent_that_ends_starts_nothing() -> None:
     assert not bench.begin(Action.START_STANDBY)
     assert bench.begin(Action.OFFER)
     bench.let_go(Action.OFFER)
+
+
+@pytest.mark.parametrize(("power", "fenced"), [(Fenced.ON, Fenced.NOT_ASKED), (Fenced.OFF, Fenced.OFF)])
+def test_a_check_of_the_power_is_no_fencing_and_counts_only_when_it_is_off(power: Fenced, fenced: Fenced) -> None:
+    bench = Bench()
+    bench.hands.power = power
+    assert bench.begin(Action.CHECK_POWER)
+    assert bench.effects.fenced is Fenced.NOT_ASKED
+    bench.let_go(Action.CHECK_POWER)
+    assert (bench.effects.fenced, bench.hands.begun) == (fenced, [Action.CHECK_POWER])

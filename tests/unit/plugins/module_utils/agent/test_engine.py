@@ -278,3 +278,14 @@ def test_what_is_not_so_any_more_begins_anew() -> None:
         0.0,
         0.0,
     ]
+
+
+def test_a_silent_standby_loses_its_admission_long_before_the_tolerance_ends(pair: Pair) -> None:
+    """It may boot and be back within the tolerance, without the commits that clients have cancelled meanwhile."""
+    engine = pair.engines["n1"]
+    for _turn in range(13):
+        pair.now += 0.25
+        engine.tick(replace(REIGNS, follows=False), pair.now)
+    assert engine.observation is not None
+    assert not engine.observation.handing
+    assert engine.record.waits

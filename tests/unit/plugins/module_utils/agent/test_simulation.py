@@ -271,3 +271,27 @@ def test_a_rule_is_what_keeps_the_promise(
     monkeypatch.setattr(engines, "decide", blind(change))
     with pytest.raises(BrokenPromiseError, match="goes on without"):
         story(quiet("sync, fencing, vote host"))
+
+
+@pytest.mark.parametrize("setting", SETTINGS)
+@pytest.mark.parametrize("name", ["n1", "n2"])
+def test_ten_stalls_within_the_tolerance_have_no_consequence(setting: str, name: str) -> None:
+    world = World(1, tolerance=5, **SETTINGS[setting])
+    world.sudden_deaths = world.loss = world.slow = 0
+    list(world.run(5))
+    world.events.clear()
+    for _stall in range(10):
+        world.servers[name].frozen = True
+        list(world.run(4.9))
+        world.servers[name].frozen = False
+        list(world.run(3))
+    assert [one for one in world.events if "check power" not in one and "admit" not in one] == []
+    assert world.servers["n2"].record.eligible
+
+
+@pytest.mark.parametrize("vote", [True, False])
+def test_a_power_cut_does_not_wait_for_the_tolerance(vote: bool) -> None:
+    world = World(1, strict=False, fencing=True, vote=vote, tolerance=60)
+    list(world.run(5))
+    world.servers["n1"].lose_power()
+    assert any(world.takes_writes(world.servers["n2"]) for _now in world.run(5)), world.events
