@@ -27,6 +27,7 @@ all:
           pgha_disk: /dev/disk/by-id/nvme-eui.0025385b71b00001
           # How the other server cuts this one's power. Without that proof nobody may take over. One device for every power
           # supply path; several with different levels are tried one after the other (topology).
+          # An on-board BMC or a hypervisor dies with its host: add a second level (roles/fencing/README.md).
           # A virtual machine has its hypervisor:
           # pgha_fence_devices:
           #   - name: fence-db1

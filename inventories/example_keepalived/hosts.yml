@@ -26,6 +26,7 @@ all:
           # How the other server cuts this one's power: the proof without which nobody takes over from a silent server. One
           # device for every power supply path; several with different levels are tried one after the other. Without any
           # device on both servers: pgha_replication_mode strict.
+          # An on-board BMC or a hypervisor dies with its host: add a second level (roles/fencing/README.md).
           # A virtual machine has its hypervisor:
           # pgha_fence_devices:
           #   - name: fence-db1

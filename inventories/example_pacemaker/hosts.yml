@@ -23,6 +23,7 @@ all:
             management: 192.0.2.11
           # How the other server cuts this one's power. Without that proof nobody may take over. One device for every power
           # supply path; several with different levels are tried one after the other (topology).
+          # An on-board BMC or a hypervisor dies with its host: add a second level (roles/fencing/README.md).
           # A virtual machine has its hypervisor:
           # pgha_fence_devices:
           #   - name: fence-db1

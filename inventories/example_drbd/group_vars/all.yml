@@ -27,6 +27,8 @@ pgha_storage: replicated
 pgha_cluster_name: orders
 # Which server the cluster starts on. It counts once, at the first deploy: from then on the cluster knows better.
 pgha_primary: db1
+# A node that stalls for less than this is not fenced. Take more than your hypervisor's longest pause (docs/failure-tolerance.md).
+pgha_failure_tolerance_seconds: 5
 
 # The servers' networks. Replication best has a cable of its own; management is optional, but it is the way to the
 # management controllers, which must be reachable when the other networks are not. Over each network in which all database servers

@@ -18,6 +18,8 @@ pgha_stack: pacemaker
 pgha_cluster_name: orders
 # Whose data the cluster starts from. It counts once, at the first deploy: from then on the cluster knows better.
 pgha_primary: db1
+# A node that stalls for less than this is not fenced. Take more than your hypervisor's longest pause (docs/failure-tolerance.md).
+pgha_failure_tolerance_seconds: 5
 # sync: a commit is acknowledged when the standby has it too, so that losing a server loses nothing. While no standby is
 # there the primary goes on alone, and the status says so. async: commits do not wait, and the last ones may be lost.
 pgha_replication_mode: sync

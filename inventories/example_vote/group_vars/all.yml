@@ -18,6 +18,8 @@ pgha_stack: vote
 pgha_cluster_name: orders
 # Whose data the cluster starts from. It counts once, at the first deploy: from then on the cluster knows better.
 pgha_primary: db1
+# A node that stalls for less than this is not fenced. Take more than your hypervisor's longest pause (docs/failure-tolerance.md).
+pgha_failure_tolerance_seconds: 5
 # sync: a commit is acknowledged when the standby has it too, so that losing a server loses nothing. When the standby is
 # lost, the primary has it powered off and goes on alone, and the status says so. strict: the primary never goes on without
 # the standby, so that writes wait until it is back; needs no fence devices. There is no async here.
