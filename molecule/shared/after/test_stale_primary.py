@@ -20,6 +20,7 @@ NAMES = (
     "config=/etc/postgresql/$version/main; unit=postgresql@$version-main; "
     'owner="runuser -u postgres --"; bin=/usr/lib/postgresql/$version/bin; '
 )
+FORGET = "systemctl stop pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent"
 STARTS = (
     "systemctl start $unit",
     "pg_ctlcluster $version main start",
@@ -101,7 +102,6 @@ def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster
                 new.must("rm -f /var/lib/pgha/PGSQL.lock; crm_resource -r postgresql-clone --meta -d target-role")
             else:
                 new.must(f"systemctl stop {manager}; pkill -KILL -x postgres; rm /var/lib/pgha-agent/record.json")
-                old.must("rm /var/lib/pgha-agent/record.json")
         finally:
             for server in (new, old):
                 server.must(f"systemctl enable --now {manager}")
@@ -109,7 +109,8 @@ def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster
 
         def advised() -> dict[str, object] | None:
             told = clients.status()
-            return told if any(step.endswith(command) and "; or, " not in step for step in told["next"]) else None
+            steps = [step for step in told["next"] if step.endswith(command)]
+            return told if any("; or, " not in step or FORGET in step for step in steps) else None
 
         told = wait_until(advised, 120, "status names the command that promotes the newest node")
         assert told and told["state"] == "down"
@@ -117,6 +118,8 @@ def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster
         assert f"pgha_target={old.name}" not in str(told["next"])
         refused = clients.playbooks.run("failover", pgha_target=old.name)
         assert refused.rc != 0 and f"{new.name} has the newest data" in " ".join(refused.output.split())
+        if FORGET in str(told["next"]):
+            old.must(FORGET)
         clients.playbooks.must("failover", pgha_target=new.name)
         assert clients.must_sql(new, f"SELECT pg_current_wal_flush_lsn() >= '{written}'") == "t"
         trial.writes_return(60)

@@ -54,10 +54,12 @@ def _promotion(best: Copy, command: str, copies: Sequence[Copy], view: Mapping[s
     ready = online and (view.get("with_quorum") or view.get("decision"))
     if not ready or view.get("properties", {}).get("maintenance-mode") == "true":
         return f"take the steps above; or, if no node is promoted after them: {command}"
-    # pgha-agent does not take over from a peer that has itself on record as primary.
+    # pgha-agent does not take over from a peer that has itself on record as primary, and that term might outrank
+    # the new one.
     rivals = [name for name, own in attributes.items() if name != best.name and own.get("pgha-role") == "primary"]
     if rivals:
-        command = f"on {rivals[0]}: systemctl stop pgha-agent; then {command}"
+        forget = "systemctl stop pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent"
+        command = f"on {rivals[0]}: {forget}; then {command}"
     failed = {one["node"] for one in view.get("failures", []) if str(one.get("resource", "")).startswith(SERVICES)}
     # The cluster manager may be about to promote such a node by itself.
     eligible = {name for name, own in attributes.items() if own.get("pgha-data") and own.get(RECORD) != "DISCONNECT"}

@@ -167,3 +167,19 @@ def test_a_cluster_that_is_down_for_no_known_reason_has_a_step() -> None:
     safe = {"verdict": "safe", "reasons": []}
     servers = [Seen(name, True, {"role": "standby"}, view, {"n1": safe, "n2": safe}, ()) for name in ("n1", "n2")]
     assert status(servers, replace(EXPECTED, virtual={}))["next"] == [last_step(EXPECTED)]
+
+
+def test_an_agent_that_has_itself_on_record_as_primary_has_to_forget_that_first() -> None:
+    servers = [found("n1", replace(OLD, last_commit=Lsn(400))), found("n2", NEW)]
+    servers[0]["attributes"]["pgha-role"] = "primary"
+    servers[1]["attributes"] = {}
+    report = told(servers, "vote", decision={"action": "nothing"})
+    (step,) = (one for one in report["next"] if "failover.yml" in one)
+    assert re.search(r"on n1: .*record\.json.*; then .*pgha_target=n2$", step)
+
+
+def test_no_failover_is_urged_while_the_cluster_manager_may_promote_a_node() -> None:
+    servers = [found("n1", NEW, "standby"), found("n2", NEW, "standby")]
+    servers[0]["attributes"] = {"pgha-data": "ready", RECORD: "STREAMING|SYNC"}
+    (step,) = (one for one in told(servers)["next"] if "failover.yml" in one)
+    assert "failover.yml" not in step.partition("; or, ")[0]
