@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: corosync_sections
   short_description: Serialise settings for corosync.conf
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

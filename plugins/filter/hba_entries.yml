@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: hba_entries
   short_description: Serialise entries for pg_hba.conf
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

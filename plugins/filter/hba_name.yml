@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: hba_name
   short_description: Quote a name for pg_hba.conf or pg_ident.conf
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

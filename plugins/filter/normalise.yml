@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: normalise
   short_description: Return the canonical form of a variable of this collection
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: pgpass
   short_description: Serialise passwords for .pgpass
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

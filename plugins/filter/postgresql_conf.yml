@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: postgresql_conf
   short_description: Serialise settings for postgresql.conf
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
