@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: fence_delay
   short_description: How long a standby has to wait before it fences, so that the primary wins a fence race
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
