@@ -84,6 +84,7 @@ options:
       - A directory for the WAL of a clone, to which C(pg_wal) then links. PostgreSQL's user must own it.
       - Without it, a C(pg_wal) that is a symbolic link or a mount point stays one.
     type: path
+    version_added: 0.2.0
   timeout:
     description: Seconds that the whole copy may take.
     type: int

@@ -3,7 +3,7 @@
 DOCUMENTATION:
   name: session_options
   short_description: The PGOPTIONS that pin the settings of the cluster's own sessions
-  version_added: 0.1.0
+  version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

@@ -105,8 +105,8 @@ def _read(path: Path) -> dict[str, Any]:
 def work(params: dict[str, Any], runner: Runner, *, check: bool) -> dict[str, Any]:
     """Compare, and write."""
     path = Path(params["path"])
-    found = traces(runner, params["trees"], params["port"], session.options(session.pinned(superuser=True)))
-    now = {"asked": params["asked"], "at": time.time(), "traces": found}
+    seen = traces(runner, params["trees"], params["port"], session.options(session.pinned(superuser=True)))
+    now = {"asked": params["asked"], "at": time.time(), "traces": seen}
     found = differences(_read(path), now)
     if params["state"] == "recorded" and found and not check:
         draft = path.with_name(f"{path.name}.new")

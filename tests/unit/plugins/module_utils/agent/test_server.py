@@ -260,6 +260,16 @@ def test_a_new_primary_waits_before_it_is_promoted_where_it_must_not_go_on_alone
     assert played.shown == names_of("n2")
 
 
+def test_with_alter_system_disabled_the_helper_writes_the_file() -> None:
+    played = Played(HERE)
+    played.file = played.shown = names_of("n2")
+    played.refused = {RESET: refusal("0A000")}
+    played.runner.then = lambda _command: setattr(played, "file", "")
+    played.effect.go_on_alone()
+    assert played.runner.ran == [f"{HAND} sync off"]
+    assert not played.shown
+
+
 def test_what_is_a_primary_already_keeps_its_setting() -> None:
     played = Played(HERE)
     played.file = played.shown = names_of("n2")

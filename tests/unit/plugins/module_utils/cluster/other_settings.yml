@@ -19,7 +19,7 @@ a deploy tries the settings with PostgreSQL itself before it places them: >-
   dynamic_library_path io_method debug_io_direct wal_sync_method
 without it the postmaster exits after a backend's crash, which is a failover: >-
   restart_after_crash
-every transaction takes these anew from the pinned defaults; deferrable needs serializable: >-
+every transaction takes these from the pinned defaults; deferrable needs serializable: >-
   transaction_isolation transaction_read_only transaction_deferrable default_transaction_deferrable
 the standbys have permanent slots: >-
   wal_keep_size wal_receiver_create_temp_slot

@@ -61,6 +61,12 @@ def frozen_pg_basebackup(server: LocalPostgres, _undo: contextlib.ExitStack) -> 
     client.send_signal(signal.SIGSTOP)
 
 
+def frozen_copy(server: LocalPostgres, _undo: contextlib.ExitStack) -> None:
+    # Nothing reads its output.
+    server.spawn("psql", "-c", "COPY (SELECT generate_series(1, 1e9)) TO STDOUT")
+    wait_for(server, "count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'ClientWrite'")
+
+
 def open_and_prepared_transactions(server: LocalPostgres, _undo: contextlib.ExitStack) -> None:
     server.sql("BEGIN", "CREATE TABLE held ()", "PREPARE TRANSACTION 'held'")
     server.spawn("psql", "-c", "BEGIN; CREATE TABLE held ()")
@@ -81,7 +87,7 @@ def _pair() -> Iterator[tuple[LocalPostgres, LocalPostgres]]:
 
 def helper(server: LocalPostgres, *more: str) -> list[str]:
     """Return the call of the program as the servers have it."""
-    program = shutil.copy(shutdown.__file__, server.directory)
+    program = str(shutil.copy(shutdown.__file__, server.directory))
     with contextlib.closing(Session(**server.login)) as session:
         spared, first = senders(session, "n2")
     pids = ["--spare", *map(str, spared), "--first", *map(str, first)]
@@ -105,6 +111,7 @@ def must_be_complete(primary: LocalPostgres, standby: LocalPostgres) -> None:
         logical_client_that_never_confirms,
         frozen_pg_receivewal,
         frozen_pg_basebackup,
+        frozen_copy,
         open_and_prepared_transactions,
         hanging_archive_command,
     ],

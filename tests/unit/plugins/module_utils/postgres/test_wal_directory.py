@@ -43,7 +43,7 @@ def laid_out(primary: LocalPostgres, layout: str) -> Iterator[tuple[LocalPostgre
             wal.mkdir()
             if subprocess.run(["mount", "-t", "tmpfs", "tmpfs", wal], check=False).returncode != 0:
                 pytest.skip("NOT RUN: this machine lets nothing be mounted")
-            undo.callback(subprocess.run, ["umount", "--lazy", wal], check=True)
+            undo.callback(lambda: subprocess.run(["umount", "--lazy", wal], check=True))
             shutil.copytree(moved, wal, dirs_exist_ok=True)
             (wal / "lost+found").mkdir()
         if layout == "link":

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The psql and pg_ctl of both Pacemaker stacks, rendered by Ansible, with a real PostgreSQL and a user's settings."""
+
+from __future__ import annotations
+
+import shutil
+import signal
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, shutdown
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+
+SETTINGS = ("default_transaction_isolation = serializable", "wal_sender_timeout = 0", "restore_command = 'exit 1'")
+
+
+@pytest.fixture(name="server")
+def _server() -> Iterator[LocalPostgres]:
+    with local_postgres(*SETTINGS, "wal_keep_size = 1GB") as server:
+        yield server
+
+
+def rendered(server: LocalPostgres, stack: str, tmp_path: Path) -> tuple[str, str]:
+    """Return a stack's psql and pg_ctl; only the paths that are fixed on a node are replaced."""
+    names = ("pgha-psql", "pgha-pg-ctl")
+    role = PROJECT / "roles" / f"stack_{stack}"
+    variables = {
+        "postgresql_version": str(server.version),
+        "postgresql_bin_directory": str(server.bin),
+        "postgresql_data_directory": str(server.data),
+        "postgresql_port": server.port,
+        "pgha_topology": {"database": ["n1", "n2"]},
+        "ansible_managed": "Managed",
+    }
+    play = {
+        "hosts": "all",
+        "gather_facts": False,
+        "vars": variables,
+        "vars_files": [str(PROJECT / "roles/postgresql/vars/main.yml"), str(role / "vars/main.yml")],
+        "tasks": [
+            {"ansible.builtin.template": {"src": f"{role}/templates/{name}.j2", "dest": str(tmp_path / name)}}
+            for name in names
+        ],
+    }
+    done = play_here(tmp_path, play)
+    assert done.returncode == 0, done.stdout + done.stderr
+    shutil.copy(shutdown.__file__, server.directory)
+    for name in names:
+        text = (tmp_path / name).read_text()
+        for fixed in ("/usr/local/lib/pgha", "/var/run/postgresql", "/var/lib/pgha"):
+            text = text.replace(fixed, str(server.directory))
+        (server.directory / name).write_text(text)
+        (server.directory / name).chmod(0o755)
+    return str(server.directory / names[0]), str(server.directory / names[1])
+
+
+@pytest.mark.parametrize("stack", ["pacemaker", "drbd"])
+def test_the_monitor_has_its_own_settings_and_a_frozen_client_does_not_hold_up_the_stop(
+    server: LocalPostgres, stack: str, tmp_path: Path
+) -> None:
+    psql, pg_ctl = rendered(server, stack, tmp_path)
+    assert server.must(psql, "-Atc", "SHOW transaction_isolation") == "read committed"
+    server.must("/bin/mkdir", "received")
+    client = server.spawn("pg_receivewal", "-D", "received")
+    streams = "SELECT state FROM pg_stat_replication"
+    wait_until(lambda: server.sql(streams) == "streaming", 30, "it streams")
+    client.send_signal(signal.SIGSTOP)
+    server.must(pg_ctl, "-W", "-D", server.data, "stop", "-m", "fast")
+    wait_until(lambda: files.postmaster_pid(server.data) is None, 10, "PostgreSQL has stopped")
+
+
+def test_the_user_s_restore_command_counts_and_our_settings_stay_out_of_the_server(
+    server: LocalPostgres, tmp_path: Path
+) -> None:
+    _psql, pg_ctl = rendered(server, "pacemaker", tmp_path)
+    server.stop()
+    # As the resource agent writes and includes it.
+    server.must("/bin/sh", "-c", """echo "restore_command = ''" >recovery.conf""")
+    with (server.data / "postgresql.conf").open("a") as conf:
+        conf.write(f"include '{server.directory}/recovery.conf'\n")
+    server.must(pg_ctl, "-D", server.data, "-l", "primary.log", "-W", "start")
+    assert server.sql("SHOW restore_command") == "exit 1"
+    assert not server.sql("CREATE TABLE seen (line text)", "COPY seen FROM PROGRAM 'echo $PGOPTIONS'", "TABLE seen")
