@@ -12,7 +12,7 @@ from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
 @full_only
 def test_a_deploy_with_ordinary_spellings_changes_nothing(clients: Cluster) -> None:
-    prefix = clients.prefix
+    networks = ", ".join(clients.playbooks.variables["pgha_client_networks"])
     played = clients.playbooks.must(
         "deploy",
         "--check",
@@ -22,8 +22,8 @@ def test_a_deploy_with_ordinary_spellings_changes_nothing(clients: Cluster) -> N
         pgha_thorough="yes",
         pgha_accept_split_brain="no",
         pgha_replication_mode=None,
-        pgha_ping_targets=f"{prefix}.0.1",
-        pgha_client_networks=f"{prefix}.0.0/255.255.255.0",
+        pgha_ping_targets=f"{clients.prefix}.0.1",
+        pgha_client_networks=networks.replace("/24", "/255.255.255.0"),
         postgresql_hba=None,
         corosync_settings=None,
     )
