@@ -18,7 +18,7 @@ RULES = sorted(ADR.glob("S*.md"))
 PROOF = re.compile(r"`((?:tests|molecule)/[\w/]+\.py)(?:::(\w+))?`")
 
 
-@pytest.mark.parametrize("number", range(1, 7))
+@pytest.mark.parametrize("number", range(1, 9))
 def test_every_safety_rule_has_a_page_in_the_index(number: int) -> None:
     pages = list(ADR.glob(f"S{number}-*.md"))
     assert len(pages) == 1
