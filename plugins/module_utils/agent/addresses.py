@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Observation, Postgres, Role
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.report import may_hold_write
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.report import holds_write
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
 
@@ -50,20 +50,20 @@ def tracks(o: Observation) -> dict[str, int]:
     reads = READS_NOT
     if o.postgres is Postgres.STANDBY and o.follows:
         reads = READS_BEST
-    elif may_hold_write(o.record, o.postgres):
+    elif holds_write(o):
         reads = READS
-    return {"write": 0 if may_hold_write(o.record, o.postgres) else 1, "read": reads}
+    return {"write": 0 if holds_write(o) else 1, "read": reads}
 
 
 def holds(o: Observation) -> frozenset[str]:
     """Return the kinds of addresses that this server is to hold."""
     heard = o.heard
     found = set()
-    if may_hold_write(o.record, o.postgres):
+    if holds_write(o):
         found.add("write")
     # One that has said nothing yet, or for a moment, still has the address, and would not announce it again.
     standby_reads = o.follows and (heard is None or heard.postgres is Postgres.STANDBY)
-    if (o.postgres is Postgres.STANDBY and o.follows) or (may_hold_write(o.record, o.postgres) and not standby_reads):
+    if (o.postgres is Postgres.STANDBY and o.follows) or (holds_write(o) and not standby_reads):
         found.add("read")
     return frozenset(found)
 

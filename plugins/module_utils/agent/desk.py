@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any, Protocol
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent import report
@@ -157,7 +158,7 @@ class Desk:
     def _write(self, _request: dict[str, Any]) -> Answer:
         """What is asked many times a minute, as short as can be."""
         o = self._engine.observation
-        write = o is not None and report.may_hold_write(self._engine.record, o.postgres)
+        write = o is not None and report.holds_write(replace(o, record=self._engine.record))
         # The beacon that keepalived sends for a living agent would keep the other server from taking over.
         if self._engine.stuck:
             raise PghaError("PostgreSQL here cannot be stopped.", next_step="power this server off")

@@ -10,6 +10,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import Config
@@ -28,6 +29,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
 def may_hold_write(record: Record, postgres: Postgres) -> bool:
     """Return whether this server is the primary and takes writes, so that the write address belongs here."""
     return record.role is Role.PRIMARY and postgres is Postgres.PRIMARY and not (record.offered or record.yielded)
+
+
+def holds_write(o: Observation) -> bool:
+    """As :func:`may_hold_write`, but not for a stale primary: it would draw the clients away until it is stopped."""
+    heard = o.heard if o.fresh else None
+    superseded = heard is not None and heard.role is Role.PRIMARY and heard.reign > o.record.reign
+    return may_hold_write(o.record, o.postgres) and o.record.boot == o.boot and not superseded
 
 
 def lag_bytes(o: Observation) -> int | None:
@@ -87,7 +95,7 @@ def of_server(record: Record, o: Observation) -> dict[str, Any]:
         "clean": o.clean,
         "arbiter": o.arbiter.value,
         "fenced": o.fenced.value,
-        "write": may_hold_write(record, o.postgres),
+        "write": holds_write(replace(o, record=record)),
         "lag_bytes": lag_bytes(o),
         "redundant": redundant(o),
     }

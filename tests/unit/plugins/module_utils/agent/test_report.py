@@ -142,3 +142,9 @@ def test_a_decision_names_its_proof() -> None:
         "proof": "off",
         "for_seconds": 1.235,
     }
+
+
+def test_a_stale_primary_gets_no_vip() -> None:
+    assert report.holds_write(PRIMARY)
+    assert not report.holds_write(replace(PRIMARY, boot="the next one"))
+    assert not report.holds_write(replace(PRIMARY, heard=Heard(4, Role.PRIMARY, Postgres.PRIMARY)))
