@@ -9,3 +9,5 @@ minor_changes:
 bugfixes:
   - stack_pacemaker - a stale primary that Pacemaker probes is stopped, and the real primary is no longer demoted.
   - postgres_info - ``lsn`` is the end of the WAL, also on a restarted standby and on a server that has crashed.
+  - pgha-agent - a stale primary no longer takes the VIPs while it is being stopped.
+  - pgha-agent - ``failover`` works when the peer knows of a newer term and is not primary.

@@ -88,6 +88,9 @@ def change(o: Observation, **values: Any) -> Observation:
         (REIGNS, {"record_boot": "x"}, Action.STOP, "started_by_itself"),
         (REIGNS, {"heard_role": Role.PRIMARY, "heard_reign": 4}, Action.STOP, "superseded"),
         (REIGNS, {"heard_reign": 9}, Action.NOTHING, "unknown_reign"),
+        (REIGNS, {"heard_reign": 9, "wanted": "failover"}, Action.NOTHING, "unknown_reign"),
+        (DOWN, {"heard_reign": 9, "wanted": "failover"}, Action.START_PRIMARY, "by_order"),
+        (FOLLOWS, {"heard": replace(STANDBY, reign=9), "wanted": "failover"}, Action.PROMOTE, "by_order"),
         (REIGNS, {"postgres": Postgres.STANDBY}, Action.PROMOTE, "unfinished"),
         (REIGNS, {"postgres": Postgres.STARTING}, Action.NOTHING, "starting"),
         # Reasons to hand over.
