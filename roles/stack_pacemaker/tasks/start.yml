@@ -39,6 +39,12 @@
   run_once: true
   when: not (ansible_check_mode and __fencing_installed is changed)
 
+- name: Show what the cluster would do
+  ansible.builtin.debug:
+    msg: "{{ __stack_pacemaker_configured.lines | default('A check installs no fence agent, and without it the cluster cannot be asked.') }}"
+  run_once: true
+  when: ansible_check_mode and __stack_pacemaker_configured.lines | default('unknown') | length > 0
+
 # The ping agent hands its dampening to pacemaker-attrd only when it starts.
 - name: Put the dampening of the connectivity attribute in effect
   ansible.builtin.command:
@@ -46,12 +52,6 @@
   changed_when: __stack_pacemaker_configured is changed
   run_once: true
   when: __stack_pacemaker_input_ping_targets | length > 0 and not pgha_data_plan.first and not ansible_check_mode
-
-- name: Show what the cluster would do
-  ansible.builtin.debug:
-    msg: "{{ __stack_pacemaker_configured.lines | default('A check installs no fence agent, and without it the cluster cannot be asked.') }}"
-  run_once: true
-  when: ansible_check_mode and __stack_pacemaker_configured.lines | default('unknown') | length > 0
 
 - name: Forget the fence devices that it has no more
   ansible.builtin.include_role:
