@@ -103,11 +103,11 @@ def tables(cluster: Cluster, book: Book, runs: int) -> Iterator[str]:
 
 
 def outage_tables(cluster: Cluster, book: Book, runs: int) -> Iterator[str]:
-    """Measure every outage so many times on one lab, and its raw cost once; return the table."""
+    """Measure every outage so many times on one lab, and the deploys and raw costs once; return the table."""
     rows = {name: row for name, row in rows_of(cluster.stack).items() if name in ("first", "second", *OUTAGES)}
     raw.fresh(cluster)
     measure_raw(cluster, measure(cluster, book, rows, runs), rows)
-    yield "\n".join([HEADING, *(rows[name].line() for name in OUTAGES)])
+    yield "\n".join([HEADING, *(row.line() for row in rows.values())])
 
 
 def main() -> None:

@@ -76,17 +76,17 @@ def _newer_reign(o: Observation) -> Decision | None:
     if heard.yielded and heard.reign == record.reign + 1 and record.role is Role.STANDBY:
         # Only ever given to a server that had every commit, and the one that gave it never comes back by itself.
         return Decision(Action.PROMOTE, "yielded", "the old primary has given its reign up", Proof.STOPPED)
-    return _vacant_reign(o, heard.reign)
+    return _vacant_term(o, heard.reign)
 
 
-def _vacant_reign(o: Observation, number: int) -> Decision | None:
+def _vacant_term(o: Observation, number: int) -> Decision | None:
     """The peer knows of a newer term and is no primary. Only an operator's failover ends that, with a higher term."""
     if o.wanted in (FAILOVER, SEEN_OFF):
         if o.record.role is not Role.PRIMARY:
             return None
         if o.postgres is Postgres.STOPPED:
             return _by_order(o)
-    return rest("unknown_reign", f"the other server knows of reign {number} and does not hold it itself")
+    return rest("unknown_reign", f"the peer knows of term {number} and is not its primary")
 
 
 def _primary(o: Observation) -> Decision:

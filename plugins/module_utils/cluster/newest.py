@@ -93,9 +93,9 @@ def _never_acknowledged(one: Copy, other: Copy) -> bool:
     return bool(one.synchronous_standby) and other.recorded
 
 
-def lacks(one: Copy, other: Copy) -> bool:
+def lacks(node: Copy, holder: Copy) -> bool:
     """Tell whether a node may lack an acknowledged commit that the other holds."""
-    return holds_more(other, one) and not _never_acknowledged(other, one)
+    return holds_more(holder, node) and not _never_acknowledged(holder, node)
 
 
 def refutes_record(one: Copy, other: Copy) -> bool:

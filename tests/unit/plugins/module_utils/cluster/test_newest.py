@@ -50,7 +50,7 @@ class Node:
         """Return what can be read from its files."""
         starts = list(itertools.accumulate((one.size for one in self.records), initial=FIRST))
         placed = list(zip(self.records, map(Lsn, starts), strict=False))
-        forks = [Fork(a.timeline, at) for (a, _), (b, at) in itertools.pairwise(placed) if a.timeline != b.timeline]
+        forks = [Fork(a.timeline, at) for (a, _at), (b, at) in itertools.pairwise(placed) if a.timeline != b.timeline]
         timeline = self.records[-1].timeline
         origin = next(one.number for one in self.records if one.timeline == timeline)
         commit = max(at for one, at in placed if one.commit)

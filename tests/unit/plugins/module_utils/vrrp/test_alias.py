@@ -37,4 +37,4 @@ def test_the_device_is_found_in_the_facts_that_ansible_gathers() -> None:
         stdout=subprocess.PIPE, text=True, check=True,
     )  # fmt: skip
     facts = {name.removeprefix("ansible_"): one for name, one in json.loads(done.stdout)["ansible_facts"].items()}
-    assert {ip: interface_of(facts, ip) for ip in ADDRESSES} == {ip: device for ip, (device, _) in ADDRESSES.items()}
+    assert {ip: interface_of(facts, ip) for ip in ADDRESSES} == {ip: place[0] for ip, place in ADDRESSES.items()}
