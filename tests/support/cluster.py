@@ -231,13 +231,16 @@ class Cluster:
             return [()]
         # A cluster that is still at work is about to say something else.
         self.stack.settle(self.servers())
-        # What comes after an "or" is for whom the first is impossible: here everybody is about to be back.
-        said = " ".join(step.partition("; or, ")[0] for step in self.status()["next"])
+        said = self.first_steps()
         for verb in ("failover", "rebuild_standby"):
             found = [(verb, name) for name in self.database if f"{verb}.yml -e pgha_target={name}" in said]
             if found:
                 return [*found]
         return []
+
+    def first_steps(self) -> str:
+        """Return what `status` says to do now, without the alternatives for when that does not help."""
+        return " ".join(step.partition("; or, ")[0] for step in self.status()["next"])
 
     @contextlib.contextmanager
     def deployed(self, **settings: Any) -> Iterator[None]:

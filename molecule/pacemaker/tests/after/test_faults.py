@@ -78,7 +78,7 @@ def test_a_primary_that_was_alone_loses_power_and_goes_on_where_it_was(clients: 
             # The other one as well: it was fenced, and is about to be back.
             with faults.power_cut(primary, standby):
                 assert not any(server.is_on() for server in clients.servers())
-        wait_until(lambda: f"failover.yml -e pgha_target={primary.name}" in str(clients.status()["next"]), 90, "advice")
+        wait_until(lambda: f"failover.yml -e pgha_target={primary.name}" in clients.first_steps(), 90, "advice")
         refused = clients.playbooks.run("failover", pgha_target=standby.name)
         assert refused.rc != 0
         assert "may lack acknowledged commits" in refused.output

@@ -32,7 +32,7 @@ def test_a_standby_that_comes_back_alone_is_not_promoted(clients: Cluster) -> No
         # Whoever tries things there changes the copy of this server more often than anybody changed the other one.
         new.must(f"for i in $(seq 60); do crm_attribute --type nodes --node {new.name} --name tried --update $i; done")
     # Both are there, and the advice is another one now. A score from before must not outlive that.
-    wait_until(lambda: f"failover.yml -e pgha_target={old.name}" in str(clients.status()["next"]), 120, "advice")
+    wait_until(lambda: f"failover.yml -e pgha_target={old.name}" in clients.first_steps(), 120, "advice")
     assert clients.roles()[new.name] == "standby"
     clients.playbooks.must("failover", pgha_target=old.name)
     new.must(f"stonith_admin --history {old.name} --cleanup")
