@@ -60,7 +60,12 @@ def test_a_standby_that_waits_for_a_lost_primary_s_word_takes_over_when_told(cli
             with faults.power_cut(primary, standby):
                 assert not any(server.is_on() for server in clients.servers())
         advised = f"failover.yml -e pgha_target={standby.name}"
-        wait_until(lambda: advised in str(clients.status()["next"]), 120, "the way out is named")
+
+        def is_advised() -> bool:
+            told = clients.status()
+            return advised in str(told["next"]) and all(one["member"] == "online" for one in told["servers"])
+
+        wait_until(is_advised, 120, "both nodes are online, and the way out is named")
         clients.playbooks.must("failover", pgha_target=standby.name)
         trial.writes_return(60)
         trial.primary_is(standby)
