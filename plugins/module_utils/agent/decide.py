@@ -11,6 +11,8 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
     Action,
     Arbiter,
@@ -293,7 +295,9 @@ def _succession(o: Observation) -> Decision:
     against = _against_takeover(o)
     if o.silent_for <= o.timing.silent:
         # S7: within the failure tolerance, only proof that the primary is off counts.
-        if against is not None or not (o.fencing and o.off_means_no_power):
+        # Asking the device is harmless, and need not wait until the connection attempt to the primary has timed out.
+        holds_back = against if o.fenced is Fenced.OFF else _against_takeover(replace(o, answers=False))
+        if holds_back is not None or not (o.fencing and o.off_means_no_power):
             return rest("patience", "the primary says nothing since a moment")
         if o.fenced is not Fenced.OFF:
             return Decision(Action.CHECK_POWER, "primary_silent", "the primary is silent: checking whether it is off")

@@ -224,6 +224,8 @@ def change(o: Observation, **values: Any) -> Observation:
         (ALONE, {**SOON, "fenced": Fenced.OFF}, Action.GO_ON_ALONE, "standby_off"),
         (ALONE, {**SOON, "fenced": Fenced.OFF, "doubtful": True}, Action.NOTHING, "patience"),
         (LOST, {**SOON, "follows": True}, Action.CHECK_POWER, "primary_silent"),
+        (LOST, {**SOON, "answers": True}, Action.CHECK_POWER, "primary_silent"),
+        (LOST, {**SOON, "answers": True, "fenced": Fenced.OFF}, Action.NOTHING, "patience"),
         (LOST, {**SOON, "fenced": Fenced.OFF}, Action.PROMOTE, "primary_off"),
         (LOST, {**SOON, "fenced": Fenced.OFF, "follows": True}, Action.NOTHING, "receives"),
         (LOST, {**SOON, "fenced": Fenced.OFF, "arbiter": Arbiter.ALIVE}, Action.NOTHING, "patience"),
