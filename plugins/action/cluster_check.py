@@ -20,20 +20,16 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.names import (
-    OPTIONS,
-    PREFIX,
-    refuse_different,
-    refuse_unknown,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import system_refused
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.config_files import SERIALISERS, check_config_files
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import normalise
+
+from ..module_utils.common.boundary import system_refused
+from ..module_utils.common.errors import PghaError
+from ..module_utils.inventory.config_files import SERIALISERS, check_config_files
+from ..module_utils.inventory.unknown_variables import OPTIONS, PREFIX, refuse_different, refuse_unknown
+from ..module_utils.inventory.variables import normalise
 
 # Ansible loads an action once, before it forks, and filters in the fork of each task that uses one. It keeps no
 # bytecode of a collection: each of those tasks would compile forty files, for a sixth of a second.
-for _used_by_filters in ("cluster.topology", "fencing.device", "vrrp.plan"):
+for _used_by_filters in ("inventory.topology", "fencing.device", "vrrp.plan"):
     import_module(f"ansible_collections.pgha.cluster.plugins.module_utils.{_used_by_filters}")
 
 

@@ -18,8 +18,9 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.names import INVENTORY, PREFIX
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
+
+from ..module_utils.inventory.unknown_variables import INVENTORY, PREFIX
+from ..module_utils.inventory.variables import canonical
 
 HERE = Path(__file__).resolve().parents[2]
 WORD = re.compile(r"[A-Za-z_]\w*")

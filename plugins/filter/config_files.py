@@ -10,9 +10,10 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import sections
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import conf_file, hba_file
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.corosync.render import sections
+from ..module_utils.postgres import conf_file, hba_file
 
 
 def hba_entries(written: Any) -> dict[str, list[str]]:

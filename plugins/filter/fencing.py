@@ -10,9 +10,10 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import devices_of, files, primitive
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import fence_delay
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.fencing.device import devices_of, files, primitive
+from ..module_utils.fencing.race import fence_delay
 
 
 def fence_primitives(

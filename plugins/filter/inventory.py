@@ -11,15 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.topology import (
-    discovered_of,
-    known_ids,
-    observed_of,
-    servers_of,
-    topology,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, canonical_server
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.inventory.topology import discovered_of, known_ids, observed_of, servers_of, topology
+from ..module_utils.inventory.variables import canonical, canonical_server
 
 
 def servers(

@@ -9,7 +9,8 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
+
+from ..module_utils.inventory.variables import canonical
 
 
 def lab_servers(hostvars: Mapping[str, Any], names: Sequence[str]) -> list[dict[str, Any]]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import session
+from ..module_utils.postgres import session
 
 
 def session_options(version: str | int, superuser: bool = True, password: bool = False) -> str:

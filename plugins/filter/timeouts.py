@@ -10,9 +10,10 @@ from dataclasses import asdict
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_timing import explicit_of
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive, tolerance_of
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.timeouts import derive, tolerance_of
+from ..module_utils.inventory.timeout_rules import explicit_of
 
 
 def timeouts(

@@ -9,8 +9,9 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import variables
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.inventory import variables
 
 
 def normalise(value: Any, name: str) -> Any:

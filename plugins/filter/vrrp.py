@@ -9,8 +9,9 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.vrrp import plan
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.vrrp import plan
 
 
 def vrrp_instances(

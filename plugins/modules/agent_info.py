@@ -127,9 +127,10 @@ configured_resources:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
+
+from ..module_utils.agent.control import gateway
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import run
 
 
 def main() -> None:

@@ -54,8 +54,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
+
+from ..module_utils.agent.control import gateway
+from ..module_utils.common.boundary import finish
 
 
 def _lines(notes: dict[str, dict[str, str]]) -> str:

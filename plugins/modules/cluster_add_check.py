@@ -51,14 +51,10 @@ lines:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.membership import (
-    ARGUMENTS,
-    Situation,
-    add_verdict,
-    joined,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.operations.membership import ARGUMENTS, Situation, add_verdict, joined
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:

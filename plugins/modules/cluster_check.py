@@ -62,15 +62,12 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible.module_utils.common.parameters import remove_values
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster import check
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import Problem, mapping
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import (
-    canonical,
-    canonical_server,
-    conflicting_prefixes,
-)
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.inventory import validation
+from ..module_utils.inventory.parsing import Problem, mapping
+from ..module_utils.inventory.variables import canonical, canonical_server, conflicting_prefixes
 
 
 def _secrets(servers: Any) -> set[str]:
@@ -100,7 +97,7 @@ def _judge(servers: Any, values: dict[str, Any]) -> dict[str, Any]:
     prefixes = _prefixes(servers, values)
     servers = [canonical_server(server) for server in servers] if isinstance(servers, list) else servers
     values = {name: canonical(name, value) for name, value in values.items()}
-    found = check.problems(servers, values) + prefixes
+    found = validation.problems(servers, values) + prefixes
     if found:
         listing = "\n".join(f"  - {problem}" for problem in found)
         raise PghaError(
@@ -109,14 +106,14 @@ def _judge(servers: Any, values: dict[str, Any]) -> dict[str, Any]:
         )
     return {
         "changed": False,
-        "lines": check.announcement(values, servers),
-        "warnings": check.warnings(values, servers),
+        "lines": validation.announcement(values, servers),
+        "warnings": validation.warnings(values, servers),
     }
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result, of checked arguments. It names servers and addresses, and no secrets."""
-    if not check.HAS_NETADDR:
+    if not validation.HAS_NETADDR:
         raise PghaError(missing_required_lib("netaddr"))
     secrets = _secrets(params["servers"])
     try:

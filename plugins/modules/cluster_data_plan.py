@@ -106,21 +106,18 @@ owner:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.data_plan import Action, data_plan, observed
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.disk_needs import (
-    refuse_other_numbers,
-    refuse_without_disk,
-    resources,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.membership import joining, refuse_unnamed
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.settings import (
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.operations.deploy import Action, data_plan, observed
+from ..module_utils.operations.deploy_disks import refuse_other_numbers, refuse_without_disk, resources
+from ..module_utils.operations.deploy_settings import (
     refuse_lowered,
     refuse_other_versions,
     refuse_too_few,
     refuse_without_logical,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import ground
+from ..module_utils.operations.membership import joining, refuse_unnamed
+from ..module_utils.postgres import pgdata_layout
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
@@ -133,8 +130,10 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     kept = {step.server for step in steps if step.action is not Action.CLONE}
     made = any(step.action is Action.INITIALISE for step in steps)
     refuse_lowered(params["servers"], kept, first=made)
-    ground.refuse_to_cover(params["servers"], {one.name for one in servers if one.on_disk is False and not one.ready})
-    ground.refuse(params["servers"], {step.server for step in steps if step.action is Action.KEEP})
+    pgdata_layout.refuse_to_cover(
+        params["servers"], {one.name for one in servers if one.on_disk is False and not one.ready}
+    )
+    pgdata_layout.refuse(params["servers"], {step.server for step in steps if step.action is Action.KEEP})
     first = next((step.server for step in steps if step.action in (Action.INITIALISE, Action.ADOPT)), "")
     refuse_without_logical(params["servers"], first)
     refuse_too_few(params["servers"], kept)

@@ -58,9 +58,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.data_plan import Action
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.storage import part
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.operations.deploy import Action
+from ..module_utils.stacks.drbd import part
 
 NOTHING = (
     "Nothing to do: neither what is asked for nor the servers have changed since the last deploy. To have everything "

@@ -56,18 +56,12 @@ lines:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.rebuild import (
-    Server,
-    chosen,
-    needed,
-    one_copy,
-    rebuild_verdict,
-    server_of,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import NO_RATE, clone_rate
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import judge, safe
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.verdict import judge, safe
+from ..module_utils.inventory.parsing import NO_RATE, clone_rate
+from ..module_utils.operations.rebuild_standby import Server, chosen, needed, one_copy, rebuild_verdict, server_of
 
 
 def _doing(servers: list[Server], target: str, how: str) -> str:

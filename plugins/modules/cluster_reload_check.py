@@ -54,10 +54,11 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.reload import reload_verdict, waiting
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.settings import refuse_lowered, refuse_too_few
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.operations.deploy_settings import refuse_lowered, refuse_too_few
+from ..module_utils.operations.reload import reload_verdict, waiting
 
 
 def _waiting_lines(settings: Mapping[str, Sequence[str]], command: str) -> list[str]:

@@ -59,14 +59,11 @@ lines:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.membership import (
-    ARGUMENTS,
-    Situation,
-    remove_verdict,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.topology import slot_name
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.inventory.topology import slot_name
+from ..module_utils.operations.membership import ARGUMENTS, Situation, remove_verdict
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:

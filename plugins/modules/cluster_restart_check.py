@@ -67,10 +67,11 @@ lines:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.restart import Order, restart_order
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.switchover import ACCEPTABLE, refusal
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.operations.rolling_restart import Order, restart_order
+from ..module_utils.operations.switchover import ACCEPTABLE, refusal
 
 
 def _lines(order: Order) -> list[str]:

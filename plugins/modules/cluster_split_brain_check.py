@@ -50,9 +50,10 @@ lines:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.parted import compare, resolved, victim_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.operations.drbd_resolve_split_brain import compare, resolved, victim_verdict
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:

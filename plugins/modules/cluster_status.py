@@ -76,11 +76,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import Expected, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.render import lines
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.status import status
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import same
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.inventory.parsing import same
+from ..module_utils.model.cluster import Expected, Seen
+from ..module_utils.status.report import status
+from ..module_utils.status.text import lines
 
 
 def _seen(raw: dict[str, Any]) -> Seen:

@@ -55,14 +55,9 @@ lines:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.switchover import (
-    ACCEPTABLE,
-    Situation,
-    choose,
-    refusal,
-    switchover_verdict,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.operations.switchover import ACCEPTABLE, Situation, choose, refusal, switchover_verdict
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:

@@ -89,16 +89,13 @@ qdevice_restarted:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.gateway import CorosyncGateway
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import (
-    ignored_ringnumbers,
-    node_ids,
-    parse_config,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.plan import ConfigPlan, Effort, plan_config
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.corosync.gateway import CorosyncGateway
+from ..module_utils.corosync.parse import ignored_ringnumbers, node_ids, parse_config
+from ..module_utils.corosync.plan import ConfigPlan, Effort, plan_config
 
 
 def _refuse_split(plan: ConfigPlan) -> None:

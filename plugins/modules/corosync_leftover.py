@@ -59,11 +59,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.leftover import judge_leftover, package_checksum
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import parse_config
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.corosync.leftover import judge_leftover, package_checksum
+from ..module_utils.corosync.parse import parse_config
 
 
 def _package_nodes(config: str) -> frozenset[str]:

@@ -49,10 +49,11 @@ steps:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.mend import MendGateway, Reading, plan_mend
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.pacemaker.crm_attribute_workaround import MendGateway, Reading, plan_mend
 
 
 def _mend(module: AnsibleModule) -> dict[str, Any]:

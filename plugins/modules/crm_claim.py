@@ -52,10 +52,11 @@ RETURN = r"""
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.claim import claim
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import run
+from ..module_utils.pacemaker.forced_promotion import claim
+from ..module_utils.pacemaker.gateway import Gateway
 
 
 def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str, Any]:

@@ -98,14 +98,15 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import adopt, configure
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crmtext import secret_values
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import Action
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan import Plan
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.pacemaker import adopt, configure
+from ..module_utils.pacemaker.crmtext import secret_values
+from ..module_utils.pacemaker.gateway import Gateway
+from ..module_utils.pacemaker.model import Action
+from ..module_utils.pacemaker.plan import Plan
 
 _PATIENCE = 30
 _ELECTION = 180

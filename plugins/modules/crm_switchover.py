@@ -173,9 +173,10 @@ phases:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover import Terms, give, take
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import run
+from ..module_utils.pacemaker.switchover import Terms, give, take
 
 TEXT: dict[str, Any] = {"type": "str", "required": True}
 POOLER: dict[str, Any] = {

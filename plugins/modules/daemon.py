@@ -66,17 +66,11 @@ newer:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.common.unit import (
-    RELOADED,
-    RESTARTED,
-    Unit,
-    look,
-    newer_than,
-    steps_of,
-)
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.common.systemd import RELOADED, RESTARTED, Unit, look, newer_than, steps_of
 
 START_SECONDS = 300
 

@@ -87,10 +87,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.deployed import differences, traces
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import session
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.deploy_record import differences, traces
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.postgres import session
 
 
 def _read(path: Path) -> dict[str, Any]:

@@ -84,10 +84,11 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.model import Generations
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.plan import Pristine, first_sync, fit
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.split_brain import Copy, report
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.storage.drbd.model import Generations
+from ..module_utils.storage.drbd.plan import Pristine, first_sync, fit
+from ..module_utils.storage.drbd.split_brain import Copy, report
 
 
 def _pristine(server: Mapping[str, Any]) -> Pristine:

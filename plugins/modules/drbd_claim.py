@@ -55,15 +55,16 @@ barred_for:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.claim import barred_for, claim
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.gateway import Gateway as Drbd
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.model import Disk, Resource
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import read
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway as Pacemaker
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_attributes
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.pacemaker.cib import read
+from ..module_utils.pacemaker.gateway import Gateway as Pacemaker
+from ..module_utils.pacemaker.parse import parse_attributes
+from ..module_utils.storage.drbd.forced_promotion import barred_for, claim
+from ..module_utils.storage.drbd.gateway import Gateway as Drbd
+from ..module_utils.storage.drbd.model import Disk, Resource
 
 
 def _device(drbd: Drbd) -> Resource:

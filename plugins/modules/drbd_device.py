@@ -77,14 +77,15 @@ server:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.block import prepare
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.device import Action, Decision, preparation
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.disk import METADATA, Disk
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.model import Generations
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.storage.block import prepare
+from ..module_utils.storage.device import Action, Decision, preparation
+from ..module_utils.storage.drbd.disk import METADATA, Disk
+from ..module_utils.storage.drbd.gateway import Gateway
+from ..module_utils.storage.drbd.model import Generations
 
 
 def _refuse(decision: Decision, label: str = "") -> PghaError:

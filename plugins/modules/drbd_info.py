@@ -56,9 +56,10 @@ drbd:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.state import look
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import run
+from ..module_utils.storage.drbd.state import look
 
 
 def main() -> None:

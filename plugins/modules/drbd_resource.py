@@ -102,11 +102,12 @@ copied_bytes:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.change import STATES, Situation, reached, steps
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.disk import Disk
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.gateway import Gateway
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import run
+from ..module_utils.storage.drbd.change import STATES, Situation, reached, steps
+from ..module_utils.storage.drbd.disk import Disk
+from ..module_utils.storage.drbd.gateway import Gateway
 
 
 def _look(gateway: Gateway, state: str) -> Situation:

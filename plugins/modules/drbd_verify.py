@@ -77,12 +77,13 @@ resource:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.model import Resource
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.verification import running, steps, verification
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.storage.drbd.gateway import Gateway
+from ..module_utils.storage.drbd.model import Resource
+from ..module_utils.storage.drbd.verification import running, steps, verification
 
 JOURNAL_SECONDS = 20
 """How long the journal may take to have what the kernel has said."""

@@ -85,13 +85,14 @@ import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.fence_look import ask, look
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.fence_view import Cluster
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import wait_until
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gateway
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.common.wait import wait_until
+from ..module_utils.fencing import gateway
+from ..module_utils.stacks.fence_probe import ask, look
+from ..module_utils.stacks.fencing_state import Cluster
 
 LOOK_SECONDS = 0.2
 UNPROVEN = {"no_identity", "another_identity", "not_asked"}

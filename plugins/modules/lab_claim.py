@@ -137,12 +137,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.lab import plan
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.gateway import Claims, Machine
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, wanted_lab
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.lab import plan
+from ..module_utils.lab.gateway import Claims, Machine
+from ..module_utils.lab.model import Lab, wanted_lab
 
 DISK = {
     "name": {"type": "str", "required": True},

@@ -55,12 +55,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.files import LabFiles
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.gateway import Claims
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import is_lab_name
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.lab.files import LabFiles
+from ..module_utils.lab.gateway import Claims
+from ..module_utils.lab.plan import is_lab_name
 
 
 def place(module: AnsibleModule, runner: Runner) -> dict[str, Any]:

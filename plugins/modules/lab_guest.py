@@ -47,11 +47,12 @@ volume:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.guest import Recipe, Volumes
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.image import build_lock
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.lab.guest import Recipe, Volumes
+from ..module_utils.lab.image import build_lock
 
 
 def provide(module: AnsibleModule, runner: Runner) -> dict[str, Any]:

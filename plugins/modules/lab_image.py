@@ -45,14 +45,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.image import (
-    Images,
-    build_lock,
-    contents,
-    reference,
-)
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.lab.image import Images, build_lock, contents, reference
 
 
 def provide(module: AnsibleModule, runner: Runner) -> dict[str, Any]:

@@ -85,19 +85,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.gateway import Claims, LabGateway
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import (
-    Mould,
-    Observed,
-    Step,
-    absent_plan,
-    drop_plan,
-    present_plan,
-)
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.lab.gateway import Claims, LabGateway
+from ..module_utils.lab.model import Lab
+from ..module_utils.lab.plan import Mould, Observed, Step, absent_plan, drop_plan, present_plan
 
 
 def steps_for(options: dict[str, Any], lab: Lab, seen: Observed) -> list[Step]:

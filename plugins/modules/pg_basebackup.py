@@ -84,9 +84,10 @@ progress_file:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.request import ARGUMENTS
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.standby import work
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.postgres.request import ARGUMENTS
+from ..module_utils.postgres.standby import work
 
 
 def main() -> None:

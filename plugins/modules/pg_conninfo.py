@@ -74,8 +74,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import conninfo
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.postgres import conninfo
 
 
 def _work(module: AnsibleModule) -> dict[str, Any]:

@@ -201,8 +201,9 @@ postgres:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.info import PLACE, look
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.postgres.info import PLACE, look
 
 
 def main() -> None:

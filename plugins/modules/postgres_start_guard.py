@@ -54,9 +54,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard import PERMIT, PROGRAM, StartGuard
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.postgres.start_guard import PERMIT, PROGRAM, StartGuard
 
 
 def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:

@@ -139,19 +139,21 @@ from shutil import which
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import gateway as agent
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster import drift, fence_look
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.unit import PROPERTIES, service_of
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.common.unit import show
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd import state as drbd
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state as pacemaker
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.synchronous_standby import last_synchronous_standby
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import ground
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info as postgres
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.gateway import SharedDisk
+
+from ..module_utils.agent.control import gateway as agent
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.common.systemd import show
+from ..module_utils.pacemaker import state as pacemaker
+from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
+from ..module_utils.postgres import info as postgres
+from ..module_utils.postgres import pgdata_layout
+from ..module_utils.stacks import fence_probe
+from ..module_utils.stacks.systemd_service import PROPERTIES, service_of
+from ..module_utils.status import drift
+from ..module_utils.storage.drbd import state as drbd
+from ..module_utils.storage.shared_disk.gateway import SharedDisk
 
 
 def addresses(runner: Runner) -> list[str]:
@@ -202,14 +204,14 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     }
     if params["postgres"]:
         place = params["postgres"]
-        found["postgres"]["ground"] = ground.look(Path(place["data_directory"]), place["owner"])
+        found["postgres"]["ground"] = pgdata_layout.look(Path(place["data_directory"]), place["owner"])
     observed = None
     if params["manager"] == "agent":
         found["crm"] = agent.look(runner, name)
-        cluster = fence_look.by_agent(found["crm"])
+        cluster = fence_probe.by_agent(found["crm"])
     else:
         observed = pacemaker.look(runner)
-        found["crm"], cluster = pacemaker.described(observed), fence_look.by_pacemaker(observed)
+        found["crm"], cluster = pacemaker.described(observed), fence_probe.by_pacemaker(observed)
         if params["postgres"]:
             found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
     if params.get("drift"):
@@ -230,7 +232,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
         place, service = params["postgres"] or {}, found["postgres"]
         found["disk"]["owner"] = owner(place.get("owner") or service.get("user", ""), service.get("group", ""))
     if params["fence_devices"] is not None:
-        found["fencing"] = fence_look.look(runner, params["fence_devices"], name, cluster)
+        found["fencing"] = fence_probe.look(runner, params["fence_devices"], name, cluster)
     return {"changed": False, "server": found}
 
 

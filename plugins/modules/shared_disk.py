@@ -63,12 +63,13 @@ server:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.block import prepare
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.device import Action, Decision, preparation
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.gateway import SharedDisk
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.runner import run
+from ..module_utils.storage.block import prepare
+from ..module_utils.storage.device import Action, Decision, preparation
+from ..module_utils.storage.shared_disk.gateway import SharedDisk
 
 
 def _refuse(decision: Decision) -> PghaError:

@@ -55,10 +55,11 @@ RETURN = r"""
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.model import Look
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.plan import same_disk
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.storage.shared_disk.model import Look
+from ..module_utils.storage.shared_disk.plan import same_disk
 
 
 def work(params: dict[str, Any]) -> dict[str, Any]:

@@ -52,9 +52,10 @@ server:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.boundary import finish
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.gateway import SharedDisk
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import run
+from ..module_utils.storage.shared_disk.gateway import SharedDisk
 
 
 def work(disk: SharedDisk) -> dict[str, Any]:

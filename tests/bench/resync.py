@@ -13,8 +13,8 @@ import json
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.model import Disk, Resource
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.parse import parse_proc
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.model import Disk, Resource
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.parse import parse_proc
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import MEGABYTE, Resync
 from ansible_collections.pgha.cluster.tests.support import faults

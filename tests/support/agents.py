@@ -16,10 +16,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.client import ask
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import config_of
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.daemon import build
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import ask
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     Arbiter,
     Decision,
@@ -27,8 +25,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
     Observation,
     Postgres,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.service import Service
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.view import View
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.observation import View
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.config import config_of
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.daemon import build
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.loop import Service
 
 SECRET = "a secret of more than 32 characters"
 SECONDS = 10.0

@@ -16,8 +16,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.disk import Disk
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.gateway import Gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.disk import Disk
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.gateway import Gateway
 from ansible_collections.pgha.cluster.tests.support import lab
 from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 

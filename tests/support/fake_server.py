@@ -11,8 +11,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import server
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import postgres as server
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     Decision,
     Observation,
@@ -20,7 +20,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
     Record,
     Role,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 

@@ -9,7 +9,7 @@ import random
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Postgres, Role
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres, Role
 from ansible_collections.pgha.cluster.tests.support.simulated import LINKS, BrokenPromiseError, Server
 from ansible_collections.pgha.cluster.tests.support.simulation import World
 

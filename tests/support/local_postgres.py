@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 
 from .lab import wait_until
 
@@ -97,7 +97,7 @@ class LocalPostgres:
     def kill(self) -> None:
         """Kill the postmaster, and wait until its children have ended."""
         os.kill(int((self.data / "postmaster.pid").read_text().split()[0]), signal.SIGKILL)
-        wait_until(lambda: not files.processes(self.data), 30, "PostgreSQL has ended")
+        wait_until(lambda: not pgdata.processes(self.data), 30, "PostgreSQL has ended")
         # Where no init process reaps it, the postmaster's number stays taken.
         (self.data / "postmaster.pid").unlink()
         (self.directory / f".s.PGSQL.{self.port}.lock").unlink()

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.gateway import SharedDisk
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.parse import HEAD, head
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.gateway import SharedDisk
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.parse import HEAD, head
 from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
 MIB = 1024 * 1024

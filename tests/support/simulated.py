@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.engine import Engine
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Fenced, Postgres, Record, Timing
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Engine
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Fenced, Postgres, Record, Timing
 
 LINKS = ("talk", "replication", "vrrp", "arbiter", "device", "clients")
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Fenced
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Fenced
 
 if TYPE_CHECKING:
     from ansible_collections.pgha.cluster.tests.support.simulated import Server

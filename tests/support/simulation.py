@@ -12,8 +12,8 @@ from __future__ import annotations
 import random
 from collections.abc import Iterator
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.engine import Engine
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Engine
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     Arbiter,
     Fenced,
@@ -23,7 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
     Role,
     Timing,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.view import View
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.observation import View
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive
 from ansible_collections.pgha.cluster.tests.support import simulated_power as power

@@ -8,9 +8,8 @@ from __future__ import annotations
 import threading
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.effects import EFFECTS, Effects, Ended
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.lasting import Note
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.effects import EFFECTS, Effects, Ended
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     Decision,
     Fenced,
@@ -18,6 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
     Postgres,
     Record,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.state_files import Note
 
 SEEN = Observation(strict=False, fencing=True, boot="b", record=Record(), postgres=Postgres.STOPPED)
 

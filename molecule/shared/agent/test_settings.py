@@ -102,7 +102,7 @@ def test_alerts_reach_a_program_a_web_server_and_a_mailbox(clients: Cluster) -> 
 
 def test_another_version_of_the_agent_takes_over_from_the_last_one(clients: Cluster, book: Book) -> None:
     """A deploy places other code, the agents restart with it, and no client notices."""
-    code = "/usr/lib/pgha/ansible_collections/pgha/cluster/plugins/module_utils/agent/decide.py"
+    code = "/usr/lib/pgha/ansible_collections/pgha/cluster/plugins/module_utils/agent/core/decide.py"
     with book.trial(clients, "agents upgraded") as trial:
         wanted = trial.primary.must(f"sha256sum {code}")
         for server in clients.servers():

@@ -13,7 +13,8 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+
+from .errors import PghaError
 
 
 def system_refused(refused: OSError) -> PghaError:

@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from .errors import PghaError
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from .errors import PghaError
 
 VARIABLE = "pgha_failure_tolerance_seconds"
 DEFAULT, LOWEST, HIGHEST = 5.0, 1.0, 60.0

@@ -12,7 +12,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from .errors import PghaError
 
 POLL_SECONDS = 0.004
 """Between two looks while clients wait."""

@@ -20,8 +20,8 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, Runner
+from ..common.errors import PghaError
+from ..common.runner import Completed, Runner
 
 # The names that corosync-qnetd and corosync-qdevice look for.
 _CA = "QNet CA"

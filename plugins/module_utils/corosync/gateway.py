@@ -13,18 +13,13 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.common.unit import look, newer_than
-from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import look_until
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import (
-    Settings,
-    has_majority_alone,
-    parse_cmap,
-    parse_quorum,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_monitor
+from ..common.errors import PghaError
+from ..common.runner import Completed, Runner
+from ..common.systemd import look, newer_than
+from ..common.wait import look_until
+from ..pacemaker.gateway import Gateway
+from ..pacemaker.parse import parse_monitor
+from .parse import Settings, has_majority_alone, parse_cmap, parse_quorum
 
 # Pacemaker stops its resources before it ends, and a database may need long for its last checkpoint.
 _STOP_TIMEOUT = 1800.0

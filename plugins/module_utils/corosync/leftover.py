@@ -17,7 +17,7 @@ import hashlib
 from dataclasses import dataclass
 from xml.etree import ElementTree
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
+from ..common.errors import ParseError
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ import ipaddress
 import re
 from collections.abc import Mapping
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
+from ..common.errors import ParseError
 
 Settings = Mapping[str, str]
 

@@ -15,7 +15,7 @@ import enum
 import re
 from dataclasses import dataclass
 
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import Settings
+from .parse import Settings
 
 
 class Effort(enum.IntEnum):

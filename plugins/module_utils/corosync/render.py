@@ -14,8 +14,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import spellings
+from ..common import spellings
+from ..common.errors import PghaError
 
 SECTIONS = ("totem", "logging", "quorum", "system")
 """Those whose running values can be compared with the file. The nodelist comes from ``corosync_nodes``."""

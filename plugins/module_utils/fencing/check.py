@@ -18,16 +18,8 @@ import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import (
-    Reason,
-    Value,
-    Verdict,
-    judge,
-    safe,
-    unknown,
-    unsafe,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import effective, milliseconds, name_of
+from ..common.verdict import Reason, Value, Verdict, judge, safe, unknown, unsafe
+from .properties import effective, milliseconds, name_of
 
 # A fencing action asks and switches about three times as often as a look at the power state.
 ACTION_FACTOR = 6

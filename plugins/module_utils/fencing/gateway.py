@@ -16,11 +16,11 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import wait_until
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import Asked, addressed, stays_off
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import RESERVING, off_means_no_power
+from ..common.errors import PghaError
+from ..common.runner import Completed, Runner
+from ..common.wait import wait_until
+from .check import Asked, addressed, stays_off
+from .device import RESERVING, off_means_no_power
 
 ANSWER_SECONDS = 20.0
 SWITCH_SECONDS = 60.0

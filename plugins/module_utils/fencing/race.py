@@ -15,8 +15,8 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Reason, unsafe
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import FAST_OFF_SECONDS, MAX_OFF_SECONDS
+from ..common.verdict import Reason, unsafe
+from .device import FAST_OFF_SECONDS, MAX_OFF_SECONDS
 
 # A power-off is a status request, the switch itself, and the device's work.
 OFF_FACTOR = 2

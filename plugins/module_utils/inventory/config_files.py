@@ -13,11 +13,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import sections
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import render_settings
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.hba_file import entries, shadowed
+from ..common.errors import PghaError
+from ..corosync.render import sections
+from ..postgres.conf_file import render_settings
+from ..postgres.hba_file import entries, shadowed
+from .variables import canonical
 
 
 def _hooks(written: Any) -> None:

@@ -18,10 +18,10 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import canonical_sections
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import spellings
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import canonical_settings
+from ..common import spellings
+from ..common.errors import PghaError
+from ..corosync.render import canonical_sections
+from ..postgres.conf_file import canonical_settings
 
 
 @dataclass(frozen=True)

@@ -15,10 +15,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.lab import san
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, Server
+from ..common.errors import PghaError
+from ..common.runner import Runner
+from . import san
+from .model import Lab, Server
 
 # IPMI 2.0 takes no more than 20 characters, and its older half no more than 16.
 PASSWORD_LENGTH = 16

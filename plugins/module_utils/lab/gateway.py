@@ -18,11 +18,11 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError, PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.lab import parse
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, lab_of
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import Observed, Step
+from ..common.errors import ParseError, PghaError
+from ..common.runner import Runner
+from . import parse
+from .model import Lab, lab_of
+from .plan import Observed, Step
 
 CLAIM = "lab.json"
 LOCKS = Path("/run/lock")

@@ -16,16 +16,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.image import (
-    ASK_SECONDS,
-    BUILD_SECONDS,
-    FRESH_HOOKS,
-    QUIET_HOOK,
-    contents,
-    digest,
-)
+from ..common.errors import PghaError
+from ..common.runner import Runner
+from .image import ASK_SECONDS, BUILD_SECONDS, FRESH_HOOKS, QUIET_HOOK, contents, digest
 
 # Where a machine's container has the volume.
 MOUNTED = "/lab/base"

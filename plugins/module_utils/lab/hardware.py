@@ -13,8 +13,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ansible_collections.pgha.cluster.plugins.module_utils.lab import san
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, Server
+from . import san
+from .model import Lab, Server
 
 KINDS = ("container", "machine")
 LEAST_MEMORY = 512

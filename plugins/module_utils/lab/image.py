@@ -15,9 +15,9 @@ import tempfile
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.gateway import LOCKS
+from ..common.errors import PghaError
+from ..common.runner import Runner
+from .gateway import LOCKS
 
 BUILD_SECONDS = 900.0
 ASK_SECONDS = 60.0

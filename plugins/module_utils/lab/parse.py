@@ -13,7 +13,7 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
+from ..common.errors import ParseError
 
 
 @dataclass(frozen=True)

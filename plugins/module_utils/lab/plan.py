@@ -15,14 +15,9 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.hardware import (
-    hull_command,
-    hull_options,
-    own_files,
-    server_problems,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, Network, Server
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.parse import Container
+from .hardware import hull_command, hull_options, own_files, server_problems
+from .model import Lab, Network, Server
+from .parse import Container
 
 # An interface name holds 15 characters, and one of them is bmc-<lab>.
 _LAB_NAME = re.compile(r"[a-z][a-z0-9]{0,10}")

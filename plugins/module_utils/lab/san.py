@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Disk, Lab, Server
+from .model import Disk, Lab, Server
 
 # The way to the disks. Neither clients nor management go over it, and corosync has other ones: a server that has lost
 # this cable has lost its disk and nothing else.

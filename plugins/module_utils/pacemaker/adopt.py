@@ -18,11 +18,11 @@ import xml.etree.ElementTree as ET
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.handover import Window
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan import Plan
+from ..common.runner import Runner
+from . import cib
+from .gateway import Gateway
+from .plan import Plan
+from .switchover_steps import Window
 
 REST_SECONDS = 90.0
 """The longest that the cluster rests, for whoever dies in the middle; it takes a few seconds."""

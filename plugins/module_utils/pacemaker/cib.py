@@ -14,8 +14,8 @@ from collections.abc import Collection, Iterator
 from typing import NamedTuple
 from urllib.parse import quote, unquote
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crmtext import is_secret
+from ..common.errors import ParseError
+from .crmtext import is_secret
 
 SET_SECTIONS = ("crm_config", "rsc_defaults", "op_defaults")
 OBJECT_SECTIONS = ("resources", "constraints", "fencing-topology", "tags", "alerts")

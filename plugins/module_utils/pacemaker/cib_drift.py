@@ -11,7 +11,7 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_properties
+from .parse import parse_properties
 
 BANS = {
     "data-must-be-proven": {("pgha-data", "not_defined", ""), ("pgha-data", "ne", "ready")},

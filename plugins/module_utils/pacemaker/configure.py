@@ -14,12 +14,12 @@ import xml.etree.ElementTree as ET
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib, crmtext
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway, Patched
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import Action
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_actions
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan import Plan, make_plan, scratch
+from ..common.errors import PghaError
+from . import cib, crmtext
+from .gateway import Gateway, Patched
+from .model import Action
+from .parse import parse_actions
+from .plan import Plan, make_plan, scratch
 
 # A busy cluster updates its status often; each attempt takes well under a tenth of a second.
 _ATTEMPTS = 20

@@ -17,7 +17,7 @@ import shlex
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
+from ..common.errors import ParseError
 
 OBJECTS = frozenset(
     [

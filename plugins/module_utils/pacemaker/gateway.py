@@ -17,16 +17,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import look_until
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import Action
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import (
-    parse_actions,
-    parse_controller,
-    parse_monitor,
-    parse_votes,
-)
+from ..common.errors import PghaError
+from ..common.runner import Completed, Runner
+from ..common.wait import look_until
+from .model import Action
+from .parse import parse_actions, parse_controller, parse_monitor, parse_votes
 
 # Exit statuses of pacemaker's tools (crm_exit_t), the same in 2.1 and 3.0.
 DISCONNECTED, UNAVAILABLE, OLD = 102, 113, 103

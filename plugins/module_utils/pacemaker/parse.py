@@ -13,17 +13,9 @@ import re
 import xml.etree.ElementTree as ET
 from collections.abc import Iterator
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import effective
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import (
-    Action,
-    Constraint,
-    Failure,
-    FenceEvent,
-    Monitor,
-    Node,
-    Resource,
-)
+from ..common.errors import ParseError
+from ..fencing.properties import effective
+from .model import Action, Constraint, Failure, FenceEvent, Monitor, Node, Resource
 
 # pacemaker 2.1 may be built with the old names.
 _ROLES = {"Master": "Promoted", "Slave": "Unpromoted"}

@@ -17,11 +17,11 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import RENAMED
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import Key
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crmtext import SETS, Statement
+from ..common.errors import PghaError
+from ..fencing.properties import RENAMED
+from . import cib
+from .cib import Key
+from .crmtext import SETS, Statement
 
 _SECTION_ORDER = [
     "crm_config",

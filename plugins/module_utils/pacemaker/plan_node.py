@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import Failure, Monitor, Resource
+from ..common.errors import PghaError
+from .model import Failure, Monitor, Resource
 
 Attributes = Mapping[str, tuple[Mapping[str, str], Mapping[str, str]]]
 

@@ -15,14 +15,14 @@ from pathlib import Path
 from shutil import which
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.hardware import hardware
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import node_ids
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib, parse
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.handover import window_end
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import Monitor
+from ..common.errors import ParseError
+from ..common.hardware import hardware
+from ..common.runner import Runner
+from ..corosync.parse import node_ids
+from . import cib, parse
+from .gateway import Gateway
+from .model import Monitor
+from .switchover_steps import window_end
 
 STOPPED: dict[str, Any] = {
     "cluster_running": False,

@@ -19,11 +19,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner
-from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import wait_until
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.handover import (
+from ..common.errors import PghaError
+from ..common.runner import Runner
+from ..common.wait import wait_until
+from ..postgres.gateway import Session
+from ..postgres.pooler import Poolers
+from ..postgres.switchover import APPLICATION, Giver, Taker
+from .gateway import Gateway
+from .switchover_steps import (
     Address,
     Clock,
     Records,
@@ -35,9 +38,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.handover im
     lock_file,
     take_on,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import APPLICATION, Giver, Taker
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
 
 OWNER = "postgres"
 MEET_SECONDS = 60.0

@@ -14,7 +14,7 @@ import re
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import sync
+from .clone import sync
 
 NAME = "postgresql.auto.conf"
 CONNECTION = frozenset({"primary_conninfo", "primary_slot_name", "synchronous_standby_names"})

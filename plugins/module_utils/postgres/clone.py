@@ -29,12 +29,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TextIO
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.files import backup, beside, record
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import copy_options
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_directory import STAGING
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
+from . import parse
+from .pgdata import backup, beside, record
+from .session import copy_options
+from .wal_directory import STAGING
 
 TABLESPACE_COPY = "pgha-clone"
 STOP_SECONDS = 10

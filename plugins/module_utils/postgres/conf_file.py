@@ -17,7 +17,7 @@ from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ..common.errors import PghaError
 
 _NAME = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)?")
 _IDENTIFIER_LISTS = frozenset({"search_path", "temp_tablespaces"})

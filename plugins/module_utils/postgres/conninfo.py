@@ -18,10 +18,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import sync
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session, acting_as
+from ..common.errors import PghaError
+from . import auto_conf, pgdata
+from .clone import sync
+from .gateway import Session, acting_as
 
 IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"
 _PAIR = re.compile(r"(\w+)\s*=\s*('(?:[^'\\]|\\.)*'|(?:[^\s\\]|\\.)*)")
@@ -65,7 +65,7 @@ def store(path: Path, options: str, *, only_longer: bool, check: bool) -> bool:
 def apply(place: Mapping[str, Any], options: str, *, only_longer: bool, check: bool) -> bool:
     """Put the options in effect on a running standby; return whether its connection lacked them."""
     data = Path(place["data_directory"])
-    if not data.exists() or files.postmaster_pid(data) is None or files.replays(data):
+    if not data.exists() or pgdata.postmaster_pid(data) is None or pgdata.replays(data):
         return False
     owner = place["owner"]
     login = {"host": place["socket_directory"], "port": place["port"]} | ({"user": owner} if owner else {})

@@ -17,11 +17,11 @@ import time
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, Position
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import options, pinned
+from ..common.errors import PghaError
+from . import parse
+from .model import History, Lsn, Position
+from .plan import Source
+from .session import options, pinned
 
 SUPERUSER = "postgres"
 CONNECT_SECONDS = 3

@@ -17,8 +17,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import spellings
+from ..common import spellings
+from ..common.errors import PghaError
 
 TYPES = ("local", "host", "hostssl", "hostgssenc")
 METHODS = ("scram-sha-256", "cert", "peer", "ldap", "radius", "gss", "pam", "reject")

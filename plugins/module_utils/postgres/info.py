@@ -13,23 +13,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import (
-    auto_conf,
-    configured,
-    files,
-    gateway,
-    wal_extent,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
-    HALF_REWOUND,
-    REPLAYS,
-    SOME_COMMITS,
-    Control,
-    Lsn,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.room import room
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
+from . import auto_conf, configured, gateway, pgdata, wal_extent
+from .disk_space import room
+from .model import HALF_REWOUND, REPLAYS, SOME_COMMITS, Control, Lsn
 
 LOOK_SECONDS = 10.0
 """A primary that has just been promoted writes a checkpoint, and what reads its control data waits for the disk."""
@@ -251,29 +239,29 @@ def observe(
     :param owner: the operating system's user to ask the server as; empty to stay who we are.
     """
     try:
-        control = files.control(data_directory, bin_directory, runner)
-        problem = HALF_REWOUND if files.half_rewound(data_directory) else ""
+        control = pgdata.control(data_directory, bin_directory, runner)
+        problem = HALF_REWOUND if pgdata.half_rewound(data_directory) else ""
     except PghaError as unreadable:
         control, problem = None, unreadable.message
-    version = files.data_version(data_directory)
-    without = stopped(control, version, exists=files.has_data(data_directory))
+    version = pgdata.data_version(data_directory)
+    without = stopped(control, version, exists=pgdata.has_data(data_directory))
     seen: dict[str, Any] = {"altered": auto_conf.names(auto_conf.read(data_directory)), "room": room(data_directory)}
     seen |= {"stored": configured.stored(data_directory)}
     without |= {"problem": problem or without["problem"], **seen}
-    pid = files.postmaster_pid(data_directory)
+    pid = pgdata.postmaster_pid(data_directory)
     if pid is None:
-        holder = files.holder([Path(socket_directory), COMPILED], port)
+        holder = pgdata.holder([Path(socket_directory), COMPILED], port)
         return _with_wal({**without, "elsewhere": str(holder or "")}, data_directory, bin_directory, control, runner)
     place = {"host": socket_directory, "port": port, "owner": owner} | ({"user": owner} if owner else {})
     try:
         statements = [SERVER, REPLICAS, SLOTS, SETTINGS, PENDING, configured.CONFIGURED, UNARCHIVED]
         *answers, values, (unarchived,) = gateway.query(place, statements, LOOK_SECONDS)
     except PghaError as silent:
-        said = REPLAYS if files.replays(data_directory) else (silent.said or silent.message).strip()
+        said = REPLAYS if pgdata.replays(data_directory) else (silent.said or silent.message).strip()
         without |= {"running": True, "role": "not answering", "problem": said}
         return _with_wal(without, data_directory, bin_directory, control, runner)
     found = _with_wal(running(control, answers), data_directory, bin_directory, control, runner)
-    waits = found["restart_pending"] + files.outdated(pid)
+    waits = found["restart_pending"] + pgdata.outdated(pid)
     return {**found, **seen, **unarchived, "restart_pending": waits, "configured": values}
 
 

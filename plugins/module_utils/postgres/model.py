@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from functools import total_ordering
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
+from ..common.errors import ParseError
 
 
 @total_ordering

@@ -11,16 +11,8 @@ from __future__ import annotations
 import re
 import time
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
-    Backup,
-    Control,
-    Fork,
-    History,
-    Lsn,
-    Position,
-    State,
-)
+from ..common.errors import ParseError
+from .model import Backup, Control, Fork, History, Lsn, Position, State
 
 # How pg_controldata calls the settings that a standby has to have at least as high.
 _SETTINGS = {

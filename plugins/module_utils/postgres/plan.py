@@ -18,15 +18,8 @@ from __future__ import annotations
 import enum
 from dataclasses import dataclass
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
-    Backup,
-    Control,
-    History,
-    Lsn,
-    Position,
-    State,
-)
+from ..common.errors import PghaError
+from .model import Backup, Control, History, Lsn, Position, State
 
 # States of a data directory whose server was not taken down in order while it took writes.
 CRASHED_PRIMARY = frozenset({State.PRIMARY, State.CRASH_RECOVERY, State.STARTING, State.STOPPING})

@@ -18,8 +18,8 @@ from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import PoolerConsole
+from ..common.errors import PghaError
+from .gateway import PoolerConsole
 
 CONSOLE = "pgbouncer"
 WITHOUT = "without pausing it: -e '{\"pgha_poolers\": []}'"

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ..common.errors import PghaError
 
 CONNECTION = ("host", "port", "user", "sslmode", "sslrootcert")
 

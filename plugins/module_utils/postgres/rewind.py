@@ -21,21 +21,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TextIO
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, gateway, parse
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import conninfo, follow, sync, write_json
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
-    Control,
-    History,
-    Lsn,
-    Position,
-    State,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.place import mark_standby
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.session import copy_options
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard import permitted
+from ..common.errors import PghaError
+from ..common.runner import Completed, Runner, run
+from . import gateway, parse, pgdata
+from .clone import conninfo, follow, sync, write_json
+from .model import Control, History, Lsn, Position, State
+from .pgdata_swap import mark_standby
+from .plan import Source
+from .session import copy_options
+from .start_guard import permitted
 
 ALL_WAL = 2**31 - 1
 """For wal_keep_size, in megabytes: the greatest value there is."""
@@ -143,7 +137,7 @@ class Rewinder:
         An earlier copy may be the last trace of commits that somebody has accepted to lose: it goes when this one is
         there.
         """
-        kept = files.beside(self.data, f"diverged-{stamp}")
+        kept = pgdata.beside(self.data, f"diverged-{stamp}")
         kept.mkdir(mode=0o700)
         first = f"{fork.timeline:08X}{fork.lsn.file_name(control.segment_bytes)}"
         try:
@@ -176,7 +170,7 @@ class Rewinder:
         gateway.checkpoint(dict(self.login))
         kept = self.keep_diverged(control, fork, stamp)
         # Up to here the data are the old ones. To condemn them for what failed before would cost a clone.
-        journal = files.beside(self.data, "rewind.json")
+        journal = pgdata.beside(self.data, "rewind.json")
         write_json(journal, {"inode": self.data.stat().st_ino, "stamp": stamp})
         follow(self._argv(), self.login.get("password"), self.timeout, progress)
         progress.seek(0)
@@ -193,7 +187,7 @@ class Rewinder:
 
     def _check(self, past: History) -> None:
         """See that all the WAL is there which the next start has to replay before the data is consistent."""
-        control = files.control(self.data, self.binaries, self.runner)
+        control = pgdata.control(self.data, self.binaries, self.runner)
         label = self.data / "backup_label"
         if control is None or not label.exists():
             raise PghaError("pg_rewind left no backup label.", said=str(label))

@@ -16,29 +16,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, TextIO
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import auto_conf, files, gateway, wal_directory
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import (
-    CloneOptions,
-    claimed,
-    clone,
-    left_over,
-    links,
-    sweep,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Control
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.place import drop_older, mark_standby, put_in_place
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import (
-    CloneStep,
-    Decision,
-    Source,
-    Target,
-    clone_plan,
-    position_of,
-    refuse_source,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.request import CONNECTION, refuse
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rewind import IN_ORDER, Rewinder
+from ..common.errors import PghaError
+from . import auto_conf, gateway, pgdata, wal_directory
+from .clone import CloneOptions, claimed, clone, left_over, links, sweep
+from .model import Control
+from .pgdata_swap import drop_older, mark_standby, put_in_place
+from .plan import CloneStep, Decision, Source, Target, clone_plan, position_of, refuse_source
+from .request import CONNECTION, refuse
+from .rewind import IN_ORDER, Rewinder
 
 
 @dataclass(frozen=True)
@@ -84,7 +69,7 @@ class Job:
         """Look at both servers and decide."""
         source = gateway.source(self.login, self.given["catalog_user"], self.given["slot"])
         refuse_source(source, self.given["expected_system_identifier"])
-        target = replace(files.target(self.data, self.binaries), misled=self.misled)
+        target = replace(pgdata.target(self.data, self.binaries), misled=self.misled)
 
         def decide(found: Target) -> CloneStep:
             # Reading the primary's files takes a role for it.
@@ -172,7 +157,7 @@ class Job:
         try:
             done = self.rewinder.rewind(target.control, source.history, _stamp(), progress)
         except (PghaError, OSError) as failed:
-            if not files.half_rewound(self.data):
+            if not pgdata.half_rewound(self.data):
                 raise
             said = f"{failed} {getattr(failed, 'said', None) or ''}".strip()
             self.log(f"rewinding failed, cloning instead: {said}")
@@ -191,7 +176,7 @@ class Job:
                 return self.clone(source, progress)
             except (PghaError, OSError):
                 # For a copy that nobody has it would keep the primary's WAL until the disk there is full.
-                if made and not files.beside(self.data, "checked").exists():
+                if made and not pgdata.beside(self.data, "checked").exists():
                     with contextlib.suppress(PghaError):
                         gateway.drop_slot(self.login, slot)
                 raise
@@ -243,7 +228,7 @@ class Job:
                     result |= self.result(_after(due, result.get("rewind_failed", "")), source)
         if due.decision is not Decision.KEEP:
             raise PghaError(f"The data is in place and still could not follow: {due.reason}.")
-        files.beside(self.data, "rewind.json").unlink(missing_ok=True)
+        pgdata.beside(self.data, "rewind.json").unlink(missing_ok=True)
         if done & {Decision.CLONE, Decision.FINISH}:
             result["dropped"] = drop_older(self.data, max(self.given["keep"], 1), aside)
         return result | {"seconds": round(time.monotonic() - began, 1)}

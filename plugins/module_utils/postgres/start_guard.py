@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
+from . import pgdata
 
 PROGRAM = Path("/usr/local/sbin/pgha-start-permit")
 PERMIT = Path("/run/postgresql/start-permit.only-the-cluster-manager-starts-PostgreSQL.see-pgha-start-permit--help")
@@ -69,7 +69,7 @@ class StartGuard:
 
     def gaps(self) -> Iterator[Gap]:
         """Yield what is missing, in an order in which no reload of a running server fails."""
-        if files.postmaster_pid(self.data_directory) is not None and not self.permit.exists():
+        if pgdata.postmaster_pid(self.data_directory) is not None and not self.permit.exists():
             yield Gap("PostgreSQL runs without its start permit, and cannot reload its configuration", self._bind)
         guard, needs = self.config_directory / NAME, f"include_dir {_quoted(self.permit)}"
         if not _has_line(guard, needs):
@@ -89,10 +89,10 @@ class StartGuard:
 
     def is_open(self) -> bool:
         """Tell whether a stopped server has a permit: a start is under way, or was killed before it could end."""
-        return self.permit.exists() and not files.served(self.data_directory)
+        return self.permit.exists() and not pgdata.served(self.data_directory)
 
     def _bind(self) -> None:
         argv = [str(self.program), "bind"]
         done = self.runner(argv, timeout=20)
-        if done.rc != 0 and files.postmaster_pid(self.data_directory) is not None:
+        if done.rc != 0 and pgdata.postmaster_pid(self.data_directory) is not None:
             raise PghaError("The running PostgreSQL could not be given its start permit.", ran=argv, said=done.stderr)

@@ -16,8 +16,8 @@ import re
 import shutil
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.files import has_data
+from ..common.errors import PghaError
+from .pgdata import has_data
 
 STAGING = "pgha-clone"
 _OF_POSTGRESQL = re.compile(r"[0-9A-F]{8}([0-9A-F]{16})?(\..*)?|archive_status|summaries|RECOVERY[A-Z]+|xlogtemp\..*")

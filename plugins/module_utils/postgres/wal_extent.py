@@ -17,17 +17,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Runner, run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
-    Control,
-    Fork,
-    History,
-    Lsn,
-    Position,
-    State,
-)
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
+from . import pgdata
+from .model import Control, Fork, History, Lsn, Position, State
 
 WINDOWS = (2, 8, 32)
 """How many of the last segments are searched for a commit, one attempt after the other."""
@@ -86,7 +79,7 @@ class Extent:
 
 
 def _history(data_directory: Path, timeline: int) -> History | None:
-    return History(1) if timeline == 1 else files.history(data_directory, timeline)
+    return History(1) if timeline == 1 else pgdata.history(data_directory, timeline)
 
 
 def unsearched(data_directory: Path, timeline: int, end: Lsn, *, wrote: bool) -> Extent | None:

@@ -17,8 +17,8 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.written import same
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ..common.errors import PghaError
+from ..inventory.parsing import same
 
 # What a server has to be better by than the other one. What a track file says is added to the read instance's.
 BEACON, WATCH, WRITE, READ = 200, 100, 100, 1

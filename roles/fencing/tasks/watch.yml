@@ -6,7 +6,7 @@
     files:
       - path: "{{ __fencing_watch }}"
         mode: "0755"
-        content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/fencing/barred.py', rstrip=false) }}"
+        content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/daemons/scsi_watchdog.py', rstrip=false) }}"
       - path: /etc/systemd/system/pgha-disk-watch.service
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'pgha-disk-watch.service.j2') }}"

@@ -44,18 +44,18 @@ __stack_pacemaker_program_files:
   watch:
     - path: "{{ __stack_pacemaker_watch }}"
       mode: "0755"
-      content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/watch.py', rstrip=false) }}"
+      content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/postmaster_watch.py', rstrip=false) }}"
     - path: /etc/systemd/system/pgha-watch.service
       mode: "0644"
       content: "{{ lookup('ansible.builtin.template', 'pgha-watch.service.j2') }}"
   guard:
     - path: "{{ __stack_pacemaker_guard }}"
       mode: "0755"
-      content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/guard.py', rstrip=false) }}"
+      content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/promotion_guard.py', rstrip=false) }}"
     - path: /etc/systemd/system/pgha-guard.service
       mode: "0644"
       content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
-__stack_pacemaker_sources: "{{ role_path }}/../../plugins/module_utils/pacemaker"
+__stack_pacemaker_sources: "{{ role_path }}/../../plugins/module_utils/daemons"
 # As files/pgsql reads it. Not for a replicated disk, which may stand still until a lost server is proven off.
 __stack_pacemaker_pulse: "{{ '/run/resource-agents/pgha-disk-hangs' if __stack_pacemaker_input_stack == 'pacemaker' else '' }}"
 __stack_pacemaker_guard_socket: /run/pgha-guard/ask
@@ -76,7 +76,7 @@ __stack_pacemaker_ask: >-
 __stack_pacemaker_before_stop: >-
   /usr/sbin/runuser -u postgres -- {{ __stack_pacemaker_psql }} -q -h /var/run/postgresql -p {{ postgresql_port | default(5432) }} -d postgres
   -c CHECKPOINT -c CHECKPOINT
-# Ends the readers that keep a standby from replaying the rest of the log, as in plugins/module_utils/postgres/handover.py.
+# Ends the readers that keep a standby from replaying the rest of the log, as in plugins/module_utils/postgres/switchover.py.
 __stack_pacemaker_way: >-
   SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
   WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()

@@ -14,8 +14,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.names import INVENTORY, OPTIONS
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.config_files import check_config_files
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.unknown_variables import INVENTORY, OPTIONS
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import VARIABLES
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 

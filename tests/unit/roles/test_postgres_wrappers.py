@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, shutdown
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, shutdown
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
@@ -71,7 +71,7 @@ def test_the_monitor_has_its_own_settings_and_a_frozen_client_does_not_hold_up_t
     wait_until(lambda: server.sql(streams) == "streaming", 30, "it streams")
     client.send_signal(signal.SIGSTOP)
     server.must(pg_ctl, "-W", "-D", server.data, "stop", "-m", "fast")
-    wait_until(lambda: files.postmaster_pid(server.data) is None, 10, "PostgreSQL has stopped")
+    wait_until(lambda: pgdata.postmaster_pid(server.data) is None, 10, "PostgreSQL has stopped")
 
 
 def test_the_user_s_restore_command_counts_and_our_settings_stay_out_of_the_server(

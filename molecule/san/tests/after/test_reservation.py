@@ -6,7 +6,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.barred import Registrations, read_argv, registrations
+from ansible_collections.pgha.cluster.plugins.module_utils.daemons.scsi_watchdog import (
+    Registrations,
+    read_argv,
+    registrations,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import reservation_key
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.san import NETWORK
 from ansible_collections.pgha.cluster.tests.support import faults

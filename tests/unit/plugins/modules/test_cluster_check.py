@@ -10,7 +10,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.pgha.cluster.plugins.modules import cluster_check
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.cluster.test_check import good
+from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
 
 
 def test_a_good_inventory_is_announced() -> None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.parse import parse_generations, parse_proc
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.parse import parse_generations, parse_proc
 from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.model import label_of
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import label_of
 from ansible_collections.pgha.cluster.plugins.modules import drbd_device
 from ansible_collections.pgha.cluster.tests.support.drbd import MIB, FileDisk, Server
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd import state
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.gateway import Gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import state
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.gateway import Gateway
 from ansible_collections.pgha.cluster.tests.support.drbd import Server
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.shared_disk.model import FileSystem, Look
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import FileSystem, Look
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 
 

@@ -12,8 +12,8 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.drbd.claim import _bar
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import canonical
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import _bar
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from jinja2 import Environment
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.failover import is_current
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import is_current
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan_node import REBOOT, Wanted, make_plan
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 

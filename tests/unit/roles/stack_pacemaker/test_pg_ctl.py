@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import handover
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import switchover
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from jinja2 import Template
@@ -51,7 +51,7 @@ def place(stack: str, tmp_path: Path) -> list[str]:
         "__stack_pacemaker_nobody": NOBODY.rstrip(),
         "__stack_pacemaker_complete": str(tmp_path / "complete"),
         "__stack_pacemaker_ask": str(tmp_path / "ask"),
-        "__stack_pacemaker_way": handover.WAY,
+        "__stack_pacemaker_way": switchover.WAY,
         "__stack_pacemaker_guard": str(tmp_path / "guard"),
         "__stack_pacemaker_guard_socket": str(tmp_path / "ask"),
     }
@@ -165,14 +165,14 @@ def test_readers_in_the_way_are_ended_until_the_promotion_is_over(handed_on: lis
     asked = tmp_path / "asked"
     (tmp_path / "pg_ctl").write_text(f'#!/bin/sh\nuntil [ -s "{asked}" ]; do sleep 0.01; done\n')
     subprocess.run([*handed_on, *PROMOTE], stdout=subprocess.PIPE, check=True)
-    assert asked.read_text().startswith(handover.WAY)
+    assert asked.read_text().startswith(switchover.WAY)
     left = ["pgrep", "-f", handed_on[1]]
     wait_until(lambda: subprocess.run(left, capture_output=True, check=False).returncode == 1, 60, "nothing is left")
 
 
 def test_both_who_promote_end_the_same_readers() -> None:
     variables = yaml.safe_load((PROJECT / "roles/stack_pacemaker/vars/main.yml").read_text("utf-8"))
-    assert variables["__stack_pacemaker_way"].split() == handover.WAY.split()
+    assert variables["__stack_pacemaker_way"].split() == switchover.WAY.split()
 
 
 def test_what_cannot_be_kept_is_not_kept_wrongly(handed_on: list[str], tmp_path: Path) -> None:

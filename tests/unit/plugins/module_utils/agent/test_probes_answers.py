@@ -8,9 +8,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.greeting import Answer
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Arbiter
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.probes import (
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Arbiter
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import Answer
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.probes import (
     answered,
     arbiter_of_relay,
     arbiter_of_vrrp,

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.decide import decide
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import (
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.decide import decide
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     Arbiter,
     Decision,

@@ -15,9 +15,9 @@ from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import decide as rules
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import engine as engines
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.model import Fenced, Observation, Record, Role
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core import decide as rules
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core import engine as engines
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Fenced, Observation, Record, Role
 from ansible_collections.pgha.cluster.tests.support.histories import play
 from ansible_collections.pgha.cluster.tests.support.simulated import LINKS, BrokenPromiseError
 from ansible_collections.pgha.cluster.tests.support.simulation import World

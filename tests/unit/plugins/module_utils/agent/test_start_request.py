@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.test_server import HERE, Played
+from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.actions.test_postgres import HERE, Played
 
 
 @pytest.mark.parametrize("rc", [0, 1])

@@ -12,13 +12,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import hand
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.fence_look import look
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.fence_view import Cluster
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import privileged_helper
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import fingerprint
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fence_probe import look
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import Cluster
 from ansible_collections.pgha.cluster.tests.support.hypervisor import OFF, ON, SUSPENDED, Hypervisor, serving
 
 pytestmark = pytest.mark.skipif(not Path("/usr/sbin/fence_pve").exists(), reason="needs the package fence-agents")
@@ -29,7 +29,7 @@ PAIR = Cluster(NODES, NODES, NODES, NONE, NONE, {}, {}, None, frozenset({"n2"}))
 
 @pytest.fixture
 def hypervisor(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Hypervisor]:
-    monkeypatch.setattr(hand, "MARKERS", tmp_path)
+    monkeypatch.setattr(privileged_helper, "MARKERS", tmp_path)
     monkeypatch.setenv("no_proxy", "127.0.0.1")
     # A VM that is not ours has the node's name.
     with serving(Hypervisor({"101": ON, "102": ON, "n1": ON})) as running:
@@ -44,7 +44,7 @@ def device(hypervisor: Hypervisor, agent: str = "fence_vmware_rest", **changed: 
 
 
 def fence(one: dict[str, Any], action: str) -> None:
-    hand.fence(hand.plugs_of([one], "n1"), action)
+    privileged_helper.fence(privileged_helper.plugs_of([one], "n1"), action)
 
 
 def reboot_as_pacemaker(one: dict[str, Any], host_argument: str = "port") -> None:

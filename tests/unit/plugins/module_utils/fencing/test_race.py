@@ -11,7 +11,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
-from ansible_collections.pgha.cluster.plugins.module_utils.agent import config, info, report
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import facts, report
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import config
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds
@@ -56,7 +57,7 @@ def test_an_invalid_duration_is_refused_by_name(value: object) -> None:
 )
 def test_pgha_agent_reports_its_delay_only_where_a_race_is_possible(changed: dict[str, Any], seconds: int) -> None:
     told = report.of_cluster(config.config_of(settings(timing={"head_start": 15}, **changed)))
-    assert milliseconds(info.view_of(STATUS | told)["properties"]["priority-fencing-delay"], -1) == seconds * 1000
+    assert milliseconds(facts.view_of(STATUS | told)["properties"]["priority-fencing-delay"], -1) == seconds * 1000
 
 
 def test_both_cib_templates_have_the_delay_of_the_devices(tmp_path: Path) -> None:

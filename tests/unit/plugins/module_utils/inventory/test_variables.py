@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.pgha.cluster.plugins.filter.variables import normalise
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.check_stack import STACKS, STORAGES
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import spellings
+from ansible_collections.pgha.cluster.plugins.module_utils.common import spellings
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.stack_rules import STACKS, STORAGES
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import VARIABLES, canonical
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import canonical_settings
 from hypothesis import given

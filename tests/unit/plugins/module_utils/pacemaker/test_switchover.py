@@ -16,8 +16,8 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import handover, switchover
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import switchover, switchover_steps
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
 from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import FakePacemaker, fixture
 
@@ -85,9 +85,9 @@ def terms(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Terms:
     # What these tests let pass. What must come in time keeps its own limit: a machine may be busy.
     for name in ("PROMOTED_SECONDS", "RELEASE_SECONDS"):
         monkeypatch.setattr(switchover, name, 0.2)
-    monkeypatch.setattr(handover.Window, "is_open", lambda _window: True)
-    monkeypatch.setattr(handover.Window, "has_begun", lambda _window, _before: True)
-    (tmp_path / handover.LOCK).touch()
+    monkeypatch.setattr(switchover_steps.Window, "is_open", lambda _window: True)
+    monkeypatch.setattr(switchover_steps.Window, "has_begun", lambda _window, _before: True)
+    (tmp_path / switchover_steps.LOCK).touch()
     return switchover.Terms(
         primary="pm-t1",
         standby="pm-t2",
@@ -96,7 +96,7 @@ def terms(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Terms:
         bin_directory=Path("/bin"),
         state_directory=tmp_path,
         resource="postgresql",
-        addresses=(handover.Address("write-address", "10.0.0.100", 24),),
+        addresses=(switchover_steps.Address("write-address", "10.0.0.100", 24),),
         slots=("pgha_n1",),
         rest=60,
         timeout=60,
@@ -122,14 +122,14 @@ def test_a_primary_whose_standby_dies_goes_on_only_if_that_one_was_never_promote
     local = Session({"FROM (VALUES (%s))": lambda: STANDING, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
     pids = [4711]
-    monkeypatch.setattr(files, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
+    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
     signals: list[int] = []
     monkeypatch.setattr("os.kill", lambda pid, _sign: signals.append(pid))
     cluster = Cluster(record)
     with pytest.raises(PghaError, match="until pm-t2 was promoted"):
         switchover.give(terms, cluster)
     assert signals == [4711]
-    assert (terms.state_directory / handover.LOCK).exists() is guarded
+    assert (terms.state_directory / switchover_steps.LOCK).exists() is guarded
     assert cluster.ran("crm_resource"), "the cluster was not told to look anew"
 
 
@@ -145,15 +145,15 @@ def test_addresses_do_not_wait_for_an_archiver_and_the_guard_does(
 
     def pid(_directory: Path) -> int | None:
         given_up = any(argv[:3] == ["ip", "address", "delete"] for argv in cluster.calls)
-        seen.append((given_up, (terms.state_directory / handover.LOCK).exists()))
+        seen.append((given_up, (terms.state_directory / switchover_steps.LOCK).exists()))
         return 4711 if len(seen) < 4 else None
 
-    monkeypatch.setattr(files, "postmaster_pid", pid)
+    monkeypatch.setattr(pgdata, "postmaster_pid", pid)
     monkeypatch.setattr("os.kill", lambda *_given: None)
-    monkeypatch.setattr(handover.Window, "is_open", lambda _window: False)
+    monkeypatch.setattr(switchover_steps.Window, "is_open", lambda _window: False)
     phases = switchover.give(terms, cluster)
     assert seen == [(False, True), (True, True), (True, True), (True, True)]
-    assert not (terms.state_directory / handover.LOCK).exists()
+    assert not (terms.state_directory / switchover_steps.LOCK).exists()
     assert list(phases) == ["checkpoint", "rest", "handover", "addresses", "end"]
 
 
@@ -212,7 +212,7 @@ def test_the_old_primary_is_recorded_as_left_behind_before_the_new_one_is_promot
     cluster = Cluster("LATEST")
     cluster.printed = SHUTDOWN
     recorded: list[str] = []
-    monkeypatch.setattr(handover, "acting_as", lambda _user: nullcontext())
+    monkeypatch.setattr(switchover_steps, "acting_as", lambda _user: nullcontext())
 
     def promote() -> Any:
         recorded.append(cluster.record("pm-t1"))
@@ -224,7 +224,7 @@ def test_the_old_primary_is_recorded_as_left_behind_before_the_new_one_is_promot
     assert recorded == ["DISCONNECT"]
     assert cluster.record("pm-t2") == "LATEST"
     assert list(phases) == ["stop", "promotion", "addresses"]
-    assert (terms.state_directory / handover.LOCK).exists()
+    assert (terms.state_directory / switchover_steps.LOCK).exists()
 
 
 def pooled(terms: switchover.Terms, said: list[str]) -> switchover.Terms:
@@ -261,7 +261,7 @@ def test_the_old_primary_lets_pools_go_on_when_the_new_one_dies(
     local = Session({"FROM (VALUES (%s))": lambda: STANDING, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
     pids = [4711]
-    monkeypatch.setattr(files, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
+    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
     monkeypatch.setattr("os.kill", lambda *_given: None)
     with pytest.raises(PghaError, match="until pm-t2 was promoted"):
         switchover.give(pooled(terms, said), Cluster("LATEST"))
@@ -277,7 +277,7 @@ def test_the_standby_lets_pools_go_on_whether_it_took_over_or_not(
         monkeypatch.setattr(switchover, "PROOF_SECONDS", 0.2)
     cluster = Cluster("LATEST")
     cluster.printed = printed
-    monkeypatch.setattr(handover, "acting_as", lambda _user: nullcontext())
+    monkeypatch.setattr(switchover_steps, "acting_as", lambda _user: nullcontext())
     promoted = iter([True, *[False] * 9])
     local = Session({**watching(streams=3), "pg_promote": lambda: (True,), "in_recovery": lambda: (next(promoted),)})
     meet(monkeypatch, local, Session({}))
@@ -288,7 +288,7 @@ def test_the_standby_lets_pools_go_on_whether_it_took_over_or_not(
 
 def test_a_stream_that_is_away_is_no_stop(terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch) -> None:
     """The primary is at its first checkpoint, which may take minutes. Recorded as left behind, it would be demoted."""
-    monkeypatch.setattr(handover.Window, "has_begun", lambda _window, _before: False)
+    monkeypatch.setattr(switchover_steps.Window, "has_begun", lambda _window, _before: False)
     meet(monkeypatch, Session({"application_name": lambda: (True,)}), Session({}, ended=True))
     taker = "ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover.Taker"
     for name in ("giver_is_there", "stream_has_ended"):

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import handover, switchover
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import APPLICATION, INFORMED
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import switchover, switchover_steps
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import APPLICATION, INFORMED
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.pacemaker.test_switchover import (
     SHUTDOWN,
     STANDING,
@@ -60,9 +60,9 @@ def test_the_old_primary_says_whether_its_own_server_has_the_record(
     local = Session({"FROM (VALUES (%s))": lambda: STANDING, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Peer({}))
     pids = [4711]
-    monkeypatch.setattr(files, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
+    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
     monkeypatch.setattr("os.kill", lambda *_given: None)
-    monkeypatch.setattr(handover.Window, "is_open", lambda _window: False)
+    monkeypatch.setattr(switchover_steps.Window, "is_open", lambda _window: False)
     switchover.give(terms, Cluster(record))
     assert told == 2 * [APPLICATION if record == "LATEST" else INFORMED]
 

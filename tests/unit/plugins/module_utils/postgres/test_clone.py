@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import clone as cloning
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import place as placing
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata_swap as placing
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import (
     CloneOptions,
     argv,
@@ -25,8 +25,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import
     links,
     sweep,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.files import beside, in_service, record
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.place import drop_older, put_in_place
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata import beside, in_service, record
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata_swap import drop_older, put_in_place
 
 OPTIONS = CloneOptions(
     connection={"host": "10.0.1.100", "user": "pgha_replication", "sslmode": "verify-ca"},

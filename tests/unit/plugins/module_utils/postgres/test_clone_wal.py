@@ -22,7 +22,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import
     clone,
     receiving,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.files import beside
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata import beside
 
 OPTIONS = CloneOptions({"host": "10.0.1.100"}, "pgha_n2", "fast", 0, {}, 30, "hush")
 FILE = "0000000100000000000000"

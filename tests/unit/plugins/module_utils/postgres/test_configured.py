@@ -9,11 +9,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.model import Expected, Report, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.setting_findings import judge_settings
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.settings import refuse_too_few
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_settings import refuse_too_few
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import configured, info
+from ansible_collections.pgha.cluster.plugins.module_utils.status.settings import judge_settings
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 
 

@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, gateway, info, parse
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, info, parse, pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import HALF_REWOUND, REPLAYS
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 
@@ -125,7 +125,7 @@ def test_a_server_that_does_not_answer_is_no_stopped_one(tmp_path: Path, monkeyp
     def silent(*_: object) -> None:
         raise PghaError("PostgreSQL does not answer.", said="no answer within 5 seconds")
 
-    monkeypatch.setattr(files, "postmaster_pid", lambda _: 1)
+    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _: 1)
     monkeypatch.setattr(gateway, "query", silent)
     found = observed(tmp_path)
     (tmp_path / "main/postmaster.pid").write_text("1\n/d\n1\n5432\n/run\n*\n  1 2\nready   \n")
@@ -146,13 +146,13 @@ def test_programs_that_were_updated_under_a_running_server_wait_for_a_restart(
     for place in (program, update):
         shutil.copy2("/bin/sleep", place)
     with subprocess.Popen([program, "60"]) as server:
-        monkeypatch.setattr(files, "postmaster_pid", lambda _: server.pid)
+        monkeypatch.setattr(pgdata, "postmaster_pid", lambda _: server.pid)
         before = observed(tmp_path)["restart_pending"]
         update.replace(program)
         after = observed(tmp_path)["restart_pending"]
         server.kill()
     assert (before, after) == (["max_connections"], ["max_connections", "an update of its programs"])
-    assert not files.outdated(server.pid), "it has ended"
+    assert not pgdata.outdated(server.pid), "it has ended"
 
 
 def test_a_library_that_was_updated_counts_as_well(tmp_path: Path) -> None:
@@ -162,9 +162,9 @@ def test_a_library_that_was_updated_counts_as_well(tmp_path: Path) -> None:
         shutil.copy2(next(line.split()[-1] for line in lines if "libm.so" in line), place)
     with subprocess.Popen(["sleep", "60"], env={"LD_PRELOAD": str(library)}) as server:
         wait_until(lambda: str(library) in Path(f"/proc/{server.pid}/maps").read_text(), 10, "it is loaded")
-        before = files.outdated(server.pid)
+        before = pgdata.outdated(server.pid)
         update.replace(library)
-        after = files.outdated(server.pid)
+        after = pgdata.outdated(server.pid)
         server.kill()
     assert (before, after) == ([], ["an update of libraries that it uses"])
 

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, gateway, parse
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Control, Fork, History, Lsn, Position
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rewind import Rewinder
@@ -117,7 +117,7 @@ def script(binaries: Path, status: int, said: str = "rewind-dry-run.txt", copied
 
 
 def rewind(rewinder: Rewinder, control: Control = PARTED, stamp: str = "20260101T000000Z") -> dict[str, Any]:
-    with files.beside(rewinder.data, "progress").open("a+", encoding="utf-8") as progress:
+    with pgdata.beside(rewinder.data, "progress").open("a+", encoding="utf-8") as progress:
         return rewinder.rewind(control, PAST, stamp, progress)
 
 
@@ -200,7 +200,7 @@ def test_a_crashed_server_replays_its_wal_first_and_keeps_it(
 
 
 def test_the_wal_of_what_is_undone_is_kept(rewinder: Rewinder, asked: dict[str, Any]) -> None:
-    older = files.beside(rewinder.data, "diverged-20250101T000000Z")
+    older = pgdata.beside(rewinder.data, "diverged-20250101T000000Z")
     older.mkdir()
     kept = Path(rewind(rewinder)["diverged_wal"])
     assert asked["checkpoints"] == 1
@@ -214,7 +214,7 @@ def test_afterwards_it_is_a_standby_and_no_mark_is_left(rewinder: Rewinder, aske
     assert asked["checkpoints"] == 1
     assert (rewinder.data / "standby.signal").exists()
     assert not (rewinder.data / "backup_manifest").exists()
-    assert not files.half_rewound(rewinder.data)
+    assert not pgdata.half_rewound(rewinder.data)
 
 
 @pytest.mark.parametrize("failing", ["recovery", "the primary", "the copy"])
@@ -224,7 +224,7 @@ def test_what_fails_before_pg_rewind_leaves_data_that_can_still_be_rewound(
     def fail(*_: object) -> None:
         raise OSError(28, "No space left on device")
 
-    older = files.beside(rewinder.data, "diverged-20250101T000000Z")
+    older = pgdata.beside(rewinder.data, "diverged-20250101T000000Z")
     older.mkdir()
     signal = rewinder.data / "standby.signal"
     signal.touch()
@@ -236,7 +236,7 @@ def test_what_fails_before_pg_rewind_leaves_data_that_can_still_be_rewound(
         elif failing == "the copy":
             patch.setattr("shutil.copyfile", fail)
         rewind(rewinder)
-    assert not files.half_rewound(rewinder.data)
+    assert not pgdata.half_rewound(rewinder.data)
     assert list(rewinder.data.parent.glob("*.pgha-diverged-*")) == [older], "the disk may be full of the new one"
     assert signal.exists(), "without it, who starts it by hand gets a second primary"
     tools.recovery = Completed(0, "", "")
@@ -256,7 +256,7 @@ def test_a_rewind_that_fails_leaves_its_mark(rewinder: Rewinder, asked: dict[str
     with pytest.raises(PghaError):
         rewind(rewinder)
     assert asked["checkpoints"] == 1
-    assert files.half_rewound(rewinder.data)
+    assert pgdata.half_rewound(rewinder.data)
     rewinder.data.rename(rewinder.data.with_name("old"))
     rewinder.data.mkdir()
-    assert not files.half_rewound(rewinder.data), "it is about that directory and not about its name"
+    assert not pgdata.half_rewound(rewinder.data), "it is about that directory and not about its name"

@@ -115,7 +115,7 @@ PYTHON = {
     rf'(/ ?"?|\[")({CLIENTS})"(?!\), "--version"|\])|"({CLIENTS})", f?"-': (
         "postgres/clone.py",
         "postgres/rewind.py",
-        "common/deployed.py",
+        "common/deploy_record.py",
     ),
 }
 """What opens a session, and the files that may."""

@@ -17,10 +17,10 @@ import psycopg2
 import psycopg2.extensions
 import psycopg2.extras
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, shutdown
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, shutdown
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.handover import Giver, senders
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, State
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import Giver, senders
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 
@@ -99,7 +99,7 @@ def logs(server: LocalPostgres) -> str:
 
 
 def must_be_complete(primary: LocalPostgres, standby: LocalPostgres) -> None:
-    control = files.control(primary.data, primary.bin)
+    control = pgdata.control(primary.data, primary.bin)
     assert control is not None
     assert control.state is State.PRIMARY_STOPPED
     assert Lsn.parse(standby.sql("SELECT pg_last_wal_receive_lsn()")) > control.checkpoint_lsn, logs(primary)
@@ -123,7 +123,7 @@ def test_no_client_holds_the_shutdown_up(pair: tuple[LocalPostgres, LocalPostgre
         call = helper(primary, "--archiver-seconds=1", f"--seconds={SOON}")
         primary.must("pg_ctl", "stop", "-D", primary.data, "-m", "fast", "-W")
         primary.must(*call)
-        assert files.postmaster_pid(primary.data) is None
+        assert pgdata.postmaster_pid(primary.data) is None
     must_be_complete(primary, standby)
 
 
@@ -136,7 +136,7 @@ def test_nor_one_that_connects_meanwhile_and_says_nothing(pair: tuple[LocalPostg
         wait_until(lambda: "stopping" in (primary.data / "postmaster.pid").read_text(), 10, "it is stopping")
         silent.connect(f"{primary.directory}/.s.PGSQL.{primary.port}")
         primary.must(*call)
-        assert files.postmaster_pid(primary.data) is None
+        assert pgdata.postmaster_pid(primary.data) is None
     must_be_complete(primary, standby)
 
 
@@ -158,9 +158,9 @@ def test_a_standby_that_is_slow_is_waited_for(pair: tuple[LocalPostgres, LocalPo
     primary.must("/bin/sh", "-c", f"kill -STOP {receiver}")
     primary.must("pg_ctl", "stop", "-D", primary.data, "-m", "fast", "-W")
     primary.must(*call)
-    assert files.postmaster_pid(primary.data) is not None
+    assert pgdata.postmaster_pid(primary.data) is not None
     primary.must("/bin/sh", "-c", f"kill -CONT {receiver}")
-    wait_until(lambda: files.postmaster_pid(primary.data) is None, SOON, "PostgreSQL has stopped")
+    wait_until(lambda: pgdata.postmaster_pid(primary.data) is None, SOON, "PostgreSQL has stopped")
     must_be_complete(primary, standby)
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, place, standby
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, pgdata_swap, standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Fork, History, Lsn
 from ansible_collections.pgha.cluster.tests.support.fake_primary import (
     Primary,
@@ -104,7 +104,7 @@ def test_a_running_server_gets_its_slot_and_keeps_its_file(
     written = Path(given["data_directory"]) / "postgresql.auto.conf"
     written.write_text("primary_conninfo = 'host=10.0.1.11'\n")
     primary.slot_ready = False
-    monkeypatch.setattr(files, "served", lambda _data: True)
+    monkeypatch.setattr(pgdata, "served", lambda _data: True)
     assert work(given, connection_elsewhere=True)["decision"] == "prepare"
     assert primary.slot_ready
     assert written.read_text() == "primary_conninfo = 'host=10.0.1.11'\n", "the server itself writes it"
@@ -125,9 +125,9 @@ def test_an_interrupted_run_is_completed_without_a_second_copy(primary: Primary,
     first = work(given)
     assert primary.slot_ready
     # As it stands right after the exchange.
-    Path(first["moved_aside"]).rename(files.beside(data, "checked"))
-    journal = files.beside(data, "clone.json")
-    journal.write_text(json.dumps({**files.record(data), "in_place": False}))
+    Path(first["moved_aside"]).rename(pgdata.beside(data, "checked"))
+    journal = pgdata.beside(data, "clone.json")
+    journal.write_text(json.dumps({**pgdata.record(data), "in_place": False}))
     result = work(given)
     assert (result["decision"], result["moved_aside"]) == ("finish", first["moved_aside"])
     assert "copied_bytes" not in result
@@ -137,7 +137,7 @@ def test_an_interrupted_run_is_completed_without_a_second_copy(primary: Primary,
 def test_half_a_copy_goes_with_the_next_run_whatever_that_one_does(primary: Primary, given: dict[str, Any]) -> None:
     data = old_data(given)
     work(given)
-    half = files.beside(data, "clone")
+    half = pgdata.beside(data, "clone")
     half.mkdir()
     announced = work(given, check_mode=True)
     assert half.exists()
@@ -224,7 +224,7 @@ def test_a_server_that_was_started_meanwhile_keeps_its_data(
     """By a reboot, for example: it would go on in the directory that is moved aside."""
     data = old_data(given)
     with monkeypatch.context() as patch:
-        patch.setattr(place, "served", lambda _data: True)
+        patch.setattr(pgdata_swap, "served", lambda _data: True)
         with pytest.raises(PghaError, match="was started in"):
             work(given)
     assert (data / "global" / "pg_control").read_text() == "old\n"

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import files, gateway, parse
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Fork, History, Lsn
 from ansible_collections.pgha.cluster.tests.support.fake_primary import (
     FIXTURES,
@@ -129,7 +129,7 @@ def test_a_rewind_that_fails_is_followed_by_a_clone(parted: dict[str, Any], prim
     assert "pg_rewind" in result["rewind_failed"] or "copy failed" in result["rewind_failed"]
     assert (data / "global" / "pg_control").read_text() == "new\n"
     assert (Path(result["moved_aside"]) / "broken").exists()
-    assert not files.beside(data, "rewind.json").exists()
+    assert not pgdata.beside(data, "rewind.json").exists()
 
 
 def test_what_fails_before_anything_is_undone_ends_the_run_and_the_next_one_rewinds(

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import clone, files, place, wal_directory
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import clone, pgdata, pgdata_swap, wal_directory
 from ansible_collections.pgha.cluster.tests.support.local_postgres import OWNER, LocalPostgres, local_postgres
 
 
@@ -78,12 +78,12 @@ def put_in_place_with_cuts(data: Path, monkeypatch: pytest.MonkeyPatch) -> str:
 
     with monkeypatch.context() as patch:
         patch.setattr(Path, "rename", counted(Path.rename))
-        patch.setattr(place, "_exchange", counted(place._exchange))
+        patch.setattr(pgdata_swap, "_exchange", counted(pgdata_swap._exchange))
         for _run in range(100):
             left[0] = 1
             with contextlib.suppress(PowerCutError):
-                return place.put_in_place(data)
-            assert files.target(data, Path("/absent")).unfinished
+                return pgdata_swap.put_in_place(data)
+            assert pgdata.target(data, Path("/absent")).unfinished
     raise AssertionError("it makes no progress")
 
 
@@ -95,7 +95,7 @@ def test_the_wal_stays_on_its_disk(
     with laid_out(primary, layout) as (standby, wal):
         copy(primary, standby.data, wal if layout == "variable" else None)
         aside = Path(
-            put_in_place_with_cuts(standby.data, monkeypatch) if interrupted else place.put_in_place(standby.data)
+            put_in_place_with_cuts(standby.data, monkeypatch) if interrupted else pgdata_swap.put_in_place(standby.data)
         )
 
         assert (standby.data / "pg_wal").resolve() == wal
@@ -106,7 +106,7 @@ def test_the_wal_stays_on_its_disk(
         assert (aside / "marker").exists()
         assert (aside / "pg_wal" / "00000009.history").exists()
         assert not (aside / "pg_wal").is_symlink()
-        assert files.has_data(aside)
+        assert pgdata.has_data(aside)
 
         subprocess.run(["chown", "-R", f"{OWNER}:", standby.data, wal], check=True)
         standby.start()

@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.cluster.newest import copy_of, newest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_extent import Extent
+from ansible_collections.pgha.cluster.plugins.module_utils.status.newest import copy_of, newest
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 

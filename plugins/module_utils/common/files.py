@@ -1,0 +1,151 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Files and directories as they are wanted on this server: whether they are so, and making them so.
+
+A file gets its owner and its mode before its name: nobody reads a secret in between, and nobody finds half a file.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import grp
+import os
+import pwd
+import re
+import stat
+import tempfile
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from .errors import PghaError
+
+NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
+
+LINKS_REFUSED = Path("/etc")
+"""Below it postgres may own a directory, could let a name in it lead anywhere, and would be given what is there."""
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """A file, or a directory, as it is to be.
+
+    :ivar content: None for a directory.
+    :ivar force: a file that is there already is replaced when it has another content; else it is left alone.
+    """
+
+    path: Path
+    owner: str
+    group: str
+    mode: int
+    content: bytes | None
+    force: bool = True
+
+    @classmethod
+    def of(cls, given: Mapping[str, Any]) -> Wanted:
+        """Read one from a module's arguments.
+
+        :raises PghaError: something is not what it should be.
+        """
+        path = Path(given["path"])
+        if not path.is_absolute() or str(path) != given["path"]:
+            raise PghaError(f"{path}: path has to be an absolute one, without anything superfluous.")
+        if not re.fullmatch(r"[0-7]{4}", given["mode"]):
+            raise PghaError(f"{path}: mode has to be four octal digits in quotes, such as '0644'.")
+        for key in ("owner", "group"):
+            if not NAME.fullmatch(given[key]):
+                raise PghaError(f"{path}: {key} has to be a name.")
+        content = given["content"]
+        if (content is None) is (given["state"] == "file"):
+            raise PghaError(f"{path}: a file has content, and a directory has none.")
+        return cls(
+            path=path,
+            owner=given["owner"],
+            group=given["group"],
+            mode=int(given["mode"], 8),
+            content=None if content is None else content.encode(),
+            force=given["force"],
+        )
+
+    def _follows(self) -> bool:
+        """Tell whether a link to a directory is as good as one."""
+        return self.content is None and not self.path.is_relative_to(LINKS_REFUSED)
+
+    def attributes(self) -> str:
+        """Return its owner, group and mode as a person reads them."""
+        return f"{self.owner}:{self.group} {self.mode:04o}"
+
+    def is_so(self) -> bool:
+        """Tell whether there is nothing to do."""
+        try:
+            seen = self.path.stat() if self._follows() else self.path.lstat()
+        except FileNotFoundError:
+            return False
+        if self.content is None:
+            return stat.S_ISDIR(seen.st_mode) and attributes_of(seen) == self.attributes()
+        if not self.force:
+            return True
+        same = stat.S_ISREG(seen.st_mode) and attributes_of(seen) == self.attributes()
+        return same and self.path.read_bytes() == self.content
+
+    def make_so(self) -> None:
+        """Make it so.
+
+        :raises PghaError: the server does not know the owner or the group.
+        """
+        try:
+            owner, group = pwd.getpwnam(self.owner).pw_uid, grp.getgrnam(self.group).gr_gid
+        except KeyError as unknown:
+            raise PghaError(f"{self.path} cannot get its owner.", said=str(unknown.args[0])) from unknown
+        if self.content is not None:
+            write(self.path, self.content, (owner, group, self.mode))
+            return
+        if not self.path.parent.exists():
+            # Whoever is to use the one has to come to it, whatever the umask is.
+            replace(self, path=self.path.parent).make_so()
+        if not self.path.is_dir():
+            self.path.mkdir(mode=0o700)
+        handle = os.open(self.path, os.O_DIRECTORY | (0 if self._follows() else os.O_NOFOLLOW))
+        try:
+            os.fchown(handle, owner, group)
+            os.fchmod(handle, self.mode)
+        finally:
+            os.close(handle)
+
+
+def attributes_of(seen: os.stat_result) -> str:
+    """Return an owner, a group and a mode as a person reads them; numbers where they have no names."""
+    try:
+        owner = pwd.getpwuid(seen.st_uid).pw_name
+    except KeyError:
+        owner = str(seen.st_uid)
+    try:
+        group = grp.getgrgid(seen.st_gid).gr_name
+    except KeyError:
+        group = str(seen.st_gid)
+    return f"{owner}:{group} {stat.S_IMODE(seen.st_mode):04o}"
+
+
+def write(path: Path, content: bytes, attributes: tuple[int, int, int]) -> None:
+    """Replace a file, or a link of its name, as a whole.
+
+    :param attributes: its user, its group and its mode.
+    """
+    # mkstemp's file is readable by its owner alone from its first moment.
+    handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
+    beside = Path(name)
+    try:
+        with os.fdopen(handle, "wb") as file:
+            file.write(content)
+            file.flush()
+            os.fchown(handle, *attributes[:2])
+            os.fchmod(handle, attributes[2])
+            # A power cut within half a minute would leave the new name without its content.
+            os.fsync(handle)
+        beside.replace(path)
+    except BaseException:
+        beside.unlink(missing_ok=True)
+        raise

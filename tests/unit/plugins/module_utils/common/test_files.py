@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is as it is wanted, what is made so, and what cannot be meant."""
+
+from __future__ import annotations
+
+import grp
+import os
+import pwd
+import stat
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common import files
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.files import Wanted, write
+
+FILE = {
+    "path": "/etc/x/y.conf", "content": "one\n", "state": "file", "force": True,
+    "owner": pwd.getpwuid(os.getuid()).pw_name, "group": grp.getgrgid(os.getgid()).gr_name, "mode": "0640",
+}  # fmt: skip
+DIRECTORY = {**FILE, "path": "/etc/x", "content": None, "state": "directory", "mode": "0750"}
+
+
+@pytest.fixture(name="there")
+def _there(tmp_path: Path) -> Path:
+    """A file that is as it is wanted."""
+    path = tmp_path / "y.conf"
+    path.write_text("one\n")
+    path.chmod(0o640)
+    return path
+
+
+def wanted(path: Path, **other: Any) -> Wanted:
+    """Return the file of that path as it is wanted."""
+    return Wanted.of({**FILE, "path": str(path), **other})
+
+
+def test_a_file_is_left_alone_only_when_all_of_it_is_as_it_should_be(there: Path) -> None:
+    assert wanted(there).is_so()
+    assert not wanted(there, content="two\n").is_so()
+    assert not wanted(there, mode="0644").is_so()
+    assert not wanted(there, owner="nobody-known").is_so()
+    assert not wanted(there, group="nobody-known").is_so()
+    assert not wanted(there.with_name("z.conf")).is_so()
+    link = there.with_name("link")
+    link.symlink_to(there)
+    assert not wanted(link).is_so()
+
+
+def test_a_file_that_is_only_placed_where_none_is_stays_as_it_is(there: Path) -> None:
+    assert wanted(there, force=False, content="two\n", mode="0600").is_so()
+    assert not wanted(there.with_name("z.conf"), force=False).is_so()
+
+
+def test_a_directory_is_made_with_what_leads_to_it(tmp_path: Path) -> None:
+    one = Wanted.of({**DIRECTORY, "path": str(tmp_path / "a" / "b")})
+    assert not one.is_so()
+    before = os.umask(0o077)
+    try:
+        one.make_so()
+    finally:
+        os.umask(before)
+    assert one.is_so()
+    assert [stat.S_IMODE(made.stat().st_mode) for made in (one.path, one.path.parent)] == [0o750, 0o750]
+    one.path.chmod(0o700)
+    assert not one.is_so()
+
+
+def test_a_link_to_a_directory_is_followed_only_where_nobody_else_can_place_one(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    elsewhere = tmp_path / "elsewhere"
+    elsewhere.mkdir(mode=0o700)
+    link = tmp_path / "link"
+    link.symlink_to(elsewhere)
+    one = Wanted.of({**DIRECTORY, "path": str(link)})
+    monkeypatch.setattr(files, "LINKS_REFUSED", tmp_path)
+    assert not one.is_so()
+    with pytest.raises(OSError, match="link"):
+        one.make_so()
+    assert stat.S_IMODE(elsewhere.stat().st_mode) == 0o700
+    monkeypatch.undo()
+    one.make_so()
+    assert one.is_so()
+    assert stat.S_IMODE(elsewhere.stat().st_mode) == 0o750
+
+
+def test_a_file_has_its_owner_and_its_mode_before_its_name(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    seen: list[tuple[str, int, str]] = []
+    rename = Path.replace
+
+    def look(beside: Path, place: Path) -> None:
+        seen.append((place.read_text(), stat.S_IMODE(beside.stat().st_mode), beside.read_text()))
+        rename(beside, place)
+
+    monkeypatch.setattr(Path, "replace", look)
+    wanted(there, content="two\n", mode="0600").make_so()
+    assert seen == [("one\n", 0o600, "two\n")]
+    assert there.read_text() == "two\n"
+
+
+def test_a_file_is_on_the_disk_before_it_has_its_name(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    before = there.read_bytes()
+    seen = []
+    monkeypatch.setattr(os, "fsync", lambda _handle: seen.append(there.read_bytes()))
+    write(there, b"new", (os.getuid(), os.getgid(), 0o600))
+    assert (seen, there.read_bytes()) == ([before], b"new")
+
+
+def test_a_link_is_replaced_and_what_it_leads_to_is_not_touched(there: Path) -> None:
+    link = there.with_name("link")
+    link.symlink_to(there)
+    wanted(link, content="two\n").make_so()
+    assert (link.is_symlink(), link.read_text(), there.read_text()) == (False, "two\n", "one\n")
+
+
+def test_what_breaks_off_leaves_nothing_behind(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def refuse(beside: Path, place: Path) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(Path, "replace", refuse)
+    with pytest.raises(KeyboardInterrupt):
+        write(there, b"two\n", (os.getuid(), os.getgid(), 0o600))
+    assert [one.name for one in there.parent.iterdir()] == ["y.conf"]
+    assert there.read_text() == "one\n"
+
+
+def test_an_owner_that_the_server_does_not_know_is_named(there: Path) -> None:
+    with pytest.raises(PghaError, match="cannot get its owner") as refused:
+        wanted(there, owner="nobody-known").make_so()
+    assert "nobody-known" in str(refused.value.said)
+
+
+@pytest.mark.parametrize(
+    ("given", "says"),
+    [
+        ({**FILE, "path": "y.conf"}, "path has to be an absolute one"),
+        ({**FILE, "path": "/etc//x"}, "path has to be an absolute one"),
+        ({**FILE, "path": "/etc/x/"}, "path has to be an absolute one"),
+        ({**FILE, "state": "directory"}, "a directory has none"),
+        ({**FILE, "content": None}, "a file has content"),
+        ({**FILE, "mode": "420"}, "four octal digits"),
+        ({**FILE, "mode": "u+x"}, "four octal digits"),
+        ({**FILE, "owner": "26"}, "owner has to be a name"),
+        ({**FILE, "group": ""}, "group has to be a name"),
+    ],
+)
+def test_what_cannot_be_meant_is_refused(given: dict[str, Any], says: str) -> None:
+    with pytest.raises(PghaError, match=says):
+        Wanted.of(given)

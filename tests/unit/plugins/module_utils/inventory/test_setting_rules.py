@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Settings of PostgreSQL that the cluster depends on are refused, and what to use in their place is named."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.setting_rules import settings
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import servers_of
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems
+from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
+
+
+def said(wanted: Any, agent: bool = False) -> list[str]:
+    """Return what is said of two servers with these settings."""
+    hostvars = {name: {"pgha_postgresql_settings": wanted} for name in ("n1", "n2")}
+    return [str(one) for one in settings(servers_of(hostvars, ["n1", "n2"], []), agent)]
+
+
+@pytest.mark.parametrize(
+    ("wanted", "words"),
+    [
+        ({"port": 5433}, "port = 5433 is refused: set postgresql_port"),
+        ({"Port": 5432}, "set postgresql_port"),
+        ({"data_directory": "/srv/pg"}, "set postgresql_data_directory"),
+        ({"hba_file": "/etc/hba"}, "set postgresql_hba"),
+        ({"ssl": False}, "ssl = False is refused: the standby follows over TLS"),
+        ({"ssl": "off"}, "over TLS"),
+        ({"ssl_cert_file": "/etc/ssl/mine.crt"}, "the cluster's own authority"),
+        ({"hot_standby": False}, "hot_standby"),
+        ({"wal_level": "minimal"}, "wal_level = minimal"),
+        ({"listen_addresses": "localhost"}, "pgha_client_networks"),
+        ({"unix_socket_directories": "/tmp"}, "name /var/run/postgresql, too"),
+        ({"password_encryption": "md5"}, "scram-sha-256"),
+        ({"synchronous_standby_names": "*"}, "set pgha_replication_mode"),
+        ({"primary_conninfo": "host=n1"}, "leave it out"),
+    ],
+)
+def test_what_the_cluster_depends_on_is_refused_once(wanted: dict[str, Any], words: str) -> None:
+    (problem,) = said(wanted)
+    assert problem.startswith("pgha_postgresql_settings: ")
+    assert words in problem
+
+
+@pytest.mark.parametrize(
+    "wanted",
+    [
+        {},
+        None,
+        ["port"],
+        {"work_mem": "5MB", "max_connections": 300, "archive_command": "pgbackrest archive-push %p"},
+        {"ssl": True, "hot_standby": "on", "wal_level": "logical", "listen_addresses": "*"},
+        {"unix_socket_directories": "/var/run/postgresql, /tmp"},
+    ],
+)
+def test_everything_else_is_the_operators(wanted: Any) -> None:
+    assert said(wanted) == []
+
+
+def test_who_is_who_on_the_socket_is_the_agents_where_there_is_one() -> None:
+    wanted = {"ident_file": "/etc/postgresql/mine.conf"}
+    assert said(wanted) == []
+    assert "set postgresql_socket_users" in said(wanted, agent=True)[0]
+
+
+def test_the_whole_check_refuses_them() -> None:
+    servers, values = good()
+    servers[1]["settings"] = {"port": 5433}
+    assert len(problems(servers, values)) == 1

@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inventory check of the failure tolerance, and of the timeouts that an operator sets beside it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.timeout_rules import timing, timing_warnings
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import servers_of
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+
+PACEMAKER = {"stack": "pacemaker"}
+
+
+def nodes(count: int = 2, **variables: Any) -> list[dict[str, Any]]:
+    names = [f"n{number}" for number in range(count)]
+    return servers_of({**dict.fromkeys(names, variables), "v1": {}}, names, ["v1"])
+
+
+def said(count: int = 2, **variables: Any) -> list[str]:
+    """Return what is said of servers with these variables, from wherever in the inventory they have them."""
+    return [str(one) for one in timing(nodes(count, **variables), PACEMAKER)]
+
+
+def timeout(value: Any) -> dict[str, Any]:
+    return {"pgha_postgresql_settings": {"wal_sender_timeout": value}}
+
+
+@pytest.mark.parametrize(
+    ("count", "values"),
+    [
+        (2, {}),
+        (3, {}),
+        (2, {"corosync_token_ms": 3700}),
+        (2, {"corosync_token_ms": 3000, "corosync_consensus_ms": 1000}),
+        (2, {"corosync_token_ms": 10_000, **timeout("12s")}),
+        (2, {"corosync_token_ms": 10_000, **timeout(0)}),
+        (3, {"corosync_token_ms": 1800}),
+        (2, {"corosync_token_ms": 5000}),
+        (3, {"corosync_token_ms": "30000"}),
+        (2, timeout("2.3s")),
+    ],
+)
+def test_what_is_found_first_is_taken(count: int, values: dict[str, Any]) -> None:
+    assert said(count, **values) == []
+
+
+@pytest.mark.parametrize(
+    ("count", "values", "words"),
+    [
+        (
+            2,
+            {"corosync_token_ms": 3800, **timeout("5s")},
+            "after 4.1 s, and wal_sender_timeout drops the standby after 5 s",
+        ),
+        (2, {"corosync_token_ms": 3000, "corosync_consensus_ms": 1001, **timeout("5s")}, "at least 5.001s"),
+        (3, {"corosync_token_ms": 1900, **timeout("5s")}, "after 4.18 s"),
+        (2, {**timeout("2s")}, "at least 2.3s"),
+        (2, {**timeout(2000)}, "drops the standby after 2 s"),
+        (2, {**timeout("soon")}, "'soon' is no time"),
+        (2, {**timeout(True)}, "True is no time"),
+        (2, {"corosync_token_ms": "1s"}, "'1s' is no number"),
+        (2, {"corosync_token_ms": True}, "True is no number"),
+        (2, {"corosync_consensus_ms": -1}, "-1 is no number"),
+        (2, {"failover_agent_timing": {"silent": "long"}}, "failover_agent_timing: silent: 'long' is no number"),
+    ],
+)
+def test_what_is_found_too_late_is_refused(count: int, values: dict[str, Any], words: str) -> None:
+    (problem,) = said(count, **values)
+    assert words in problem
+
+
+@pytest.mark.parametrize("name", ["token", "consensus", "token_coefficient"])
+def test_corosync_is_told_no_other_time_behind_this_check(name: str) -> None:
+    (problem,) = said(corosync_settings={"totem": {name: 6000}, "quorum": {"wait_for_all": 1}})
+    assert problem.startswith(f"corosync_settings: totem.{name} ")
+
+
+def test_one_server_that_differs_is_enough() -> None:
+    servers = servers_of({"n1": {}, "n2": {"corosync_token_ms": 6000, **timeout("5s")}}, ["n1", "n2"], [])
+    assert len(timing(servers, PACEMAKER)) == 1
+
+
+@pytest.mark.parametrize("stack", ["pacemaker", "keepalived", "vote", "drbd"])
+def test_a_tolerance_out_of_range_is_refused_by_name(stack: str) -> None:
+    (problem,) = timing(nodes(), {"stack": stack, "failure_tolerance_seconds": 61})
+    assert str(problem) == "pgha_failure_tolerance_seconds: 61 is not a number of seconds from 1 to 60"
+
+
+def test_an_explicit_value_that_shortens_the_tolerance_is_warned_of_once() -> None:
+    assert timing_warnings(nodes(), PACEMAKER) == []
+    (warning,) = timing_warnings(nodes(**timeout("7s")), PACEMAKER)
+    assert "token timeout is lowered to 4700 ms" in warning
+    (warning,) = timing_warnings(nodes(failover_agent_timing={"silent": 3}), {"stack": "vote"})
+    assert "lonely is 2.5 s and silent is 3 s" in warning
+
+
+@pytest.mark.parametrize("playbook", ["add_standby", "deploy", "reload", "rolling_restart"])
+def test_what_puts_such_a_setting_in_force_checks_it_first(playbook: str) -> None:
+    plays = yaml.safe_load((PROJECT / f"playbooks/{playbook}.yml").read_text("utf-8"))
+    assert plays[0]["ansible.builtin.import_playbook"] == "refuse.yml"

@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Servers that cannot have the disk of their cluster, as the discovery found them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_disks import refuse_without_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import FileSystem, Look, label_of
+
+BARE = {"installed": False, "module": {"loaded": "", "available": "8.4.11"}, "resource": None}
+CLOUD = {**BARE, "module": {"loaded": "", "available": ""}}
+LOOK = Look("/dev/mapper/a", "n1", seen=True, size=100)
+SEEN = LOOK.as_result()
+OWN = replace(LOOK, filesystem=FileSystem("u1", label_of("orders"), protected=True)).as_result()
+OTHER = replace(LOOK, filesystem=FileSystem("u2", label_of("bills"), protected=True)).as_result()
+UNSEEN = Look("/dev/mapper/a", "n2", seen=False, problem="/dev/mapper/a does not exist").as_result()
+
+
+def pair(one: dict[str, Any], other: dict[str, Any], *, known: bool = False) -> list[dict[str, Any]]:
+    attributes = {"pgha-data": "ready"} if known else {}
+    return [{"name": name, "disk": disk, "attributes": attributes} for name, disk in (("n1", one), ("n2", other))]
+
+
+@pytest.mark.parametrize(
+    ("found", "said"),
+    [
+        (pair({}, {}), ""),
+        (pair(BARE, BARE), ""),
+        (pair(BARE, CLOUD), "The kernel of n2 has no module drbd"),
+        # A new machine in the place of one that the cluster knew.
+        (pair(BARE, CLOUD, known=True), "The kernel of n2 has no module drbd"),
+        (pair(SEEN, SEEN), ""),
+        (pair(SEEN, UNSEEN), "n2 does not see the disk: /dev/mapper/a does not exist"),
+        # The status says so, and a deploy may be what mends it.
+        (pair(OWN, UNSEEN, known=True), ""),
+        # The cluster would mount whatever has the name.
+        (pair(OWN, SEEN, known=True), "does not lead to the disk of this cluster: n2 to /dev/mapper/a"),
+        (pair(OTHER, OWN, known=True), "does not lead to the disk of this cluster: n1"),
+        (
+            [{**one, "postgres": {"role": "primary"}} for one in pair(UNSEEN, OWN, known=True)],
+            "n1 to /dev/mapper/a does",
+        ),
+    ],
+)
+def test_who_cannot_have_the_disk(found: list[dict[str, Any]], said: str) -> None:
+    if not said:
+        refuse_without_disk(found, "orders")
+        return
+    with pytest.raises(PghaError) as refused:
+        refuse_without_disk(found, "orders")
+    told = refused.value.as_result()["msg"]
+    assert said in told
+    assert "Nothing was changed" in told

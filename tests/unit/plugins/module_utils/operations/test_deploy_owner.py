@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A disk knows its files by number: the user of the service has to have the same on both servers."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_disks import refuse_other_numbers
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_owner import numbers
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, switchover_verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.drbd import on_one_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.status.storage import judge_disks
+from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER, disk
+
+EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset({"n1", "n2"}), False, "play ")
+FIND = "find / -ignore_readdir_race -path /proc -prune -o"
+
+
+def knows(number: int | None, *others: int) -> dict[str, Any]:
+    """Say who has which number, as user and as group: postgres, and somebody else."""
+    table = {f"other{one}": one for one in others} | ({} if number is None else {"postgres": number})
+    return {"user": "postgres", "group": "postgres", "users": table, "groups": {**table, "staff": 50}}
+
+
+def pair(one: dict[str, Any], other: dict[str, Any], **more: Any) -> list[dict[str, Any]]:
+    return [{"name": name, "disk": {"owner": owner}, **more} for name, owner in (("n1", one), ("n2", other))]
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "number"),
+    [
+        (knows(107), knows(107), 107),
+        (knows(107), knows(None), 107),
+        (knows(None), knows(107), 107),
+        # New servers with a different past: the packages would take 101 here, and 102 there.
+        (knows(None, 100), knows(None, 100, 101), 102),
+    ],
+)
+def test_a_server_without_the_user_gets_the_number_of_the_other_one(
+    one: dict[str, Any], other: dict[str, Any], number: int
+) -> None:
+    assert refuse_other_numbers(pair(one, other), "n1") == {"uid": number, "gid": number}
+    assert numbers([other, one]) == numbers([one, other])
+
+
+@pytest.mark.parametrize("found", [[{"name": "n1"}, {"name": "n2", "disk": {}}], pair({}, {}), pair(knows(107), {})])
+def test_nothing_is_said_of_a_user_that_nobody_knows(found: list[dict[str, Any]]) -> None:
+    assert refuse_other_numbers(found, "n1") == {}
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "first", "mended", "change"),
+    [
+        (knows(107), knows(109), "n1", "n2", (109, 107)),
+        (knows(107), knows(109), "n2", "n1", (107, 109)),
+        # Somebody else has the number there: nobody but postgres is given another one.
+        (knows(107), knows(109, 107), "n1", "n1", (107, 109)),
+        (knows(107), knows(None, 107), "n1", "n1", (107, 100)),
+    ],
+)
+def test_a_new_cluster_is_refused_with_what_mends_it(
+    one: dict[str, Any], other: dict[str, Any], first: str, mended: str, change: tuple[int, int]
+) -> None:
+    old, new = change
+    with pytest.raises(PghaError, match="has not the same number on n1 and n2") as refused:
+        refuse_other_numbers(pair(one, other), first)
+    assert (refused.value.next_step or "").splitlines()[:-1] == [
+        f"on {mended}: usermod --uid {new} postgres && groupmod --gid {new} postgres && {FIND} "
+        f"-uid {old} -exec chown --no-dereference {new} {{}} + , -gid {old} -exec chgrp --no-dereference {new} {{}} +"
+    ]
+
+
+def test_a_cluster_that_knows_its_data_is_deployed_all_the_same() -> None:
+    found = pair(knows(107), knows(109), attributes={"pgha-data": "ready"})
+    assert refuse_other_numbers(found, "n1") == {"uid": 107, "gid": 107}
+    found[1]["postgres"] = {"role": "primary"}
+    assert refuse_other_numbers(found, "n1") == {"uid": 109, "gid": 109}, "what is on the disk counts"
+
+
+def running(one: dict[str, Any], other: dict[str, Any]) -> list[dict[str, Any]]:
+    disks = {"n1": disk("Primary") | {"owner": one}, "n2": disk("Secondary") | {"owner": other}}
+    primary = {"role": "primary", "timeline": 1, "system_identifier": "7"}
+    roles = {"n1": primary, "n2": {"role": "none"}}
+    return [{"name": name, "postgres": roles[name], "disk": disks[name], "member": "online"} | MEMBER for name in disks]
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "steps"),
+    [
+        (knows(107), knows(107), []),
+        (knows(107), knows(None), []),
+        (knows(107), knows(109), ["on n2: usermod --uid 107 postgres && "]),
+        (
+            knows(107, 109),
+            knows(109, 107),
+            ["on n2: usermod --uid 100 ", "the service for that time: crm --wait resource stop postgresql && usermod"],
+        ),
+        (knows(107), knows(109, 107), ["on n1, which stops the service for that time: "]),
+    ],
+)
+def test_a_server_that_could_not_read_the_disk_is_named_and_gets_no_switchover(
+    one: dict[str, Any], other: dict[str, Any], steps: list[str]
+) -> None:
+    told, report = on_one_disk(running(one, other)), Report()
+    judge_disks(
+        report, [Seen(each["name"], True, each["postgres"], {}, {}, (), each["disk"]) for each in told], EXPECTED
+    )
+    assert [problem[:19] for problem in report.problems] == (["n2 cannot take over"] if steps else [])
+    assert all(step in report.steps[0] for step in steps)
+    reasons = switchover_verdict(Situation.of(told, "sync"), "n2", ()).reasons
+    assert ("other_numbers" in [reason.code for reason in reasons]) is bool(steps)

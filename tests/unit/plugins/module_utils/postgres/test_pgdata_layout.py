@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where data may lie: beside nobody else's files, and not right on a mount point."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata_layout import look, refuse, refuse_to_cover
+
+
+def shared(data: Path | str, owner: str = "postgres") -> bool:
+    return bool(look(Path(data), owner)["shared"])
+
+
+def test_nobody_s_directory_is_given_away(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert shared("/pgdata")
+    assert shared("/var/lib/pgdata")
+    assert not shared(tmp_path / "missing" / "main")
+    for own in ("main", "main.pgha-old-20260101", "lost+found"):
+        (tmp_path / own).mkdir()
+        assert not shared(tmp_path / "main"), "a file system for it alone"
+    (tmp_path / "vmlinuz.old").symlink_to("nowhere")
+    assert shared(tmp_path / "main", "postgres")
+    (tmp_path / "vmlinuz.old").unlink()
+    monkeypatch.setattr(Path, "owner", lambda path: "postgres" if path.name == "fast" else "root")
+    (tmp_path / "fast").mkdir()
+    assert not shared(tmp_path / "main"), "a tablespace, which a deploy that did not end has made"
+    (tmp_path / "mail").mkdir()
+    assert shared(tmp_path / "main")
+    assert not shared(tmp_path / "main", "root"), "it is PostgreSQL's already"
+
+
+def test_a_disk_is_mounted_over_nothing_that_somebody_has(tmp_path: Path) -> None:
+    data = tmp_path / "15" / "main"
+    for own in ("main", "main.pgha-old-20260101", "lost+found", ".pgpass"):
+        (tmp_path / "15" / own).mkdir(parents=True)
+    found = {"name": "n2", "postgres": {"ground": look(data, "postgres")}}
+    refuse_to_cover([{"name": "n1"}, found], {"n1", "n2"})
+    (tmp_path / "15" / "reports").mkdir()
+    found = {"name": "n2", "postgres": {"ground": look(data, "postgres")}}
+    refuse_to_cover([found], set())
+    with pytest.raises(PghaError, match=r"mounted on .*/15, over reports\.") as refused:
+        refuse_to_cover([found], {"n2"})
+    assert f"{tmp_path}/pgha/main" in str(refused.value.as_result())
+    assert look(Path("/proc/main"), "postgres")["beside"][-1] == "a file system of its own"
+
+
+def test_a_place_without_room_for_a_copy_is_refused() -> None:
+    def refused(data: str, kept: set[str], **changed: bool) -> None:
+        refuse([{"name": "n1"}, {"name": "n2", "postgres": {"ground": look(Path(data), "postgres") | changed}}], kept)
+
+    refused("/nowhere/main", set())
+    for kept in (set(), {"n2"}):
+        with pytest.raises(PghaError, match="others have files in /: ") as shared:
+            refused("/pgdata", kept)
+        assert "/pgdata/main" in str(shared.value.as_result())
+    with pytest.raises(PghaError, match="/proc on n2 is a mount point"):
+        refused("/proc", set(), shared=False)
+    refused("/proc", {"n2"}, shared=False)

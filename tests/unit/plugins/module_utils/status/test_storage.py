@@ -1,0 +1,183 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the status says of disks that have failed, parted, or cannot be used, and what it advises."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
+from ansible_collections.pgha.cluster.plugins.module_utils.status.storage import judge_disks
+from ansible_collections.pgha.cluster.tests.support.drbd import disk
+
+EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset(), False, "play ")
+
+
+def seen(name: str, one: dict[str, Any]) -> Seen:
+    return Seen(name, True, {}, {}, {}, (), one)
+
+
+def generations(current: str, bitmap: str) -> dict[str, Any]:
+    flags = ("consistent", "up_to_date", "was_primary", "was_connected", "peer_outdated", "crashed_primary")
+    return {"current": current, "bitmap": bitmap, "history": ["1", "0"], **dict.fromkeys(flags, True)}
+
+
+def test_a_split_brain_names_what_is_lost_and_the_way_out() -> None:
+    report = Report()
+    own = {"n1": generations("A0", "10"), "n2": generations("B0", "10")}
+    apart = [disk("Primary", connection="StandAlone", out_of_sync=8192, generations=own[name]) for name in own]
+    judge_disks(report, [seen(name, one) for name, one in zip(own, apart, strict=True)], EXPECTED)
+    assert len(report.problems) == 1 and report.problems[0].startswith("SPLIT BRAIN")
+    assert "n2 loses up to 8192 bytes" in report.problems[0]
+    assert "play drbd_resolve_split_brain.yml" in report.steps[0]
+
+
+def test_a_disk_of_another_cluster_is_no_split_brain_and_has_its_own_way_out() -> None:
+    report = Report()
+    own = {"n1": generations("A0", "10"), "n2": generations("B0", "20") | {"history": ["C1", "D1"]}}
+    roles = {"n1": "Primary", "n2": "Secondary"}
+    apart = [seen(name, disk(roles[name], connection="StandAlone", generations=own[name])) for name in own]
+    judge_disks(report, apart, EXPECTED)
+    assert len(report.problems) == 1 and "DIFFERENT CLUSTERS" in report.problems[0]
+    assert "crm node standby <server>" in report.steps[0], "whose data is the right one, no state of the disks tells"
+
+
+@pytest.mark.parametrize(
+    ("times", "since"),
+    [
+        ((1795418000.0, 1795418060.0), "It was found 2026-11-23 07:13 UTC."),
+        ((None, None), "When it was found, neither server's journal knows."),
+    ],
+)
+def test_a_split_brain_is_told_with_its_time_and_both_generations(times: tuple[float | None, ...], since: str) -> None:
+    report = Report()
+    own = {"n1": generations("A0", "10"), "n2": generations("B0", "10")}
+    apart = [
+        seen(name, disk("Primary", connection="StandAlone", generations=own[name]) | {"split_brain_seen": when})
+        for name, when in zip(own, times, strict=True)
+    ]
+    judge_disks(report, apart, EXPECTED)
+    assert since in report.problems[0]
+    assert "n1 00000000000000A0:0000000000000010, n2 00000000000000B0:0000000000000010" in report.problems[0]
+
+
+@pytest.mark.parametrize(
+    ("one", "problem"),
+    [
+        (disk("Primary", disk="Diskless"), "n1 works without its own disk (Diskless)"),
+        (disk("Secondary", connection="StandAlone"), "has ended its connection"),
+    ],
+)
+def test_what_is_wrong_with_a_disk_is_said(one: dict[str, Any], problem: str) -> None:
+    report = Report()
+    judge_disks(report, [seen("n1", one)], EXPECTED)
+    assert len(report.problems) == 1 and problem in report.problems[0]
+
+
+@pytest.mark.parametrize(
+    ("primary", "alone", "playbook"),
+    [
+        ("n1", {"n2"}, "rebuild_standby.yml -e pgha_target=n2"),
+        # No rebuild connects the primary's disk, and the other one's waits for that.
+        ("n1", {"n1"}, "deploy.yml"),
+        ("n1", {"n1", "n2"}, "deploy.yml"),
+        # Without a primary nothing is rebuilt.
+        ("", {"n2"}, "deploy.yml"),
+    ],
+)
+def test_a_disk_that_stands_alone_is_connected_by_what_can_do_it(primary: str, alone: set[str], playbook: str) -> None:
+    servers = [
+        Seen(
+            name,
+            True,
+            {"role": "primary" if name == primary else "none"},
+            {},
+            {},
+            (),
+            disk("Secondary", connection="StandAlone" if name in alone else "Connecting"),
+        )
+        for name in ("n1", "n2")
+    ]
+    report = Report()
+    judge_disks(report, servers, EXPECTED)
+    assert len(report.problems) == len(alone)
+    assert report.steps == [f"play {playbook}"]
+
+
+@pytest.mark.parametrize(
+    ("role", "changed", "told"),
+    [
+        ("none", {}, True),
+        ("none", {"node": "n2"}, False),
+        ("none", {"task": "monitor"}, False),
+        ("none", {"resource": "fence-n2"}, False),
+        # It runs by now.
+        ("primary", {}, False),
+    ],
+)
+def test_a_server_that_could_not_start_the_service_is_no_refuge_for_a_while(
+    role: str, changed: dict[str, str], *, told: bool
+) -> None:
+    failure = {"resource": "postgresql", "task": "start", "node": "n1", "reason": "Can't start PostgreSQL."}
+    report = Report()
+    crm = {"failures": [failure | changed]}
+    judge_disks(report, [Seen("n1", True, {"role": role}, crm, {}, (), disk("Secondary"))], EXPECTED)
+    assert bool(report.problems) is told
+    if told:
+        assert "postgresql could not be started there (Can't start PostgreSQL.)" in report.problems[0]
+        assert "crm_resource --cleanup --node n1" in report.steps[0]
+
+
+NODES = [{"name": name, "online": True} for name in ("n1", "n2")]
+BANNED = {"resource": "disk:1", "task": "start", "node": "n2", "status": "not installed", "reason": ""}
+
+
+@pytest.mark.parametrize(
+    ("changed", "own", "told", "step"),
+    [
+        ({}, disk("Secondary"), "", ""),
+        # Somebody has brought it up by hand: it is whole, and nothing else shows that it is never promoted.
+        (
+            {"runs": ["n1"], "failures": [BANNED]},
+            disk("Secondary"),
+            "(not installed)",
+            "--cleanup --node n2",
+        ),
+        ({"runs": ["n1"]}, {"resource": None}, "does not run the disk of n2", "look again"),
+        ({"nodes": [NODES[0], NODES[1] | {"standby": True}], "runs": ["n1"]}, {"resource": None}, "", ""),
+        ({"with_quorum": False, "runs": []}, {"resource": None}, "", ""),
+    ],
+)
+def test_a_member_whose_disk_the_cluster_does_not_run_is_named(
+    changed: dict[str, Any], own: dict[str, Any], told: str, step: str
+) -> None:
+    runs = changed.pop("runs", ["n1", "n2"])
+    disks = [{"id": "disk", "nodes": [name]} for name in runs] + [{"id": "disk", "nodes": []}]
+    crm = {"cluster_running": True, "with_quorum": True, "nodes": NODES, "resources": disks} | changed
+    report = Report()
+    servers = {"n1": disk("Primary"), "n2": own}
+    judge_disks(report, [Seen(name, True, {}, crm, {}, (), one) for name, one in servers.items()], EXPECTED)
+    assert len(report.problems) == bool(told)
+    assert told in "".join(report.problems) and step in "".join(report.steps)
+
+
+@pytest.mark.parametrize(
+    ("changed", "told"),
+    [
+        ({}, True),
+        # It takes the bar away by itself when it has caught up.
+        ({"disk": "Inconsistent"}, False),
+        ({"connection": "Connecting"}, False),
+    ],
+)
+def test_a_bar_that_nobody_has_taken_away_is_named(changed: dict[str, Any], *, told: bool) -> None:
+    """The server would never be promoted, and everything else looks whole."""
+    left = {"id": "drbd-fence-by-handler-pgha-disk-clone", "resources": ["disk-clone"], "node": "n1"}
+    crm = {"cluster_running": True, "with_quorum": True, "nodes": NODES, "constraints": [left]}
+    disks = {"n1": disk("Primary"), "n2": disk("Secondary", **changed)}
+    report = Report()
+    judge_disks(report, [Seen(name, True, {}, crm, {}, (), one) for name, one in disks.items()], EXPECTED)
+    assert report.problems == ["n2 is still barred from taking over, and its disk has every commit"] * told
+    assert all(f"[@id='{left['id']}']" in step for step in report.steps)
