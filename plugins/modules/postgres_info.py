@@ -203,16 +203,16 @@ postgres:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.postgres.info import PLACE, look
+from ..module_utils.postgres.info import ARGUMENTS, observe_params
 
 
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(
-        argument_spec=PLACE,
+        argument_spec=ARGUMENTS,
         supports_check_mode=True,
     )
-    finish(module, lambda: {"changed": False, "postgres": look(module.params)})
+    finish(module, lambda: {"changed": False, "postgres": observe_params(module.params)})
 
 
 if __name__ == "__main__":

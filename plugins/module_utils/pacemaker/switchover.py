@@ -24,7 +24,7 @@ from ..common.runner import Runner
 from ..common.wait import wait_until
 from ..postgres.gateway import Session
 from ..postgres.pooler import Poolers
-from ..postgres.switchover import APPLICATION, Giver, Taker
+from ..postgres.switchover import APPLICATION, Candidate, OldPrimary
 from .gateway import Gateway
 from .switchover_steps import (
     Address,
@@ -118,7 +118,7 @@ def give(terms: Terms, run: Runner) -> dict[str, int]:
     window = Window(gateway, run, terms.resources)
     records = Records(gateway, terms.resource)
     with _sessions(terms) as (local, peer):
-        giver = Giver(local, peer, terms.standby, terms.mode, terms.data_directory)
+        giver = OldPrimary(local, peer, terms.standby, terms.mode, terms.data_directory)
         clock = Clock()
         giver.check()
         giver.checkpoint(terms.timeout)
@@ -154,7 +154,14 @@ def give(terms: Terms, run: Runner) -> dict[str, int]:
 
 
 def _hand_over(
-    terms: Terms, giver: Giver, records: Records, clock: Clock, run: Runner, *, held: Mapping[str, str], ends: float
+    terms: Terms,
+    giver: OldPrimary,
+    records: Records,
+    clock: Clock,
+    run: Runner,
+    *,
+    held: Mapping[str, str],
+    ends: float,
 ) -> None:
     giver.stop()
     stopped, informed = 0.0, False
@@ -216,8 +223,8 @@ def take(terms: Terms, run: Runner) -> dict[str, int]:
     # Before the primary can see this server, and so before it lets the cluster rest.
     before = window.written()
     with _sessions(terms) as (local, peer):
-        taker = Taker(local, terms.data_directory, terms.bin_directory, run)
-        wait_until(taker.giver_is_there, time.monotonic() + MEET_SECONDS, f"{terms.primary} is ready", 0.1)
+        taker = Candidate(local, terms.data_directory, terms.bin_directory, run)
+        wait_until(taker.old_primary_is_connected, time.monotonic() + MEET_SECONDS, f"{terms.primary} is ready", 0.1)
         _wait_for_the_stop(terms, taker, peer)
         clock = Clock()
         recorded = in_background(lambda: records.behind(terms.primary, window, before))
@@ -237,7 +244,11 @@ def take(terms: Terms, run: Runner) -> dict[str, int]:
         taker.promote(time.monotonic() + PROOF_SECONDS)
         clock.note("promotion")
         with suppress(PghaError):
-            wait_until(lambda: not taker.giver_is_there(), time.monotonic() + RELEASE_SECONDS, "the addresses are free")
+            wait_until(
+                lambda: not taker.old_primary_is_connected(),
+                time.monotonic() + RELEASE_SECONDS,
+                "the addresses are free",
+            )
         take_on(run, terms.addresses)
         terms.poolers.resume()
         clock.note("addresses")
@@ -255,20 +266,20 @@ def _kept(unproven: PghaError) -> PghaError:
     )
 
 
-def _wait_for_the_stop(terms: Terms, taker: Taker, peer: Session) -> None:
+def _wait_for_the_stop(terms: Terms, taker: Candidate, peer: Session) -> None:
     """Wait until the primary begins to stop: it ends our connection then. Keeps an eye on how far the log has come."""
 
     def begun() -> bool:
-        if peer.has_news() or taker.stream_has_ended():
+        if peer.has_pending_input() or taker.stream_has_ended():
             return True
-        if not taker.giver_is_there():
+        if not taker.old_primary_is_connected():
             raise PghaError(f"{terms.primary} gave up before it stopped.", next_step="see what it says of the reason")
         return False
 
     wait_until(begun, time.monotonic() + 2 * terms.timeout + terms.rest, f"{terms.primary} stops")
 
 
-def _wait_for_the_proof(terms: Terms, taker: Taker, recorded: Callable[[], None]) -> None:
+def _wait_for_the_proof(terms: Terms, taker: Candidate, recorded: Callable[[], None]) -> None:
     """Wait until all of the old primary's log is here, and its server knows that it is left behind."""
     wait_until(taker.stream_has_ended, time.monotonic() + terms.timeout, f"{terms.primary} has stopped")
     deadline = taker.streamed_at + PROOF_SECONDS
@@ -277,12 +288,12 @@ def _wait_for_the_proof(terms: Terms, taker: Taker, recorded: Callable[[], None]
 
     def informed() -> bool:
         # Whoever was held up for longer may find that the old primary no longer waits for it.
-        return time.monotonic() < deadline and taker.giver_is_informed()
+        return time.monotonic() < deadline and taker.old_primary_is_informed()
 
     wait_until(informed, deadline, f"{terms.primary} knows that it is left behind")
 
 
-def _settle_in(terms: Terms, taker: Taker, records: Records) -> None:
+def _settle_in(terms: Terms, taker: Candidate, records: Records) -> None:
     """Leave everything as the resource agent does when it promotes."""
     taker.make_slots(list(terms.slots))
     records.latest(terms.standby)

@@ -46,7 +46,7 @@ def without(text: str, unwanted: Callable[[str], bool]) -> str:
     return "".join(f"{line}\n" for line in text.splitlines() if not unwanted(_name(line)))
 
 
-def following(text: str, wanted: Mapping[str, str]) -> str:
+def with_upstream(text: str, wanted: Mapping[str, str]) -> str:
     """Return the text with these settings, and with nothing else that it said of them.
 
     Recovery targets go as well: a standby that stops at one never follows.
@@ -71,3 +71,6 @@ def replace(data_directory: Path, text: str) -> None:
     sync(draft)
     draft.replace(data_directory / NAME)
     sync(data_directory)
+
+
+following = with_upstream  # FORMER

@@ -176,7 +176,7 @@ class Session:
             cursor.execute(statement, values)
             return list(cursor.fetchall()) if cursor.description else []
 
-    def has_news(self) -> bool:
+    def has_pending_input(self) -> bool:
         """Return whether the other side has sent something unasked: it does so once, when it ends the connection."""
         return any(select.select([self._opened], [], [], 0)[0])
 

@@ -76,7 +76,7 @@ SELECT '{SOME_COMMITS}', substring(line FROM '=(.*)')
 FROM pg_db_role_setting, unnest(setconfig) AS line WHERE line ~ '^synchronous_commit=(off|local|remote_write)$'
 """
 
-PLACE: dict[str, dict[str, Any]] = {
+ARGUMENTS: dict[str, dict[str, Any]] = {
     "data_directory": {"type": "path", "required": True},
     "bin_directory": {"type": "path", "required": True},
     "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
@@ -265,8 +265,8 @@ def observe(
     return {**found, **seen, **unarchived, "restart_pending": waits, "configured": values}
 
 
-def look(given: Mapping[str, Any]) -> dict[str, Any]:
-    """Observe a server as the arguments of a module name it, which are those of :data:`PLACE`.
+def observe_params(given: Mapping[str, Any]) -> dict[str, Any]:
+    """Observe a server as the arguments of a module name it, which are those of :data:`ARGUMENTS`.
 
     :raises PghaError: this user may not look at the data directory.
     """
@@ -282,3 +282,6 @@ def look(given: Mapping[str, Any]) -> dict[str, Any]:
         raise PghaError(
             "The data directory cannot be looked at.", said=str(refused), next_step="run this as the user of PostgreSQL"
         ) from refused
+
+
+look, PLACE = observe_params, ARGUMENTS  # FORMER

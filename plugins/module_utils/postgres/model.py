@@ -120,7 +120,7 @@ class Control:
 
 
 @dataclass(frozen=True)
-class Fork:
+class TimelineSwitch:
     """The end of a timeline: ``timeline`` was left at ``lsn``."""
 
     timeline: int
@@ -156,22 +156,22 @@ class History:
     """A timeline and the ends of the timelines that it came from, oldest first."""
 
     timeline: int
-    forks: tuple[Fork, ...] = field(default=())
+    switches: tuple[TimelineSwitch, ...] = field(default=())
 
-    def left(self, timeline: int) -> Position | None:
+    def switch_point(self, timeline: int) -> Position | None:
         """Return where a timeline of this past was left; None for one that is not in it, or has not been left."""
-        return next((Position(fork.timeline, fork.lsn) for fork in self.forks if fork.timeline == timeline), None)
+        return next((Position(fork.timeline, fork.lsn) for fork in self.switches if fork.timeline == timeline), None)
 
     def after(self, timeline: int) -> int:
         """Return the timeline that followed a timeline of this past."""
-        return min((fork.timeline for fork in self.forks if fork.timeline > timeline), default=self.timeline)
+        return min((fork.timeline for fork in self.switches if fork.timeline > timeline), default=self.timeline)
 
-    def same_past(self, other: History) -> bool:
+    def shares_history(self, other: History) -> bool:
         """Return whether another history is a part of this one, as far as both tell.
 
         Two servers that were promoted apart from each other both call their timeline by the same number.
         """
-        return all(fork in self.forks for fork in other.forks)
+        return all(fork in self.switches for fork in other.switches)
 
     def contains(self, position: Position) -> bool:
         """Return whether everything up to a position is part of this timeline's past.
@@ -184,5 +184,11 @@ class History:
         return any(
             fork.timeline == position.timeline
             and (position.lsn <= fork.lsn if position.is_end else position.lsn < fork.lsn)
-            for fork in self.forks
+            for fork in self.switches
         )
+
+    left = switch_point  # FORMER
+    forks = property(lambda self: self.switches)  # FORMER
+
+
+Fork = TimelineSwitch  # FORMER

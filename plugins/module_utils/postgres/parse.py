@@ -12,7 +12,7 @@ import re
 import time
 
 from ..common.errors import ParseError
-from .model import Backup, Control, Fork, History, Lsn, Position, State
+from .model import Backup, Control, History, Lsn, Position, State, TimelineSwitch
 
 # How pg_controldata calls the settings that a standby has to have at least as high.
 _SETTINGS = {
@@ -96,7 +96,7 @@ def history(timeline: int, text: str) -> History:
             continue
         if len(words) < 2 or not words[0].isdigit():
             raise ParseError("A timeline history line has no timeline and LSN", where=f"line {number}", said=line)
-        forks.append(Fork(int(words[0]), Lsn.parse(words[1])))
+        forks.append(TimelineSwitch(int(words[0]), Lsn.parse(words[1])))
     return History(timeline, tuple(forks))
 
 

@@ -72,7 +72,7 @@ def outdated(pid: int) -> list[str]:
     return [LIBRARIES] if LIBRARY_REPLACED.search(maps) else []
 
 
-def served(data_directory: Path) -> bool:
+def in_use(data_directory: Path) -> bool:
     """Return whether any process of PostgreSQL works in the directory, also one whose pid file is gone."""
     return postmaster_pid(data_directory) is not None or bool(processes(data_directory))
 
@@ -243,13 +243,13 @@ def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> T
     exists = has_data(data_directory)
     if in_service(data_directory) and not record(data_directory).get("in_place", True):
         # Its WAL, or a part of its files, may not be in place yet: there is nothing to read.
-        return Target(exists=exists, running=served(data_directory), unfinished=True)
+        return Target(exists=exists, running=in_use(data_directory), unfinished=True)
     if not exists and not bare(data_directory):
         raise PghaError(
             f"{data_directory} is not empty, and holds no PostgreSQL data.",
             next_step="see what is in it and move it away by hand",
         )
-    running = served(data_directory)
+    running = in_use(data_directory)
     found, label = control(data_directory, bin_directory, runner), backup(data_directory)
     parent = data_directory.parent
     room = os.statvfs(parent) if parent.is_dir() else None
@@ -266,3 +266,6 @@ def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> T
         free_bytes=room.f_bavail * room.f_frsize if room else None,
         programs=major_version(bin_directory, runner),
     )
+
+
+served = in_use  # FORMER

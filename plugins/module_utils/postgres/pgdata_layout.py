@@ -19,7 +19,7 @@ from typing import Any
 from ..common.errors import PghaError
 
 
-def look(data_directory: Path, owner: str) -> dict[str, Any]:
+def inspect(data_directory: Path, owner: str) -> dict[str, Any]:
     """Say what is in the way on this server.
 
     :param owner: the user of PostgreSQL, who may not exist yet.
@@ -106,3 +106,6 @@ def refuse(found: Sequence[Mapping[str, Any]], kept: Collection[str]) -> None:
                 next_step=f"set postgresql_data_directory to a directory in it, such as {data}/main. Data that is "
                 "there has to be moved first: docs/runbooks/deploy.md. Nothing was changed.",
             )
+
+
+look = inspect  # FORMER

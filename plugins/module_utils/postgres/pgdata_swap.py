@@ -22,7 +22,7 @@ from typing import Any
 from ..common.errors import PghaError
 from . import wal_directory
 from .clone import TABLESPACE_COPY, links, sync, write_json
-from .pgdata import bare, beside, in_service, record, served
+from .pgdata import bare, beside, in_service, in_use, record
 
 
 def _relink(link: Path, target: Path) -> None:
@@ -134,7 +134,7 @@ def put_in_place(data_directory: Path) -> str:
     aside_name = f"pgha-old-{journal['stamp']}"
     old = beside(data_directory, f"old-{journal['stamp']}")
     if not in_service(data_directory):
-        if served(data_directory):
+        if in_use(data_directory):
             raise PghaError(
                 f"PostgreSQL was started in {data_directory} while its copy was made; nothing was replaced.",
                 next_step="stop it, and run this again: the copy is made anew",

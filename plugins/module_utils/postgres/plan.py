@@ -207,7 +207,7 @@ def _judge_data(target: Target, source: Source) -> CloneStep:
         return CloneStep(Decision.CLONE, "the control data cannot be read")
     if target.half_rewound:
         return CloneStep(Decision.CLONE, "a pg_rewind of it did not come to its end; it is neither old nor new")
-    if target.history is not None and not source.history.same_past(target.history):
+    if target.history is not None and not source.history.shares_history(target.history):
         return CloneStep(
             Decision.CLONE, f"its timeline {target.history.timeline} did not begin where the primary's history says"
         )
@@ -241,7 +241,7 @@ def _judge_data(target: Target, source: Source) -> CloneStep:
 def _against_rewind(target: Target, source: Source) -> str:
     """Return why pg_rewind cannot or must not be used, empty when nothing is known that forbids it."""
     control = target.control
-    if control is None or source.history.left(control.reached_timeline) is None:
+    if control is None or source.history.switch_point(control.reached_timeline) is None:
         return "the primary never left the timeline that it is on"
     if not (control.checksums or control.wal_log_hints):
         return "it has neither data checksums nor wal_log_hints"
@@ -258,7 +258,7 @@ def _rewound(target: Target, source: Source, step: CloneStep) -> CloneStep:
     if against:
         return CloneStep(Decision.CLONE, f"{step.reason}; it cannot be rewound: {against}")
     _refuse_running(target, step.reason)
-    fork = source.history.left(target.control.reached_timeline) if target.control else None
+    fork = source.history.switch_point(target.control.reached_timeline) if target.control else None
     return CloneStep(Decision.REWIND, f"{step.reason}; both have the same past up to {fork}")
 
 

@@ -27,7 +27,7 @@ PAUSE_SECONDS = 5.0
 """How long running transactions have for their end. Clients whose pool is paused already wait as long."""
 
 
-class Asks(Protocol):
+class SqlSession(Protocol):
     """An open connection."""
 
     def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5.0) -> list[Any]: ...
@@ -42,10 +42,10 @@ class Poolers:
     """
 
     logins: Sequence[Mapping[str, Any]]
-    connect: Callable[..., Asks] = PoolerConsole
+    connect: Callable[..., SqlSession] = PoolerConsole
 
     @contextmanager
-    def _console(self, login: Mapping[str, Any]) -> Iterator[Asks]:
+    def _console(self, login: Mapping[str, Any]) -> Iterator[SqlSession]:
         with closing(self.connect(dbname=CONSOLE, **login)) as console:
             yield console
 

@@ -59,7 +59,7 @@ class Rewinder:
 
         :param login: keyword parameters of a connection as a role that may replicate.
         """
-        fork = source.history.left(control.reached_timeline)
+        fork = source.history.switch_point(control.reached_timeline)
         if fork is None:
             return "the primary never left its timeline"
         after = source.history.after(fork.timeline)
@@ -162,7 +162,7 @@ class Rewinder:
         :param past: the primary's history.
         :raises PghaError: it failed; a directory that is marked as half rewound is not to be started any more.
         """
-        fork = past.left(control.reached_timeline)
+        fork = past.switch_point(control.reached_timeline)
         if fork is None:
             raise PghaError("The primary never left the timeline of this data.")
         if control.state not in IN_ORDER:
@@ -196,7 +196,7 @@ class Rewinder:
             end = Lsn(place.value + control.segment_bytes)
             # Of the timeline that goes on to the file's end. Without it PostgreSQL takes the server's own, replays what
             # was to be undone, and waits for ever. A checkpoint on the primary may have removed it since we asked.
-            timeline = min((fork.timeline for fork in past.forks if end <= fork.lsn), default=past.timeline)
+            timeline = min((fork.timeline for fork in past.switches if end <= fork.lsn), default=past.timeline)
             if not (self.data / "pg_wal" / f"{timeline:08X}{place.file_name(control.segment_bytes)}").exists():
                 raise PghaError(f"After pg_rewind the WAL from {place} on is missing.")
             place = end

@@ -89,7 +89,7 @@ class StartGuard:
 
     def is_open(self) -> bool:
         """Tell whether a stopped server has a permit: a start is under way, or was killed before it could end."""
-        return self.permit.exists() and not pgdata.served(self.data_directory)
+        return self.permit.exists() and not pgdata.in_use(self.data_directory)
 
     def _bind(self) -> None:
         argv = [str(self.program), "bind"]

@@ -32,16 +32,16 @@ from .shutdown import Shutdown
 APPLICATION = "pgha switchover"
 INFORMED = f"{APPLICATION}, left behind"
 """What the primary's half calls itself once its server has the record that it is left behind."""
-AGAIN_SECONDS = 0.1
-FAR_BYTES = 16 * 1024 * 1024
+PROMOTE_RETRY_SECONDS = 0.1
+MAX_FLUSH_LAG_BYTES = 16 * 1024 * 1024
 """A standby farther behind than one WAL file makes the pause longer than the copy of what is missing."""
-MUCH_BYTES = 4 * FAR_BYTES
+MAX_REPLAY_LAG_BYTES = 4 * MAX_FLUSH_LAG_BYTES
 """A standby that has written more than this and not replayed it takes writes only seconds after its promotion."""
 
 ARCHIVER_SECONDS = 20.0
 """For the old primary's archiver. The standby is promoted meanwhile, and waits 30 seconds for this server to end."""
 SENDERS = "SELECT pid, application_name, flush_lsn IS NULL FROM pg_stat_replication"
-STANDING = """
+STANDBY_STATE = """
 SELECT pg_is_in_recovery(), state, sync_state, pg_wal_lsn_diff(pg_current_wal_lsn(), flush_lsn)::bigint,
        pg_wal_lsn_diff(flush_lsn, replay_lsn)::bigint
 FROM (VALUES (%s)) AS wanted (name) LEFT JOIN pg_stat_replication ON application_name = wanted.name
@@ -66,18 +66,18 @@ AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 
 They may do that for max_standby_streaming_delay, 30 seconds (PostgreSQL's documentation, "Handling Query Conflicts"),
 and until all is replayed nobody takes writes.
 """
-WAY = f"""SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+TERMINATE_BLOCKERS = f"""SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
 WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()
 AND NOT starts_with(application_name, 'pgha') AND {BLOCKED}"""
 """Ends them: all, as PostgreSQL does not say whom the log waits for. Not what watches a promotion.
 
 With track_activities off a session's state is ``disabled``, and its transaction is not shown.
 """
-PROMOTE = f"SELECT pg_promote(false), ({WAY})"
+PROMOTE = f"SELECT pg_promote(false), ({TERMINATE_BLOCKERS})"
 RECORD = re.compile(r"^rmgr: XLOG .*, lsn: ([0-9A-F]+/[0-9A-F]+), .* desc: CHECKPOINT_SHUTDOWN ")
 
 
-class Asks(Protocol):
+class SqlSession(Protocol):
     """An open session."""
 
     def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]: ...
@@ -94,14 +94,14 @@ def complaint(row: Any, standby: str, mode: str) -> str:
         return f"{standby} does not stream from here"
     if mode == "sync" and sync_state not in ("sync", "quorum"):
         return f"{standby} is no synchronous standby ({sync_state})"
-    if behind is None or behind > FAR_BYTES:
+    if behind is None or behind > MAX_FLUSH_LAG_BYTES:
         return f"{standby} is {behind if behind is not None else 'an unknown number of'} bytes behind"
-    if unreplayed is None or unreplayed > MUCH_BYTES:
+    if unreplayed is None or unreplayed > MAX_REPLAY_LAG_BYTES:
         return f"{standby} has {unreplayed if unreplayed is not None else 'an unknown number of'} bytes still to replay"
     return ""
 
 
-def senders(session: Asks, standby: str) -> tuple[list[int], list[int]]:
+def senders(session: SqlSession, standby: str) -> tuple[list[int], list[int]]:
     """Return the WAL senders of a standby, and those of other clients that have never confirmed anything."""
     rows = session.ask(SENDERS)
     spared = [pid for pid, name, _silent in rows if name == standby]
@@ -109,15 +109,15 @@ def senders(session: Asks, standby: str) -> tuple[list[int], list[int]]:
 
 
 @dataclass
-class Giver:
+class OldPrimary:
     """The primary that hands over.
 
     :ivar local: a session of a superuser here.
     :ivar peer: a session on the standby.
     """
 
-    local: Asks
-    peer: Asks
+    local: SqlSession
+    peer: SqlSession
     standby: str
     mode: str
     data_directory: Path
@@ -125,7 +125,7 @@ class Giver:
 
     def check(self) -> None:
         """Derive anew that the standby may take over."""
-        wrong = complaint(self.local.ask(STANDING, (self.standby,))[0], self.standby, self.mode)
+        wrong = complaint(self.local.ask(STANDBY_STATE, (self.standby,))[0], self.standby, self.mode)
         if wrong:
             raise PghaError(
                 f"Nothing was stopped: {wrong}.", next_step="run the status playbook, then the switchover again"
@@ -178,14 +178,14 @@ def ends_in_shutdown(text: str, end: Lsn) -> bool:
     return found is not None and Lsn.parse(found.group(1)) < end
 
 
-class Taker:
+class Candidate:
     """The standby that takes over.
 
     :param local: a session of a superuser here.
     :ivar streamed_at: when the primary was last seen to send, on the monotonic clock.
     """
 
-    def __init__(self, local: Asks, data_directory: Path, bin_directory: Path, runner: Runner = run) -> None:
+    def __init__(self, local: SqlSession, data_directory: Path, bin_directory: Path, runner: Runner = run) -> None:
         self._local = local
         self._data_directory = data_directory
         self._bin_directory = bin_directory
@@ -195,11 +195,11 @@ class Taker:
         self._seen = self._before = self._end = Lsn(0)
         self.streamed_at = 0.0
 
-    def giver_is_there(self) -> bool:
+    def old_primary_is_connected(self) -> bool:
         """Return whether the other half is connected to here."""
         return bool(self._local.ask(PRESENT, (APPLICATION,))[0][0])
 
-    def giver_is_informed(self) -> bool:
+    def old_primary_is_informed(self) -> bool:
         """Return whether the other half has said that its server knows itself to be left behind."""
         return bool(self._local.ask(PRESENT, (INFORMED,))[0][0])
 
@@ -235,7 +235,7 @@ class Taker:
                 return True
             # Told again and again: a request that arrives while the server gets over the loss of the stream is taken
             # note of and then slept upon, for seconds (seen). Not waited for there: it looks ten times a second only.
-            if time.monotonic() - told > AGAIN_SECONDS:
+            if time.monotonic() - told > PROMOTE_RETRY_SECONDS:
                 told = time.monotonic()
                 with contextlib.suppress(PghaError):
                     self._local.ask(PROMOTE)
@@ -247,3 +247,13 @@ class Taker:
         """Keep WAL for the standbys from now on."""
         for name in names:
             self._local.ask(SLOT, (name, name))
+
+
+Giver, Taker, Asks, WAY, AGAIN_SECONDS = (
+    OldPrimary,
+    Candidate,
+    SqlSession,
+    TERMINATE_BLOCKERS,
+    PROMOTE_RETRY_SECONDS,
+)  # FORMER
+FAR_BYTES, MUCH_BYTES, STANDING = MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES, STANDBY_STATE  # FORMER

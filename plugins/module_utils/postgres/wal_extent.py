@@ -20,7 +20,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import pgdata
-from .model import Control, Fork, History, Lsn, Position, State
+from .model import Control, History, Lsn, Position, State, TimelineSwitch
 
 WINDOWS = (2, 8, 32)
 """How many of the last segments are searched for a commit, one attempt after the other."""
@@ -58,7 +58,7 @@ class Extent:
         """Return plain data."""
         return {
             "timeline": self.history.timeline,
-            "history": [{"timeline": fork.timeline, "lsn": str(fork.lsn)} for fork in self.history.forks],
+            "history": [{"timeline": fork.timeline, "lsn": str(fork.lsn)} for fork in self.history.switches],
             "end": str(self.end),
             "searched_from": str(self.searched_from),
             "last_commit": str(self.last_commit) if self.last_commit else None,
@@ -72,7 +72,7 @@ class Extent:
         """Read what :meth:`as_result` returned."""
         if not raw:
             return None
-        forks = tuple(Fork(int(one["timeline"]), Lsn.parse(one["lsn"])) for one in raw["history"])
+        forks = tuple(TimelineSwitch(int(one["timeline"]), Lsn.parse(one["lsn"])) for one in raw["history"])
         commit, start = (Lsn.parse(raw[key]) if raw[key] else None for key in ("last_commit", "last_start"))
         end, searched = Lsn.parse(raw["end"]), Lsn.parse(raw["searched_from"])
         return cls(History(int(raw["timeline"]), forks), end, searched, commit, start, raw["origin"], raw["wrote"])
@@ -121,7 +121,7 @@ class _Reader:
     def segments(self, history: History) -> list[int]:
         """Return where the segments begin that form the unbroken end of a timeline."""
         size, timeline = self.control.segment_bytes, history.timeline
-        begin = history.forks[-1].lsn if history.forks else Lsn(0)
+        begin = history.switches[-1].lsn if history.switches else Lsn(0)
         first = last = max(begin, self.control.checkpoint_lsn).segment_start(size).value
         while self.is_written(timeline, last):
             last += size
@@ -159,7 +159,7 @@ class _Reader:
                 break
         if end is None or end < max(self.control.checkpoint_lsn, self.control.min_recovery_end):
             return None
-        begin = history.forks[-1].lsn.value if history.forks else 0
+        begin = history.switches[-1].lsn.value if history.switches else 0
         first = self.dump(timeline, begin, stop, "--limit=1") if begin >= segments[0] else ""
         standby = self.control.state in (State.STANDBY, State.STANDBY_STOPPED) or (self.data / "backup_label").exists()
         return Extent(history, end, Lsn(start), commit, started, first.partition("desc: ")[2].strip(), not standby)

@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdat
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
 from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import FakePacemaker, fixture
 
-STANDING = (False, "streaming", "sync", 0, 0)
+STANDBY_STATE = (False, "streaming", "sync", 0, 0)
 SHUTDOWN = "rmgr: XLOG len (rec/tot): 114/114, tx: 0, lsn: 0/030001D0, prev 0/030001A8, desc: CHECKPOINT_SHUTDOWN redo"
 COMMIT = "rmgr: Transaction len (rec/tot): 34/34, tx: 741, lsn: 0/030001D0, prev 0/03000170, desc: COMMIT"
 
@@ -41,7 +41,7 @@ class Session:
                 return [answer()]
         return []
 
-    def has_news(self) -> bool:
+    def has_pending_input(self) -> bool:
         return self.ended
 
     def close(self) -> None:
@@ -119,7 +119,7 @@ def test_a_primary_whose_standby_dies_goes_on_only_if_that_one_was_never_promote
     def gone() -> Any:
         raise PghaError("no answer")
 
-    local = Session({"FROM (VALUES (%s))": lambda: STANDING, "client_addr IS NOT NULL": lambda: (True,)})
+    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
     pids = [4711]
     monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
@@ -137,7 +137,7 @@ def test_addresses_do_not_wait_for_an_archiver_and_the_guard_does(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Clients wait for the addresses. A server that still stops is not one that has stopped in order."""
-    local = Session({"FROM (VALUES (%s))": lambda: STANDING, "client_addr IS NOT NULL": lambda: (True,)})
+    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({"pg_is_in_recovery": lambda: (False,)}))
     cluster = Cluster("LATEST")
     cluster.printed = "2: eth0    inet 10.0.0.100/24 scope global eth0"
@@ -160,7 +160,7 @@ def test_addresses_do_not_wait_for_an_archiver_and_the_guard_does(
 def test_a_primary_that_is_judged_unfit_to_stop_does_not(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    rows = iter([STANDING, (False, "streaming", "async", 0, 0)])
+    rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({}))
     monkeypatch.setattr("os.kill", lambda *_given: pytest.fail("the primary was stopped"))
@@ -242,7 +242,7 @@ def test_pools_pause_right_before_the_stop_and_go_on_when_nothing_comes_of_it(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said: list[str] = []
-    rows = iter([STANDING, (False, "streaming", "async", 0, 0)])
+    rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({}))
     with pytest.raises(PghaError, match="no synchronous standby"):
@@ -258,7 +258,7 @@ def test_the_old_primary_lets_pools_go_on_when_the_new_one_dies(
     def gone() -> Any:
         raise PghaError("no answer")
 
-    local = Session({"FROM (VALUES (%s))": lambda: STANDING, "client_addr IS NOT NULL": lambda: (True,)})
+    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
     pids = [4711]
     monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
@@ -290,8 +290,8 @@ def test_a_stream_that_is_away_is_no_stop(terms: switchover.Terms, monkeypatch: 
     """The primary is at its first checkpoint, which may take minutes. Recorded as left behind, it would be demoted."""
     monkeypatch.setattr(switchover_steps.Window, "has_begun", lambda _window, _before: False)
     meet(monkeypatch, Session({"application_name": lambda: (True,)}), Session({}, ended=True))
-    taker = "ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover.Taker"
-    for name in ("giver_is_there", "stream_has_ended"):
+    taker = "ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover.Candidate"
+    for name in ("old_primary_is_connected", "stream_has_ended"):
         monkeypatch.setattr(f"{taker}.{name}", lambda _taker: True)
     cluster = Cluster("LATEST")
     with pytest.raises(PghaError, match="before it had begun to stop"):

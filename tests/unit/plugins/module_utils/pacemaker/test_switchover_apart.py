@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdat
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import APPLICATION, INFORMED
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.pacemaker.test_switchover import (
     SHUTDOWN,
-    STANDING,
+    STANDBY_STATE,
     Cluster,
     Session,
     meet,
@@ -57,7 +57,7 @@ def test_the_old_primary_says_whether_its_own_server_has_the_record(
             told.extend(values)
             return [(len(told) < 2,)]
 
-    local = Session({"FROM (VALUES (%s))": lambda: STANDING, "client_addr IS NOT NULL": lambda: (True,)})
+    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Peer({}))
     pids = [4711]
     monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.auto_conf import (
     NAME,
-    following,
     is_connection,
     names,
     read,
@@ -39,10 +38,10 @@ recovery_target_lsn = '0/5'
     ],
 )
 def test_the_settings_of_a_server_that_is_to_follow(before: str, kept: list[str]) -> None:
-    after = following(before, WANTED)
+    after = with_upstream(before, WANTED)
     own = ["primary_conninfo = 'host=10.0.0.12 application_name=''n1'''", "synchronous_standby_names = ''"]
     assert after.splitlines() == kept + own
-    assert following(after, WANTED) == after
+    assert with_upstream(after, WANTED) == after
 
 
 def test_what_is_set_there_is_named(tmp_path: Path) -> None:

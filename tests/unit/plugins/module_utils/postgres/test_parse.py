@@ -12,7 +12,13 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Fork, History, Lsn, Position, State
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
+    History,
+    Lsn,
+    Position,
+    State,
+    TimelineSwitch,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -60,12 +66,12 @@ def test_control_data_tell_what_the_log_was_written_with(version: str, situation
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_real_history_is_read(version: str) -> None:
     past = parse.history(3, text(version, "history-3.txt"))
-    assert [fork.timeline for fork in past.forks] == [1, 2]
-    assert past.forks[0].lsn < past.forks[1].lsn
+    assert [fork.timeline for fork in past.switches] == [1, 2]
+    assert past.switches[0].lsn < past.switches[1].lsn
     stopped = parse.control(text(version, "controldata-stopped-primary.txt"))
     # The standby that was promoted had the shutdown checkpoint: it is the last common record.
     assert past.contains(Position(1, stopped.checkpoint_lsn, is_end=False))
-    assert not past.contains(Position(1, past.forks[0].lsn, is_end=False))
+    assert not past.contains(Position(1, past.switches[0].lsn, is_end=False))
 
 
 @pytest.mark.parametrize("version", VERSIONS)
@@ -163,7 +169,7 @@ def test_a_place_lies_in_its_wal_file(place: Lsn) -> None:
 
 @given(st.lists(LSNS, min_size=1, max_size=6), st.text(alphabet="abc #\t", max_size=20))
 def test_histories_read_back(places: list[Lsn], reason: str) -> None:
-    forks = tuple(Fork(number, place) for number, place in enumerate(sorted(places), start=1))
+    forks = tuple(TimelineSwitch(number, place) for number, place in enumerate(sorted(places), start=1))
     written = "".join(f"{fork.timeline}\t{fork.lsn}\t{reason}\n" for fork in forks)
     current = len(forks) + 1
     assert parse.history(current, written) == History(current, forks)
@@ -171,7 +177,7 @@ def test_histories_read_back(places: list[Lsn], reason: str) -> None:
 
 @given(LSNS, LSNS)
 def test_the_past_ends_at_the_fork(fork: Lsn, place: Lsn) -> None:
-    past = History(2, (Fork(1, fork),))
+    past = History(2, (TimelineSwitch(1, fork),))
     assert past.contains(Position(1, place)) == (place <= fork)
     assert past.contains(Position(1, place, is_end=False)) == (place < fork)
     assert past.contains(Position(2, place))

@@ -113,8 +113,8 @@ def test_a_process_of_which_nothing_may_be_seen_counts_as_running(data: Path, mo
 def test_a_server_whose_pid_file_is_gone_is_still_served(data: Path, other: int) -> None:
     assert other
     assert pgdata.postmaster_pid(data) is None
-    assert pgdata.served(data)
-    assert not pgdata.served(data.parent)
+    assert pgdata.in_use(data)
+    assert not pgdata.in_use(data.parent)
 
 
 def test_whoever_has_the_port_is_found_by_the_lock_of_its_socket(data: Path, other: int, tmp_path: Path) -> None:

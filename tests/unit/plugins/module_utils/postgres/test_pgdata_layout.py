@@ -9,11 +9,15 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata_layout import look, refuse, refuse_to_cover
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata_layout import (
+    inspect,
+    refuse,
+    refuse_to_cover,
+)
 
 
 def shared(data: Path | str, owner: str = "postgres") -> bool:
-    return bool(look(Path(data), owner)["shared"])
+    return bool(inspect(Path(data), owner)["shared"])
 
 
 def test_nobody_s_directory_is_given_away(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -38,20 +42,22 @@ def test_a_disk_is_mounted_over_nothing_that_somebody_has(tmp_path: Path) -> Non
     data = tmp_path / "15" / "main"
     for own in ("main", "main.pgha-old-20260101", "lost+found", ".pgpass"):
         (tmp_path / "15" / own).mkdir(parents=True)
-    found = {"name": "n2", "postgres": {"ground": look(data, "postgres")}}
+    found = {"name": "n2", "postgres": {"ground": inspect(data, "postgres")}}
     refuse_to_cover([{"name": "n1"}, found], {"n1", "n2"})
     (tmp_path / "15" / "reports").mkdir()
-    found = {"name": "n2", "postgres": {"ground": look(data, "postgres")}}
+    found = {"name": "n2", "postgres": {"ground": inspect(data, "postgres")}}
     refuse_to_cover([found], set())
     with pytest.raises(PghaError, match=r"mounted on .*/15, over reports\.") as refused:
         refuse_to_cover([found], {"n2"})
     assert f"{tmp_path}/pgha/main" in str(refused.value.as_result())
-    assert look(Path("/proc/main"), "postgres")["beside"][-1] == "a file system of its own"
+    assert inspect(Path("/proc/main"), "postgres")["beside"][-1] == "a file system of its own"
 
 
 def test_a_place_without_room_for_a_copy_is_refused() -> None:
     def refused(data: str, kept: set[str], **changed: bool) -> None:
-        refuse([{"name": "n1"}, {"name": "n2", "postgres": {"ground": look(Path(data), "postgres") | changed}}], kept)
+        refuse(
+            [{"name": "n1"}, {"name": "n2", "postgres": {"ground": inspect(Path(data), "postgres") | changed}}], kept
+        )
 
     refused("/nowhere/main", set())
     for kept in (set(), {"n2"}):

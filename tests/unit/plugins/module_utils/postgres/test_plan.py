@@ -15,11 +15,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres import parse
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
     Backup,
     Control,
-    Fork,
     History,
     Lsn,
     Position,
     State,
+    TimelineSwitch,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import (
     CRASHED_PRIMARY,
@@ -42,7 +42,7 @@ def control_of(version: str, situation: str) -> Control:
 
 BASE = control_of("15", "standby")
 HERE, NEAR, FAR = Lsn(0x3000100), Lsn(0x3000200), Lsn(0x9000000)
-AFTER, AT, BEFORE = Fork(2, NEAR), Fork(2, HERE), Fork(2, Lsn(0x3000000))
+AFTER, AT, BEFORE = TimelineSwitch(2, NEAR), TimelineSwitch(2, HERE), TimelineSwitch(2, Lsn(0x3000000))
 STANDBY = replace(BASE, timeline=2, checkpoint_lsn=Lsn(0x3000060), min_recovery_end=HERE, min_recovery_timeline=2)
 STOPPED = replace(
     STANDBY, state=State.PRIMARY_STOPPED, checkpoint_lsn=HERE, min_recovery_end=Lsn(0), min_recovery_timeline=0
@@ -54,7 +54,7 @@ def target(control: Control | None, **more: Any) -> Target:
     return replace(Target(exists=True, control=control, programs=15), **more)
 
 
-def source(*forks: Fork, timeline: int = 3, **more: Any) -> Source:
+def source(*forks: TimelineSwitch, timeline: int = 3, **more: Any) -> Source:
     whole = Source(
         primary=True,
         system_identifier=BASE.system_identifier,
@@ -97,7 +97,7 @@ KEPT, CLONED, PREPARED = Decision.KEEP, Decision.CLONE, Decision.PREPARE
         (
             "a fresh clone that begins before the fork and ends after it",
             target(RUNNING, backup=COPY),
-            source(Fork(2, Lsn(0x3000080))),
+            source(TimelineSwitch(2, Lsn(0x3000080))),
             CLONED,
             "diverged",
         ),
@@ -141,8 +141,8 @@ def test_real_data_against_the_history_that_followed(version: str, situation: st
 
 PARTED = replace(STOPPED, checksums=True)
 CRASHED = replace(PARTED, state=State.PRIMARY, checkpoint_lsn=Lsn(0x2000000))
-OWN, OTHER = History(2, (Fork(1, Lsn(0x2000000)),)), History(2, (Fork(1, Lsn(0x1000000)),))
-LEFT = (Fork(1, Lsn(0x2000000)), BEFORE)
+OWN, OTHER = History(2, (TimelineSwitch(1, Lsn(0x2000000)),)), History(2, (TimelineSwitch(1, Lsn(0x1000000)),))
+LEFT = (TimelineSwitch(1, Lsn(0x2000000)), BEFORE)
 REWOUND = Decision.REWIND
 
 
@@ -193,7 +193,7 @@ def test_real_data_of_a_primary_that_crashed_is_rewound(version: str) -> None:
     past = parse.history(3, (FIXTURES / version / "history-3.txt").read_text())
     primary = source(system_identifier=control.system_identifier, history=past, version=int(version))
     crashed = target(control, programs=int(version))
-    expected = REWOUND if past.left(control.timeline) else CLONED
+    expected = REWOUND if past.switch_point(control.timeline) else CLONED
     assert clone_plan(crashed, primary, rewind=True).decision is expected
     assert expected is REWOUND
 
@@ -275,11 +275,11 @@ def test_a_source_that_was_not_meant_is_refused() -> None:
     st.sampled_from(State),
     st.integers(1, 4),
     st.tuples(st.integers(1, 2**40), st.integers(1, 2**40)),
-    st.lists(st.builds(Fork, st.integers(1, 4), st.builds(Lsn, st.integers(1, 2**40))), max_size=3),
+    st.lists(st.builds(TimelineSwitch, st.integers(1, 4), st.builds(Lsn, st.integers(1, 2**40))), max_size=3),
     st.integers(1, 5),
 )
 def test_kept_data_are_always_in_the_primarys_past(
-    state: State, timeline: int, places: tuple[int, int], forks: list[Fork], current: int
+    state: State, timeline: int, places: tuple[int, int], forks: list[TimelineSwitch], current: int
 ) -> None:
     place, received = places
     control = replace(

@@ -15,7 +15,13 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Control, Fork, History, Lsn, Position
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
+    Control,
+    History,
+    Lsn,
+    Position,
+    TimelineSwitch,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rewind import Rewinder
 
@@ -26,7 +32,7 @@ CRASHED = (FIXTURES / "controldata-crashed-primary.txt").read_text()
 CONTROL = parse.control(CRASHED)
 SEGMENT = 16 * 2**20
 FORK = Lsn(0x3000000 + 5000)
-PAST = History(2, (Fork(1, FORK),))
+PAST = History(2, (TimelineSwitch(1, FORK),))
 WITH_FORK = "000000020000000000000003"
 PARTED = replace(CONTROL, timeline=1)
 PRIMARY = Source(True, CONTROL.system_identifier, PAST, Lsn(0x9000000), 15)
@@ -151,7 +157,7 @@ def test_own_wal_that_is_gone_proves_nothing(rewinder: Rewinder, asked: dict[str
 def test_a_fork_at_the_beginning_of_a_file_is_proven_by_the_one_before(
     rewinder: Rewinder, asked: dict[str, Any]
 ) -> None:
-    edge = replace(PRIMARY, history=History(2, (Fork(1, Lsn(0x4000000)),)))
+    edge = replace(PRIMARY, history=History(2, (TimelineSwitch(1, Lsn(0x4000000)),)))
     own = rewinder.data / "pg_wal" / "000000010000000000000003"
     asked["digest"] = [hashlib.sha256(own.read_bytes()).hexdigest()]
     assert rewinder.against(PARTED, edge, {}) == ""

@@ -20,7 +20,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, shutdown
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, State
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import Giver, senders
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import OldPrimary, senders
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 
@@ -145,7 +145,7 @@ def test_a_switchover_under_pacemaker_ends_them_itself(pair: tuple[LocalPostgres
     with contextlib.ExitStack() as undo:
         logical_client_that_never_confirms(primary, undo)
         local, peer = (undo.enter_context(contextlib.closing(Session(**one.login))) for one in pair)
-        giver = Giver(local, peer, "n2", "async", primary.data)
+        giver = OldPrimary(local, peer, "n2", "async", primary.data)
         giver.stop()
         wait_until(giver.has_stopped, SOON, "PostgreSQL has stopped")
     must_be_complete(primary, standby)

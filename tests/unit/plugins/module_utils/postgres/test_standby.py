@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, pgdata_swap, standby
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Fork, History, Lsn
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.tests.support.fake_primary import (
     Primary,
     arguments,
@@ -155,7 +155,7 @@ def test_data_for_which_the_primary_has_no_wal_are_replaced(primary: Primary, gi
 
 
 def test_a_clone_that_cannot_follow_is_no_success(primary: Primary, given: dict[str, Any]) -> None:
-    primary.history = History(2, (Fork(1, Lsn(1)),))
+    primary.history = History(2, (TimelineSwitch(1, Lsn(1)),))
     with pytest.raises(PghaError, match="still could not follow"):
         work(given)
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Fork, History, Lsn
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.tests.support.fake_primary import (
     FIXTURES,
     PRINTED,
@@ -69,7 +69,7 @@ def _parted(given: dict[str, Any], primary: Primary, monkeypatch: pytest.MonkeyP
     # It came to its present state on this timeline, and the primary left that before.
     control = parse.control(PRINTED["crashed-primary"])
     fork = Lsn(control.checkpoint_lsn.value - 100)
-    primary.history = History(control.timeline + 1, (Fork(control.timeline, fork),))
+    primary.history = History(control.timeline + 1, (TimelineSwitch(control.timeline, fork),))
     for name, text in situations(control.timeline).items():
         (binaries / f"{name}.txt").write_text(text)
     scripts = {

@@ -16,8 +16,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import (
     PROMOTE,
-    Giver,
-    Taker,
+    Candidate,
+    OldPrimary,
     complaint,
     ends_in_shutdown,
 )
@@ -92,7 +92,7 @@ class Answers:
         self.asked.append("close")
 
 
-def taker(session: Answers, printed: str) -> tuple[Taker, list[list[str]]]:
+def taker(session: Answers, printed: str) -> tuple[Candidate, list[list[str]]]:
     ran: list[list[str]] = []
 
     def runner(
@@ -101,7 +101,7 @@ def taker(session: Answers, printed: str) -> tuple[Taker, list[list[str]]]:
         ran.append(list(argv))
         return Completed(1, printed, "pg_waldump: error: error in WAL record")
 
-    return Taker(session, Path("/data"), Path("/bin"), runner), ran
+    return Candidate(session, Path("/data"), Path("/bin"), runner), ran
 
 
 def test_the_log_is_read_from_before_the_last_place_that_was_seen() -> None:
@@ -147,10 +147,10 @@ def test_a_server_that_sleeps_on_its_promotion_is_told_again(monkeypatch: pytest
 def test_a_standby_that_does_not_answer_is_not_promoted() -> None:
     """No answer is a no (S3): the old primary goes on waiting, longer than the standby may still promote."""
     peer = Answers(PghaError("gone"))
-    assert not Giver(Answers((True,)), peer, "n2", "sync", Path("/data")).standby_is_promoted(informed=True)
+    assert not OldPrimary(Answers((True,)), peer, "n2", "sync", Path("/data")).standby_is_promoted(informed=True)
 
 
 def test_a_primary_whose_standby_has_left_stops_nothing() -> None:
     local = Answers((False, None, None, None, None))
     with pytest.raises(PghaError, match="Nothing was stopped: n2 does not stream from here"):
-        Giver(local, Answers((True,)), "n2", "sync", Path("/data")).check()
+        OldPrimary(local, Answers((True,)), "n2", "sync", Path("/data")).check()
