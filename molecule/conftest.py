@@ -28,6 +28,12 @@ LEFT_OUT = os.environ.get("PGHA_LEAVE_OUT", "").split()
 DEADLINE = float(os.environ.get("PGHA_DEADLINE", "inf"))
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    """Register the markers."""
+    config.addinivalue_line("markers", "scenarios(*names): the Molecule scenarios that the test applies to")
+    config.addinivalue_line("markers", "before_deploy(order): runs before the scenario's deploy")
+
+
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Leave out what is to be left out; molecule names every file by itself, and such a file no list ignores."""
     left_out = [item for item in items if item.path.name in LEFT_OUT]

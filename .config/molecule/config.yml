@@ -17,3 +17,5 @@ ansible:
         - --extra-vars=lab_shares=${PGHA_SHARES:-8192}
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
+    # Molecule parses this callback's output in the idempotence step.
+    ANSIBLE_STDOUT_CALLBACK: ansible.builtin.default

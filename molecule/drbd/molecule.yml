@@ -17,7 +17,7 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../shared/every ../shared/stalls ../shared/one_disk/switchover tests/after
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

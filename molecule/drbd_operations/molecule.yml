@@ -6,10 +6,9 @@
 scenario:
   test_sequence:
     - create
-    - verify tests/before
-    - verify ../shared/before
+    - verify ../tests
     - converge
-    - verify ../shared/every_long ../shared/one_disk/operations ../shared/corosync tests/after
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

@@ -5,11 +5,10 @@
 scenario:
   test_sequence:
     - create
-    - verify tests/before
-    - verify ../shared/before
+    - verify ../tests
     - converge
     - idempotence
-    - verify ../shared/every ../shared/every_long ../shared/stalls ../shared/after ../shared/corosync tests/after
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

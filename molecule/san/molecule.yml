@@ -16,7 +16,7 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify tests/after
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

@@ -16,7 +16,7 @@ scenario:
     - create
     - converge
     - idempotence
-    - verify ../shared/every ../shared/every_long ../shared/one_disk tests/after
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

@@ -5,7 +5,7 @@
 scenario:
   test_sequence:
     - create
-    - verify
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

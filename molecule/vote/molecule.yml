@@ -15,11 +15,10 @@ ansible:
 scenario:
   test_sequence:
     - create
-    - verify ../shared/before
-    - verify tests/before
+    - verify ../tests
     - converge
     - idempotence
-    - verify ../shared/every ../shared/every_long ../shared/stalls ../shared/after ../shared/agent tests/after
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

@@ -14,10 +14,10 @@ ansible:
 scenario:
   test_sequence:
     - create
-    - verify tests/before
+    - verify ../tests
     - converge
     - idempotence
-    - verify tests/after
+    - verify ../tests
     - destroy
 verifier:
   name: testinfra

@@ -1,0 +1,25 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two disks that do not fit: the first deploy refuses them, and the one that follows may have another name for one."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.drbd import small_disk
+
+pytestmark = [pytest.mark.scenarios("web"), pytest.mark.before_deploy(order=2)]
+
+SERVICE = {"unit": "nginx", "packages": ["nginx-light"], "directory": "/var/www/html"}
+
+
+def test_disks_of_two_sizes_are_refused_before_they_are_taken(cluster: Cluster) -> None:
+    """That the disk of the inventory is taken after that is for the scenario's own deploy."""
+    first, second = cluster.servers()
+    with small_disk(second) as small:
+        names = {first.name: "/dev/disk/by-id/lab-data", second.name: small}
+        wrong = f"{{{{ {names}.get(inventory_hostname) }}}}"
+        refused = cluster.playbooks.run("deploy", pgha_service=SERVICE, pgha_disk=wrong)
+        assert refused.rc != 0
+        assert "the backing devices differ in size" in refused.output, refused.output[-3000:]

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A long query on the standby holds up what the standby still has to replay, and must not hold up a new primary."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support import faults
+from ansible_collections.pgha.cluster.tests.support.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.strikes import full_only
+from ansible_collections.pgha.cluster.tests.support.trial import Book
+
+pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
+
+DELAY = "max_standby_streaming_delay"
+WAITS = "SELECT wait_event FROM pg_stat_activity WHERE backend_type = 'startup'"
+
+
+@contextlib.contextmanager
+def patient_standby(cluster: Cluster) -> Iterator[None]:
+    """A standby that lets a reader go on for ever, and one on it that still sees what the primary has removed."""
+    primary, standby = cluster.primary(), cluster.other(cluster.primary())
+    with contextlib.ExitStack() as undo:
+        for server in cluster.servers():
+            # On both: a server that is made to follow again takes the other one's settings along.
+            undo.callback(cluster.must_sql, server, f"ALTER SYSTEM RESET {DELAY}; SELECT pg_reload_conf()")
+        undo.callback(standby.ssh, "systemctl stop reader")
+        undo.callback(lambda: cluster.must_sql(cluster.primary(), "DROP TABLE seen", DATABASE))
+        cluster.must_sql(standby, f"ALTER SYSTEM SET {DELAY} = -1;\nSELECT pg_reload_conf()")
+        cluster.must_sql(primary, "CREATE TABLE seen AS SELECT generate_series(1, 1000)", DATABASE)
+        wait_until(lambda: cluster.sql(standby, "SELECT count(*) FROM seen", DATABASE) == "1000", 30, "rows to see")
+        query = "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM seen; SELECT pg_sleep(3600)"
+        standby.must(f"systemd-run -q -p User=postgres --collect --unit reader psql -d {DATABASE} -c '{query}'")
+        reads = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+        wait_until(lambda: cluster.sql(standby, reads) == "1", 30, "the reader reads")
+        cluster.must_sql(primary, "DELETE FROM seen;\nVACUUM seen", DATABASE)
+        wait_until(lambda: cluster.sql(standby, WAITS).startswith("RecoveryConflict"), 30, "the log waits for it")
+        yield
+
+
+def test_a_failover_does_not_wait_for_readers(clients: Cluster, book: Book) -> None:
+    clients.wait_whole()
+    with patient_standby(clients), book.trial(clients, "power cut, long query on the standby") as trial:
+        trial.strike()
+        with faults.power_cut(trial.primary):
+            trial.writes_return(60)
+            trial.primary_is(trial.standby)
+
+
+def test_a_switchover_does_not_wait_for_readers(clients: Cluster) -> None:
+    clients.wait_whole()
+    standby = clients.other(clients.primary())
+    with patient_standby(clients):
+        clients.playbooks.must("switchover")
+        assert clients.primary().name == standby.name
+        clients.wait_whole()

@@ -1,0 +1,125 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A former primary cannot be started (S2), does no harm when it is, and the advice names the newest data (S8)."""
+
+from __future__ import annotations
+
+import contextlib
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support import faults
+from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.trial import Book
+
+pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
+
+NAMES = (
+    "cd /; version=$(ls /usr/lib/postgresql); data=/var/lib/postgresql/$version/main; "
+    "config=/etc/postgresql/$version/main; unit=postgresql@$version-main; "
+    'owner="runuser -u postgres --"; bin=/usr/lib/postgresql/$version/bin; '
+)
+FORGET = "systemctl stop pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent"
+STARTS = (
+    "systemctl start $unit",
+    "pg_ctlcluster $version main start",
+    "pg_ctlcluster --skip-systemctl-redirect $version main start",
+    "$owner $bin/pg_ctl start -D $data -l /dev/null",
+    "$owner $bin/pg_ctl start -D $config -l /dev/null",
+    "$owner timeout 10 $bin/postgres -D $data -c config_file=$config/postgresql.conf",
+)
+
+
+def must_not_start(server: Server) -> None:
+    for start in STARTS:
+        answer = server.ssh(NAMES + start, timeout=60)
+        assert answer.rc not in (0, 124), start
+        assert server.ssh("pgrep -x postgres").rc == 1, start
+    assert "only-the-cluster-manager-starts-PostgreSQL" in answer.stderr
+
+
+def test_a_primary_that_crashed_does_not_start_in_the_same_boot(clients: Cluster, book: Book) -> None:
+    with book.trial(clients, "started after a crash") as trial:
+        trial.strike()
+        with faults.killed(trial.primary, "postgres"):
+            trial.writes_return(60)
+            trial.primary_is(trial.standby)
+            clients.stack.settle(clients.servers())
+        must_not_start(trial.primary)
+
+
+def test_a_former_primary_that_boots_with_autostart_takes_no_write(clients: Cluster, book: Book) -> None:
+    """Nor does it disturb the new primary after a deliberate start, when its cluster manager finds it running."""
+    manager = clients.stack.service
+    with book.trial(clients, "stale primary") as trial, contextlib.ExitStack() as undo:
+        old, new = trial.primary, trial.standby
+        undo.callback(old.must, NAMES + "sed -i s/^auto/manual/ $config/start.conf; systemctl disable postgresql $unit")
+        undo.callback(old.must, f"systemctl enable --now {manager}")
+        old.must(NAMES + "sed -i s/^manual/auto/ $config/start.conf; systemctl enable postgresql $unit")
+        told = clients.status()
+        assert told["state"] == "degraded"
+        assert len([one for one in told["problems"] if one.startswith(f"drift on {old.name}")]) == 3, told
+        old.must(f"systemctl disable {manager}; sync")
+        trial.strike()
+        with faults.power_cut(old):
+            trial.writes_return(60)
+        old.ssh("systemctl is-system-running --wait", timeout=60)
+        assert old.ssh("pgrep -x postgres").rc == 1, "the distribution has started PostgreSQL"
+        must_not_start(old)
+
+        # Where the observers cannot write to it.
+        since = clients.must_sql(new, "SELECT pg_postmaster_start_time()")
+        old.must(
+            NAMES + "pgha-start-permit run pg_ctlcluster -o '-c listen_addresses=' $version main start", timeout=60
+        )
+        assert clients.sql(old, "SELECT pg_is_in_recovery()") == "f"
+        assert f"{old.name} runs as primary without the commits of {new.name}" in str(clients.status()["problems"])
+        old.must(f"systemctl start {manager}")
+        wait_until(lambda: clients.look(old).role != "primary", 90, "the stale primary is stopped")
+        clients.stack.settle(clients.servers())
+        trial.writes_return(10)
+        trial.primary_is(new)
+        assert clients.must_sql(new, "SELECT pg_postmaster_start_time()") == since
+
+
+def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster, book: Book) -> None:
+    """With nothing on record that could tell: only the WAL does."""
+    with book.trial(clients, "newest data") as trial:
+        old, new, manager = trial.primary, trial.standby, clients.stack.service
+        old.must(f"systemctl disable {manager}; sync")
+        trial.strike()
+        try:
+            # A clean shutdown, so that the old primary has no commit of its own under any stack.
+            with faults.shut_down(old):
+                trial.primary_is(new, 90)
+                trial.writes_return(60)
+            written = clients.must_sql(new, "SELECT pg_current_wal_flush_lsn()")
+            if clients.stack.name == "pacemaker":
+                new.must("crm --wait resource stop postgresql-clone", timeout=120)
+                for name in clients.database:
+                    new.must(f"crm_attribute --node {name} --name postgresql-data-status --update DISCONNECT")
+                new.must("rm -f /var/lib/pgha/PGSQL.lock; crm_resource -r postgresql-clone --meta -d target-role")
+            else:
+                new.must(f"systemctl stop {manager}; pkill -KILL -x postgres; rm /var/lib/pgha-agent/record.json")
+        finally:
+            for server in (new, old):
+                server.must(f"systemctl enable --now {manager}")
+        command = f"failover.yml -e pgha_target={new.name}"
+
+        def advised() -> dict[str, object] | None:
+            told = clients.status()
+            steps = [step for step in told["next"] if step.endswith(command)]
+            return told if any("; or, " not in step or FORGET in step for step in steps) else None
+
+        told = wait_until(advised, 120, "status names the command that promotes the newest node")
+        assert told and told["state"] == "down"
+        assert f"{new.name} has the newest data" in str(told["problems"])
+        assert f"pgha_target={old.name}" not in str(told["next"])
+        refused = clients.playbooks.run("failover", pgha_target=old.name)
+        assert refused.rc != 0 and f"{new.name} has the newest data" in " ".join(refused.output.split())
+        if FORGET in str(told["next"]):
+            old.must(FORGET)
+        clients.playbooks.must("failover", pgha_target=new.name)
+        assert clients.must_sql(new, f"SELECT pg_current_wal_flush_lsn() >= '{written}'") == "t"
+        trial.writes_return(60)

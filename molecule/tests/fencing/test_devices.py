@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fence devices that are away for a while, stopped by somebody, or replaced."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support import faults
+from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.strikes import full_only
+
+pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
+
+CONTROLLER = "lab_prefix ~ '.2.1' ~ pgha_addresses.management.split('.')[3]"
+# Each server's own device under another name.
+RENAMED = {
+    "name": "other-{{ inventory_hostname }}",
+    "agent": "fence_ipmilan",
+    "options": f"{{{{ lab_fence_options | combine({{'ip': {CONTROLLER}}}) }}}}",
+    "secrets": {"password": "{{ lab_fence_password }}"},
+}
+
+
+@full_only
+def test_a_fence_device_is_watched_again_when_its_controller_is_back(clients: Cluster) -> None:
+    """Pacemaker's monitor of it fails, and so does the start that follows."""
+    clients.wait_whole()
+    primary, standby = clients.primary(), clients.other(clients.primary())
+    device = f"fence-{standby.name}"
+
+    def started() -> bool:
+        return "Started" in primary.must(f"crm_mon -1 --resource={device} --include=none,resources")
+
+    assert started()
+    with faults.bmc_dead(standby):
+        # As if the next monitor had come, which has a minute's time.
+        primary.must(f"crm_resource --fail --resource {device} --node {primary.name}")
+        # Not that it is stopped, as it is between a failure and the start that follows.
+        failed = f"{device} start on {primary.name}"
+        wait_until(lambda: failed in primary.must("crm_mon -1 --include=none,failures"), 120, "its start has failed")
+        assert not started()
+    wait_until(started, 180, f"{device} is watched again")
+    clients.wait_whole()
+
+
+@full_only
+def test_a_fence_device_that_somebody_has_stopped_is_called_unsafe(clients: Cluster) -> None:
+    """It answers all the same, and the cluster does not use it."""
+    clients.wait_whole()
+    primary, standby = clients.primary(), clients.other(clients.primary())
+    device = f"fence-{standby.name}"
+
+    def used() -> bool:
+        return device in primary.ssh(f"stonith_admin --list {standby.name}").stdout
+
+    assert used()
+    primary.must(f"crm resource stop {device}")
+    try:
+        wait_until(lambda: not used(), 60, f"the cluster has let go of {device}")
+        told = clients.status()
+        assert f"fencing of {standby.name} is unsafe" in str(told["problems"]), told
+        assert f"crm resource start {device}" in str(told["problems"]), told
+    finally:
+        primary.must(f"crm resource start {device}")
+    wait_until(used, 60, f"the cluster uses {device} again")
+
+
+@full_only
+def test_a_fence_device_works_until_the_cluster_has_the_one_that_replaces_it(clients: Cluster) -> None:
+    """Also when the change is refused, here for the sake of something else in it."""
+    clients.wait_whole()
+
+    def devices() -> set[str]:
+        found = [server.must("ls /etc/pgha/fencing").split() for server in clients.servers()]
+        return {name.partition(".")[0] for names in found for name in names}
+
+    before = devices()
+    addresses = {"write": clients.write, "read": clients.read, "replication": f"{clients.prefix}.1.99"}
+    refused = clients.playbooks.run("deploy", pgha_fence_devices=[RENAMED], pgha_virtual_addresses=addresses)
+    assert refused.rc != 0
+    assert "Nothing was written" in refused.output, refused.output[-3000:]
+    clients.playbooks.must("fence_check")
+    with clients.deployed(pgha_fence_devices=[RENAMED]):
+        assert devices() == {"other-n1", "other-n2"}
+        clients.playbooks.must("fence_check")
+    assert devices() == before
+
+
+@full_only
+def test_a_check_takes_a_fence_device_whose_agent_is_not_installed_yet(clients: Cluster) -> None:
+    """It installs nothing, and crmsh refuses a device without its agent."""
+    socket = {"ip": f"{clients.prefix}.2.250", "plug": "{{ inventory_hostname }}"}
+    device = {"name": "pdu-{{ inventory_hostname }}", "agent": "fence_apc_snmp", "options": socket}
+    played = clients.playbooks.must("deploy", "--check", pgha_fence_devices=[device])
+    assert "A check installs no fence agent" in played.output, played.output[-3000:]
