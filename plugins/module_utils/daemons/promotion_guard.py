@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Guards a cluster against the memory of one server: see docs/adr/memory.md.
+"""Guards a cluster against the memory of one server: see docs/adr/promotion-guard.md.
 
 What the resource agent knows of each server's data stands in the cluster's configuration, of which each server has a
 copy. The copy of a server that was away is from before. Two questions are answered here, and nothing is done otherwise:
