@@ -14,6 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.auto_conf im
     names,
     read,
     replace,
+    with_upstream,
     without,
 )
 

@@ -104,7 +104,7 @@ def test_a_running_server_gets_its_slot_and_keeps_its_file(
     written = Path(given["data_directory"]) / "postgresql.auto.conf"
     written.write_text("primary_conninfo = 'host=10.0.1.11'\n")
     primary.slot_ready = False
-    monkeypatch.setattr(pgdata, "served", lambda _data: True)
+    monkeypatch.setattr(pgdata, "in_use", lambda _data: True)
     assert work(given, connection_elsewhere=True)["decision"] == "prepare"
     assert primary.slot_ready
     assert written.read_text() == "primary_conninfo = 'host=10.0.1.11'\n", "the server itself writes it"
@@ -224,7 +224,7 @@ def test_a_server_that_was_started_meanwhile_keeps_its_data(
     """By a reboot, for example: it would go on in the directory that is moved aside."""
     data = old_data(given)
     with monkeypatch.context() as patch:
-        patch.setattr(pgdata_swap, "served", lambda _data: True)
+        patch.setattr(pgdata_swap, "in_use", lambda _data: True)
         with pytest.raises(PghaError, match="was started in"):
             work(given)
     assert (data / "global" / "pg_control").read_text() == "old\n"
