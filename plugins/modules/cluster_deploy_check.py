@@ -61,7 +61,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.operations.deploy import Action
-from ..module_utils.stacks.drbd import part
+from ..module_utils.stacks.disk_replication import part
 
 NOTHING = (
     "Nothing to do: neither what is asked for nor the servers have changed since the last deploy. To have everything "

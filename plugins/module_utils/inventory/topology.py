@@ -18,7 +18,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.spellings import structured
 from ..model.cluster import SERVICES, members, membership, own_words, witness
-from ..stacks.drbd import holder_of, on_one_disk
+from ..stacks.disk_replication import holder_of, on_one_disk
 from . import timeout_rules
 from .setting_rules import OWNED, OWNED_BY_AGENT
 

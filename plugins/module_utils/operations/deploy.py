@@ -21,7 +21,7 @@ from ..common.errors import PghaError
 from ..inventory.stack_rules import rules_of
 from ..postgres import auto_conf
 from ..postgres.model import Lsn, State
-from ..stacks.drbd import part
+from ..stacks.disk_replication import part
 
 READY = "ready"
 STANDBYS = (State.STANDBY.value, State.STANDBY_STOPPED.value)

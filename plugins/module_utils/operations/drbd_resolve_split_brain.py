@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
-from ..stacks.drbd import copy_of, part
+from ..stacks.disk_replication import copy_of, part
 from ..storage.drbd.split_brain import Relation, Report, report
 
 

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
-from ..stacks.drbd import part
+from ..stacks.disk_replication import part
 from ..stacks.shared_disk import is_shared
 from ..storage.drbd.verification import verification
 

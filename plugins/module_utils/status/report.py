@@ -19,7 +19,7 @@ from ..fencing.check import OF_ANOTHER
 from ..model.cluster import Expected, Report, Seen, members, membership, witness
 from ..postgres.model import REPLAYS
 from ..stacks.advice import advice_of
-from ..stacks.drbd import line_of, suspended
+from ..stacks.disk_replication import line_of, suspended
 from .cluster_findings import judge_held, judge_standing, judge_waiting, remembered, restart_pending
 from .recovery_advice import advise, last_step
 from .settings import judge_settings

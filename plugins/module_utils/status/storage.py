@@ -14,7 +14,7 @@ from typing import Any
 from ..model.cluster import Expected, Report, Seen, members, membership, witness
 from ..operations.deploy_owner import judge_numbers
 from ..stacks import shared_disk
-from ..stacks.drbd import bar_of, copy_of, differing, follows, part
+from ..stacks.disk_replication import bar_of, copy_of, differing, follows, part
 from ..storage.drbd import split_brain
 
 ALONE = "StandAlone"

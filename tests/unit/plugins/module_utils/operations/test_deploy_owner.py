@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import 
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_disks import refuse_other_numbers
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_owner import numbers
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, switchover_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.drbd import on_one_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import on_one_disk
 from ansible_collections.pgha.cluster.plugins.module_utils.status.storage import judge_disks
 from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER, disk
 

@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover
     choose,
     switchover_verdict,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.drbd import on_one_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import on_one_disk
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.shared_disk import follows, line_of, sees
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import FileSystem, Look

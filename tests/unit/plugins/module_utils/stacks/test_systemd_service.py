@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import 
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.reload import no_postgresql, reload_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.rolling_restart import restart_order
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, choose
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.drbd import on_one_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import on_one_disk
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.systemd_service import service_of
 from ansible_collections.pgha.cluster.plugins.module_utils.status.stopped_nodes import judge_down
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import FileSystem, Look

@@ -17,7 +17,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover i
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.rebuild_standby import chosen
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.rebuild_standby import server_of as to_rebuild
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, switchover_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.drbd import complete, line_of, on_one_disk, suspended
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import (
+    complete,
+    line_of,
+    on_one_disk,
+    suspended,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.status.storage import judge_disks
 from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER, disk
 from hypothesis import given

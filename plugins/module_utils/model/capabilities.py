@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a stack can do. Code outside ``stacks`` tests these, never a stack's name.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Capabilities:
+    """The properties in which stacks differ.
+
+    :ivar streaming: each node has its own data directory, kept current by streaming replication. Otherwise there is
+        one data directory, on a disk that moves with the service.
+    :ivar agent: pgha-agent runs on the nodes and connects to PostgreSQL.
+    :ivar corosync: Corosync provides membership and quorum.
+    :ivar scalable: the cluster can have more than two database nodes.
+    :ivar always_starts_as_standby: the cluster manager starts even a former primary as a standby, so a node that is
+        replaying WAL accepts no writes when it has finished.
+    :ivar failover_needs_quorum: even a manual failover needs quorum.
+    :ivar manages_auto_conf: the cluster manager writes the replication connection to ``postgresql.auto.conf``.
+    """
+
+    streaming: bool = True
+    agent: bool = False
+    corosync: bool = False
+    scalable: bool = False
+    always_starts_as_standby: bool = False
+    failover_needs_quorum: bool = True
+    manages_auto_conf: bool = False

@@ -1,0 +1,24 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stack adapters by name.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from .agent import KeepalivedStack, VoteStack
+from .base import Stack
+from .drbd import DrbdStack
+from .pacemaker import PacemakerStack
+
+DEFAULT: Stack = PacemakerStack()
+STACKS: Mapping[str, Stack] = {one.name: one for one in (DEFAULT, KeepalivedStack(), VoteStack(), DrbdStack())}
+
+
+def stack_named(name: object) -> Stack:
+    """Return a stack's adapter, or the default one for an unknown name, which inventory validation reports."""
+    return STACKS.get(name, DEFAULT) if isinstance(name, str) else DEFAULT
