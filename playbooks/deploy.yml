@@ -28,6 +28,10 @@
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", distribution, network, virtual]
 
+    - name: Warn about an untested platform
+      ansible.builtin.include_role:
+        name: pgha.cluster.common
+
     - name: Refuse an address that the server does not have
       ansible.builtin.assert:
         that: ansible_facts | pgha.cluster.interface_of(item) | length > 0

@@ -2,18 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Nothing starts by being installed: the package would begin with a cluster of its own.
 - name: Install corosync
-  ansible.builtin.apt:
-    name: "{{ __corosync_wanted }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  register: __corosync_install
-  when: __corosync_wanted is not subset((host_installed | default('')).split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __corosync_wanted }}"
+
+- name: Record whether packages were missing
+  ansible.builtin.set_fact:
+    __corosync_install:
+      changed: "{{ __common_install is changed }}"
 
 - name: Remove the device daemon of a cluster without vote host
-  ansible.builtin.apt:
-    name: "{{ __corosync_qdevice_packages }}"
-    state: absent
+  ansible.builtin.import_tasks: ../../common/tasks/remove_packages.yml
+  vars:
+    __common_packages: "{{ __corosync_qdevice_packages }}"
   when: not (__corosync_has_qdevice | bool)
 
 - name: Move away what the package's own cluster left

@@ -1,13 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install DRBD's tools
-  ansible.builtin.apt:
-    name: "{{ __drbd_packages }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  register: __drbd_install
-  when: __drbd_packages is not subset((host_installed | default('')).split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __drbd_packages }}"
+
+- name: Record whether packages were missing
+  ansible.builtin.set_fact:
+    __drbd_install:
+      changed: "{{ __common_install is changed }}"
 
 - name: Load the module at boot
   ansible.builtin.copy:

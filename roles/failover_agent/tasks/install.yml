@@ -1,12 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install what the agent needs
-  ansible.builtin.apt:
-    name: "{{ __failover_agent_packages }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  when: __failover_agent_packages is not subset((host_installed | default('')).split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __failover_agent_packages }}"
 
 # The second one is for whoever may ask the agent, such as a monitoring's user. Who is in the first one reads its secret.
 - name: Make the agent's groups

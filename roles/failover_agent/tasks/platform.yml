@@ -1,10 +1,4 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Load what differs between platforms
-  ansible.builtin.include_vars: "{{ __failover_agent_platform }}"
-  loop:
-    - "{{ ansible_facts['os_family'] | lower }}.yml"
-    - "{{ ansible_facts['distribution'] | lower }}_{{ ansible_facts['distribution_major_version'] }}.yml"
-  loop_control:
-    loop_var: __failover_agent_platform
-  when: (role_path ~ '/vars/' ~ __failover_agent_platform) is file
+- name: Load the platform variables
+  ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml

@@ -1,10 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install the fence agents
-  ansible.builtin.apt:
-    name: "{{ __fencing_wanted }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  register: __fencing_installed
-  when: __fencing_wanted is not subset((host_installed | default('')).split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __fencing_wanted }}"
+
+- name: Record whether packages were missing
+  ansible.builtin.set_fact:
+    __fencing_installed:
+      changed: "{{ __common_install is changed }}"

@@ -1,13 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Load what differs between platforms
-  ansible.builtin.include_vars: "{{ __fencing_platform }}"
-  loop:
-    - "{{ ansible_facts['os_family'] | lower }}.yml"
-    - "{{ ansible_facts['distribution'] | lower }}_{{ ansible_facts['distribution_major_version'] }}.yml"
-  loop_control:
-    loop_var: __fencing_platform
-  when: (role_path ~ '/vars/' ~ __fencing_platform) is file
+- name: Load the platform variables
+  ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
 
 - name: Refuse an agent whose package nobody named
   ansible.builtin.assert:

@@ -38,29 +38,18 @@
       tags: [host_install]
   when: __host_there.interrupted
 
-# Also in a check run: they are a cache, and without them a check can tell nothing about packages.
-# Tried again by Ansible, in a process of its own each time: the module's own second try, after a mirror that failed, has
-# been seen to wait for ever for a helper that had nothing to do.
 - name: Fetch package lists where there are none
-  ansible.builtin.apt:
-    update_cache: true
-    update_cache_retries: 1
-  check_mode: false
-  register: __host_fetched
-  until: __host_fetched is success
-  retries: 5
-  delay: 3
+  ansible.builtin.import_tasks: ../../common/tasks/refresh_package_lists.yml
+  vars:
+    __common_report_change: true
   when: not __host_there.lists
 
 # With those of other roles in one go: what the package manager does before and after takes it two seconds each time. Each
 # role still sees to its own. Nothing starts by being installed.
 - name: Install the tools
-  ansible.builtin.apt:
-    name: "{{ __host_wanted }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  when: __host_wanted is not subset(host_installed.split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __host_wanted }}"
 
 - name: Hand on that they are there
   ansible.builtin.set_fact:

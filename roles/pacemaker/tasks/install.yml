@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Nothing starts by being installed: pacemaker would begin before its cluster is configured.
 - name: Install pacemaker and what its agents call
-  ansible.builtin.apt:
-    name: "{{ __pacemaker_packages }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  register: __pacemaker_install
-  when: __pacemaker_packages is not subset((host_installed | default('')).split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __pacemaker_packages }}"
+
+- name: Record whether packages were missing
+  ansible.builtin.set_fact:
+    __pacemaker_install:
+      changed: "{{ __common_install is changed }}"

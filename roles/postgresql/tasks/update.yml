@@ -2,9 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On a server where PostgreSQL does not run. The packages must start nothing (S2).
 - name: Update PostgreSQL's packages
-  ansible.builtin.apt:
-    name: "{{ __postgresql_packages }}"
-    state: latest
-    only_upgrade: true
-    install_recommends: false
-    policy_rc_d: 101
+  ansible.builtin.import_tasks: ../../common/tasks/upgrade_packages.yml
+  vars:
+    __common_packages: "{{ __postgresql_packages }}"

@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # S2 holds for any service: nothing but the cluster starts it. Started at boot, it would run without its directory.
 - name: Install the packages of the unit
-  ansible.builtin.apt:
-    name: "{{ __stack_drbd_input_service.packages }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  register: __stack_drbd_unit_packages
-  when: __stack_drbd_input_service.packages is not subset((host_installed | default('')).split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __stack_drbd_input_service.packages }}"
+
+- name: Record whether packages were missing
+  ansible.builtin.set_fact:
+    __stack_drbd_unit_packages:
+      changed: "{{ __common_install is changed }}"
 
 - name: Hand the unit to the cluster
   when: not (ansible_check_mode and __stack_drbd_unit_packages is changed)

@@ -1,13 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install haproxy
-  ansible.builtin.apt:
-    name: "{{ __vote_relay_packages }}"
-    install_recommends: false
-    policy_rc_d: 101
-    cache_valid_time: 3600
-  register: __vote_relay_install
-  when: __vote_relay_packages is not subset((host_installed | default('')).split())
+  ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
+  vars:
+    __common_packages: "{{ __vote_relay_packages }}"
+
+- name: Record whether packages were missing
+  ansible.builtin.set_fact:
+    __vote_relay_install:
+      changed: "{{ __common_install is changed }}"
 
 # The package brings an instance that serves nobody. One that was here before has its own work, and stays as it is.
 - name: Leave the package's own instance off

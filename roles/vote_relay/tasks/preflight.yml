@@ -1,13 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Load what differs between platforms
-  ansible.builtin.include_vars: "{{ __vote_relay_platform }}"
-  loop:
-    - "{{ ansible_facts['os_family'] | lower }}.yml"
-    - "{{ ansible_facts['distribution'] | lower }}_{{ ansible_facts['distribution_major_version'] }}.yml"
-  loop_control:
-    loop_var: __vote_relay_platform
-  when: (role_path ~ '/vars/' ~ __vote_relay_platform) is file
+- name: Load the platform variables
+  ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
 
 # Without sources the relay would be a way to PostgreSQL past its rules of who may connect, which then see the vote host.
 - name: Refuse what cannot run

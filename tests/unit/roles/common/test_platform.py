@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Platform variables and the warning about untested platforms, run through Ansible."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.unit.meta import house
+
+
+def _platform(distribution: str, version: str, **variables: Any) -> dict[str, Any]:
+    facts = {
+        "os_family": "Debian",
+        "distribution": distribution,
+        "distribution_version": version,
+        "distribution_major_version": version.partition(".")[0],
+    }
+    return {"platform": facts, **variables}
+
+
+HOSTS = {
+    "bookworm": _platform("Debian", "12.9", expected="postgresql-15"),
+    "trixie": _platform("Debian", "13.1", expected="postgresql-17"),
+    "bullseye": _platform("Debian", "11.11", postgresql_version="13", expected="postgresql-13"),
+    "noble1": _platform("Ubuntu", "24.04", postgresql_version="16", expected="postgresql-16"),
+    "noble2": _platform("Ubuntu", "24.04", postgresql_version="16", expected="postgresql-16"),
+}
+
+
+def test_deploy_warns_once_per_untested_host_and_continues(tmp_path: Path) -> None:
+    warning = [
+        task
+        for path in house.files("playbooks/*.yml", "roles/*/tasks/*.yml")
+        for task in house.mappings(house.load(path))
+        if task.get("ansible.builtin.include_role") == {"name": "pgha.cluster.common"}
+    ]
+    assert warning[0] in house.mappings(house.load(PROJECT / "playbooks/deploy.yml"))
+    preflights = [
+        {"ansible.builtin.include_role": {"name": f"pgha.cluster.{role}", "tasks_from": "preflight", "public": True}}
+        for role in ("host", "postgresql")
+    ]
+    loaded = {"ansible.builtin.assert": {"that": "expected in __postgresql_packages"}}
+    names = HOSTS["bookworm"]["platform"]
+    facts = {"ansible.builtin.set_fact": {"cacheable": True} | {name: f"{{{{ platform.{name} }}}}" for name in names}}
+    play = {"hosts": "all", "gather_facts": False, "tasks": [facts, *warning, *preflights, loaded]}
+    done = play_here(tmp_path, play, hosts=HOSTS)
+    assert done.returncode == 0, done.stdout + done.stderr
+    warned = re.findall(r"\[WARNING\]: (\w+) runs (\w+ [\d.]+), which no test", " ".join(done.stderr.split()))
+    assert len(warning) == 1
+    assert sorted(warned) == [("bullseye", "Debian 11.11"), ("noble1", "Ubuntu 24.04"), ("noble2", "Ubuntu 24.04")]
+
+
+def test_installed_packages_do_not_run_the_package_manager(tmp_path: Path) -> None:
+    install = {
+        "ansible.builtin.import_tasks": str(PROJECT / "roles/common/tasks/install_packages.yml"),
+        "vars": {"__common_packages": ["pgha-a", "pgha-b"]},
+    }
+    skipped = {"ansible.builtin.assert": {"that": "__common_install is skipped and __common_install is not changed"}}
+    play = {"hosts": "all", "gather_facts": False, "tasks": [install, skipped]}
+    done = play_here(tmp_path, play, "--check", hosts={"n1": {"host_installed": "pgha-b procps pgha-a"}})
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_only_the_common_role_manages_packages_and_loads_platform_variables() -> None:
+    pattern = re.compile(r"ansible\.builtin\.(apt|package):|ansible_facts\['os_family'\]")
+    paths = house.files("roles/*/tasks/*.yml", "roles/*/handlers/*.yml", "playbooks/*.yml")
+    assert {path.parents[1].name for path in paths if pattern.search(path.read_text("utf-8"))} == {"common"}
