@@ -17,14 +17,16 @@ from collections.abc import Mapping
 from importlib import import_module
 from typing import Any
 
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
 
 from ..module_utils.common.boundary import system_refused
 from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory.config_files import SERIALISERS, check_config_files
-from ..module_utils.inventory.unknown_variables import OPTIONS, PREFIX, refuse_different, refuse_unknown
+from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
+from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
+from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
 
 # Ansible loads an action once, before it forks, and filters in the fork of each task that uses one. It keeps no
@@ -55,6 +57,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 refuse_unknown({name for one in (told, *servers, *others) for name in one})
                 refuse_different(told, servers)
                 warnings = check_config_files(self._config_values(one) for one in servers)
+                if arguments["values"] is None:
+                    arguments["values"] = self._cluster_values(told)
             else:
                 refuse_unknown(load_extra_vars(self._loader))
             # Plain data, as a module of its own would return it.
@@ -67,10 +71,23 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _refuse_invalid_options(self, extra_vars: Mapping[str, Any]) -> None:
         """Some options are read only halfway through an operation."""
-        for name in OPTIONS:
+        for name in RUN_OPTIONS:
             with contextlib.suppress(AnsibleError):
                 if PREFIX + name in extra_vars:
                     normalise(name, self._templar.template(extra_vars[PREFIX + name]))
+
+    def _cluster_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the cluster-wide variables that validation checks, templated but not normalised."""
+        values = {}
+        for name in CHECKED:
+            written = variables.get(PREFIX + name)
+            try:
+                values[name] = self._templar.template(written)
+            except AnsibleUndefinedVariable:
+                # As for the filter normalise, a template that is undefined as a whole means the default.
+                if not isinstance(written, str):
+                    raise
+        return values
 
     def _config_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Return a node's values for configuration files. What needs its facts is left to the role that writes it."""

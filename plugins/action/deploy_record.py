@@ -19,7 +19,7 @@ from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 
-from ..module_utils.inventory.unknown_variables import INVENTORY, PREFIX
+from ..module_utils.inventory.schema import INVENTORY, PREFIX
 from ..module_utils.inventory.variables import canonical
 
 HERE = Path(__file__).resolve().parents[2]

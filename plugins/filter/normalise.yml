@@ -8,7 +8,7 @@ DOCUMENTATION:
     - pgha.cluster contributors (@pgha)
   description:
     - Reads booleans and numbers in strings, keywords in any case, addresses with a prefix length, dotted netmasks, and a scalar in
-      place of a list. Null and a blank string give the variable's default.
+      place of a list. Null and a blank string give the variable's default, and so does an undefined variable unless it is required.
     - Fails for an invalid boolean or keyword. Other invalid values are returned unchanged; M(pgha.cluster.cluster_check) refuses them.
   positional: name
   options:
@@ -22,9 +22,9 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Show whether the firewall is wanted
+  - name: Show whether the firewall is enabled
     ansible.builtin.debug:
-      msg: "{{ pgha_firewall | default(none) | pgha.cluster.normalise('firewall') }}"
+      msg: "{{ pgha_firewall | pgha.cluster.normalise('firewall') }}"
 
 RETURN:
   _value:

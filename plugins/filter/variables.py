@@ -9,13 +9,32 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
+from jinja2 import Environment, Undefined, pass_environment
 
 from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory import variables
+from ..module_utils.inventory.schema import VARIABLES
+
+try:
+    from ansible.plugins import accept_args_markers
+except ImportError:
+    # Before ansible-core 2.19, every filter is called with undefined values.
+    def accept_args_markers(plugin: Any) -> Any:
+        """Return the plugin unchanged."""
+        return plugin
 
 
-def normalise(value: Any, name: str) -> Any:
-    """Return the canonical form of the value of ``pgha_<name>``."""
+@accept_args_markers  # type: ignore[untyped-decorator]
+@pass_environment
+def normalise(environment: Environment, value: Any, name: str) -> Any:
+    """Return the canonical form of the value of ``pgha_<name>``, or its default if it is undefined and optional."""
+    if isinstance(value, Undefined) and name in VARIABLES and not VARIABLES[name].required:
+        # Ansible's own filter tells an undefined variable from a failed template or an undecryptable vault value.
+        default: Callable[..., Any] = environment.filters["default"]
+        value = default(value, None)
+    if isinstance(value, Undefined):
+        # Ansible raises the original error when the result is used.
+        return value
     try:
         return variables.normalise(name, value)
     except PghaError as error:

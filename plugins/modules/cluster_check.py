@@ -31,9 +31,10 @@ options:
     type: raw
     required: true
   values:
-    description: The cluster-wide variables without their prefix C(pgha_).
+    description:
+      - The cluster-wide variables without their prefix C(pgha_).
+      - By default, the C(pgha_*) variables of the task.
     type: dict
-    required: true
 requirements:
   - netaddr on the controller
 """
@@ -117,7 +118,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         raise PghaError(missing_required_lib("netaddr"))
     secrets = _secrets(params["servers"])
     try:
-        return dict(remove_values(_judge(params["servers"], params["values"]), secrets))
+        return dict(remove_values(_judge(params["servers"], params["values"] or {}), secrets))
     except PghaError as wrong:
         raise PghaError(remove_values(wrong.message, secrets), next_step=wrong.next_step) from None
 
@@ -125,7 +126,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
 ARGUMENTS: dict[str, Any] = {
     # With the passwords of their fence devices, so that they must not reach the system's log.
     "servers": {"type": "raw", "required": True, "no_log": True},
-    "values": {"type": "dict", "required": True},
+    "values": {"type": "dict"},
 }
 
 

@@ -17,6 +17,7 @@ from typing import Any
 
 from .fencing_rules import devices, fence_devices, reservations, shared_devices
 from .parsing import HAS_NETADDR, NO_RATE, Problem, address, clone_rate, network, same
+from .schema import VARIABLES
 from .service_rules import service
 from .setting_rules import settings
 from .stack_rules import (
@@ -35,8 +36,15 @@ from .timeout_rules import timing, timing_warnings
 if HAS_NETADDR:
     import netaddr
 
-__all__ = ["HAS_NETADDR", "Problem", "announcement", "problems", "warnings"]
+__all__ = ["CHECKED", "HAS_NETADDR", "Problem", "announcement", "problems", "warnings"]
 
+CHECKED = (
+    *(name for name, one in VARIABLES.items() if one.uniform),
+    "ping_targets",
+    "client_networks",
+    "clone_max_rate",
+)
+"""The variables that are checked with the controller's value. The others are checked per host."""
 NAME = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?")
 NEEDED_NETWORKS = ("public", "replication")
 OPTIONAL = "leave management out, here and in pgha_addresses: it is optional"

@@ -70,4 +70,4 @@ def test_a_misspelt_name_is_refused_wherever_it_stands(tmp_path: Path) -> None:
     """Told to the servers only, the controller does not see it: a cluster that was to be strict was not."""
     more = tmp_path / "more.yml"
     more.write_text(yaml.safe_dump({"pgha_database": {"vars": {"pgha_replicaton_mode": "strict"}}}))
-    assert "Nobody reads pgha_replicaton_mode" in said(tmp_path, "deploy", further=(more,))
+    assert "Unknown variable pgha_replicaton_mode" in said(tmp_path, "deploy", further=(more,))

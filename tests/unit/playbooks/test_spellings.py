@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import re
 import subprocess
 import sys
 from pathlib import Path
@@ -15,8 +14,6 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.config_files import check_config_files
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.unknown_variables import INVENTORY, OPTIONS
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import VARIABLES
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 
 # Nothing listens there, so that no playbook reaches a node.
@@ -94,23 +91,3 @@ def test_a_spelling_gets_nothing_past_validation(tmp_path: Path, variables: dict
 def test_a_warning_about_all_nodes_is_given_once() -> None:
     node = {"postgresql_hba": {"type": "local", "database": "all", "user": "postgres", "method": "reject"}}
     assert len(check_config_files([node, node])) == 1
-
-
-def test_every_variable_has_a_type() -> None:
-    assert (INVENTORY | OPTIONS) - {"failure_tolerance_seconds"} == set(VARIABLES) - {"failure_tolerance_seconds"}
-
-
-def test_no_playbook_or_role_reads_a_variable_as_it_was_written() -> None:
-    """Validation takes them as written, and the filter ``topology`` normalises the networks itself."""
-    names = "|".join(set(VARIABLES) - {"networks", "secrets_file", "failure_tolerance_seconds"})
-    raw = re.compile(rf"(?<![\w'])pgha_({names})\b(?!=)(?!( \| default\(none\))? \| pgha\.cluster\.normalise)")
-    expressions = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|^ *(?:when|that|until): [^\n]*", re.DOTALL | re.MULTILINE)
-    found = [
-        f"{path.relative_to(PROJECT)}: {use[0]}"
-        for pattern in ("playbooks/**/*.yml", "roles/*/*/*.yml", "roles/*/templates/*")
-        for path in PROJECT.glob(pattern)
-        if path.name != "refuse.yml"
-        for expression in expressions.findall(path.read_text("utf-8"))
-        for use in raw.finditer(expression)
-    ]
-    assert not found

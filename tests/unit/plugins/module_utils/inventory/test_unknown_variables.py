@@ -5,47 +5,30 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.unknown_variables import (
-    INVENTORY,
-    OF_ALL,
-    OPTIONS,
-    OWN,
     refuse_different,
     refuse_unknown,
 )
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-
-GROUPS = {"database", "vote"}
-
-
-def test_the_list_is_complete_and_has_no_name_that_nobody_reads() -> None:
-    places = ("playbooks/**/*.yml", "roles/stack_*/*/*.yml", "plugins/module_utils/inventory/topology.py")
-    files = [path for place in places for path in PROJECT.glob(place)]
-    read = {name for path in files for name in re.findall(r"\bpgha_([a-z0-9_]+)", path.read_text("utf-8"))}
-    assert read - GROUPS == INVENTORY | OPTIONS | OWN
 
 
 @pytest.mark.parametrize(
     ("given", "advice"),
     [
-        ("pgha_targt", "write pgha_target for pgha_targt"),
-        ("pgha_replicaton_mode", "write pgha_replication_mode for"),
-        ("pgha_zzz", "take pgha_zzz away"),
+        ("pgha_targt", "Did you mean pgha_target?"),
+        ("pgha_replicaton_mode", "Did you mean pgha_replication_mode?"),
+        ("pgha_zzz", "correct or remove the variable"),
     ],
 )
 def test_a_name_that_nobody_reads_is_refused(given: str, advice: str) -> None:
-    with pytest.raises(PghaError, match=f"Nobody reads {given}") as refused:
+    with pytest.raises(PghaError, match=f"Unknown variable {given}") as refused:
         refuse_unknown(["pgha_target", given, "my_targt"])
     assert advice in str(refused.value.as_result())
 
 
 def test_what_is_one_for_the_cluster_is_told_to_all() -> None:
     """In group_vars/pgha_database.yml it would be deployed, and another value checked and announced."""
-    assert OF_ALL < INVENTORY
     everywhere = {"pgha_replication_mode": "sync", "pgha_addresses": {}}
     refuse_different(everywhere, [everywhere, {"pgha_addresses": {"public": "10.0.0.11"}}])
     refuse_different(everywhere, [{"pgha_replication_mode": "Sync"}])

@@ -12,8 +12,9 @@ import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.pgha.cluster.plugins.filter.variables import normalise
 from ansible_collections.pgha.cluster.plugins.module_utils.common import spellings
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.stack_rules import STACKS, STORAGES
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import VARIABLES, canonical
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import canonical_settings
 from hypothesis import given
 from hypothesis import strategies as st

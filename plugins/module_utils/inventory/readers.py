@@ -1,0 +1,143 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Readers that convert the accepted spellings of a structured ``pgha_*`` variable to its canonical value.
+
+Pure. A reader returns a value that it does not recognise unchanged, so that validation can quote it.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ..common import spellings
+from ..postgres.conf_file import canonical_settings
+
+
+def _fields(value: Any, **readers: Callable[[Any], Any]) -> Any:
+    """Normalise a mapping, and the named keys of it."""
+    found = spellings.mapping(value)
+    if not isinstance(found, Mapping):
+        return found
+    return {key: readers[key](one) if key in readers else one for key, one in found.items()}
+
+
+def addresses(value: Any) -> Any:
+    """Read a mapping of names to IP addresses."""
+    return spellings.mapping(value, spellings.address)
+
+
+def _subnet(value: Any) -> Any:
+    """A bare address has no prefix length, so it is left for validation to refuse."""
+    found = spellings.interface(value)
+    return spellings.network(value) if found and re.search(r"[/\s]", spellings.text(value)) else value
+
+
+def _fence_option(value: Any) -> Any:
+    return ",".join(map(str, value)) if isinstance(value, list | tuple) else spellings.text(value)
+
+
+def _fence_options(value: Any) -> Any:
+    return _fields(spellings.mapping(value, _fence_option), method=spellings.keyword, ip=_without_prefix)
+
+
+def _without_prefix(value: Any) -> Any:
+    """Keep the spelling of a bare address: it is part of the fingerprint of a tested fence device."""
+    return spellings.host(value) if re.search(r"[/\[]", str(value)) else value
+
+
+def fence_devices(value: Any) -> list[Any]:
+    """Read a list of fence devices."""
+    name, number = spellings.keyword, spellings.integer
+    return [
+        _fields(device, name=name, agent=name, level=number, options=_fence_options, secrets=spellings.mapping)
+        for device in spellings.sequence(value)
+    ]
+
+
+def poolers(value: Any) -> list[Any]:
+    """Read a list of PgBouncer logins."""
+    return [
+        _fields(pooler, host=spellings.text, port=spellings.integer, user=spellings.text)
+        for pooler in spellings.sequence(value)
+    ]
+
+
+def _command(value: Any) -> Any:
+    """A list is the program and its arguments; a list of one is a complete command line."""
+    return shlex.join(map(str, value)) if isinstance(value, list | tuple) and len(value) != 1 else spellings.text(value)
+
+
+def _recipients(value: Any) -> str:
+    return ", ".join(str(one).strip() for one in spellings.sequence(value))
+
+
+def hooks(value: Any) -> Any:
+    """Read the notification hooks."""
+    return _fields(value, command=_command, webhook=spellings.text, mail=_recipients)
+
+
+def _unit(value: Any) -> Any:
+    value = spellings.text(value)
+    return value.removesuffix(".service") if isinstance(value, str) else value
+
+
+def _directory(value: Any) -> Any:
+    value = spellings.text(value)
+    return re.sub(r"(?<=.)/+$", "", value) if isinstance(value, str) else value
+
+
+def service(value: Any) -> Any:
+    """Read the systemd service that replaces PostgreSQL; an empty string if there is none."""
+    written = spellings.structured(value)
+    if isinstance(written, Mapping) and written.get("packages", ...) is None:
+        written = {**written, "packages": []}
+    return _fields(written, unit=_unit, directory=_directory, packages=spellings.words) or ""
+
+
+def rate(value: Any) -> Any:
+    """Read kilobytes per second, also with the suffixes of ``pg_basebackup --max-rate``."""
+    found = re.fullmatch(r"([0-9]{1,9}) ?([kKmM])(?:B(?:/s)?)?", str(value).strip())
+    return int(found[1]) * (1024 if found[2] in "mM" else 1) if found else spellings.integer(value)
+
+
+def risks(value: Any) -> list[Any]:
+    """Read a list of risk codes."""
+    return [one.lower().replace("-", "_") if isinstance(one, str) else one for one in spellings.words(value)]
+
+
+def node(value: Any) -> Any:
+    """Read a node name. Validation allows only lower-case names, so lower-casing cannot confuse two nodes."""
+    value = spellings.structured(value)
+    return "" if value == [] else spellings.keyword(value)
+
+
+def command_line(value: Any) -> Any:
+    """Read command-line options, given as a string or a list."""
+    return " ".join(map(str, value)) if isinstance(value, list | tuple) else spellings.text(value)
+
+
+def settings(value: Any) -> Any:
+    """Read PostgreSQL settings."""
+    value = spellings.structured(value)
+    return {} if value == [] else canonical_settings(value)
+
+
+def networks(value: Any) -> Any:
+    """Read a mapping of names to subnets."""
+    return spellings.mapping(value, _subnet)
+
+
+def network_list(value: Any) -> list[Any]:
+    """Read a list of networks."""
+    return [spellings.network(one) for one in spellings.ip_list(value)]
+
+
+def host_list(value: Any) -> list[Any]:
+    """Read a list of host addresses."""
+    return [spellings.host(one) for one in spellings.ip_list(value)]

@@ -1,0 +1,482 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The schema of every ``pgha_*`` variable.
+
+Pure data. Normalisation, defaults, validation of choices and keys, the suggestions for unknown variables, and the
+variable reference in the manual all derive from it. Descriptions are Markdown.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ..common import spellings, timeouts
+from ..fencing.device import FAST_OFF_SECONDS, MAX_OFF_SECONDS, SLOW_OFF_SECONDS
+from . import readers
+
+PREFIX = "pgha_"
+
+
+class Scope(enum.Enum):
+    """Where a variable is set."""
+
+    CLUSTER = "cluster"
+    """In ``group_vars/all.yml``."""
+    HOST = "host"
+    """For each host in the inventory."""
+    RUN = "run"
+    """With ``-e``, for one playbook run."""
+
+
+@dataclass(frozen=True)
+class Key:
+    """A key of a mapping, or of each mapping in a list.
+
+    :ivar type: ``str``, ``int``, ``float``, ``bool``, ``path``, ``list`` or ``dict``, as in Ansible's argument specs.
+    :ivar default: None if there is none.
+    """
+
+    type: str
+    description: str
+    default: Any = None
+    required: bool = False
+
+
+@dataclass(frozen=True)
+class Variable:
+    """One variable.
+
+    :ivar type: as for a :class:`Key`.
+    :ivar read: converts any accepted spelling to the canonical value.
+    :ivar default: replaces an undefined variable, null and a blank string.
+    :ivar required: must be defined on the stacks that use it.
+    :ivar choices: each valid value and its meaning; for a list, each element that has an effect.
+    :ivar keys: the nested keys.
+    :ivar stacks: the stacks that use it; empty for all.
+    :ivar playbooks: the playbooks that a run option affects; empty for all.
+    :ivar uniform: validation refuses a host-specific value, because it checks only the controller's.
+    """
+
+    type: str
+    scope: Scope
+    description: str
+    read: Callable[[Any], Any]
+    default: Any = None
+    required: bool = False
+    choices: Mapping[str, str] = field(default_factory=dict)
+    keys: Mapping[str, Key] = field(default_factory=dict)
+    stacks: tuple[str, ...] = ()
+    playbooks: tuple[str, ...] = ()
+    uniform: bool = False
+
+    @property
+    def allowed(self) -> tuple[Any, ...]:
+        """The only valid values of a boolean or keyword; empty for any other variable."""
+        if self.type == "bool":
+            return (True, False)
+        return tuple(self.choices) if self.type == "str" else ()
+
+
+_CLUSTER = {
+    "stack": Variable(
+        "str",
+        Scope.CLUSTER,
+        "The software that decides on failover and moves the VIPs.",
+        spellings.keyword,
+        required=True,
+        choices={
+            "pacemaker": "Corosync and Pacemaker, with streaming replication.",
+            "keepalived": "`pgha-agent` with VRRP as witness, and streaming replication.",
+            "vote": "`pgha-agent` with a witness host, and streaming replication.",
+            "drbd": "Corosync and Pacemaker, with the data on a DRBD device or a shared disk.",
+        },
+        uniform=True,
+    ),
+    "cluster_name": Variable(
+        "str",
+        Scope.CLUSTER,
+        "Up to 32 lower-case letters, digits and hyphens, starting with a letter. Clusters on the same network need "
+        "different names.",
+        spellings.keyword,
+        required=True,
+        uniform=True,
+    ),
+    "primary": Variable(
+        "str",
+        Scope.CLUSTER,
+        "The node that becomes the primary of a new cluster. Later deploys keep the current primary.",
+        readers.node,
+        required=True,
+        uniform=True,
+    ),
+    "networks": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "The subnets of the cluster in CIDR form, by name. They must not overlap. Further names are allowed; Corosync "
+        "uses each network in which every node has an address as a link.",
+        readers.networks,
+        required=True,
+        keys={
+            "public": Key("str", "The network of the clients and of the write and read VIPs.", required=True),
+            "replication": Key("str", "The network for streaming replication or DRBD.", required=True),
+            "management": Key("str", "The network of the BMCs, and the preferred route to the witness."),
+        },
+        uniform=True,
+    ),
+    "virtual_addresses": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "The VIPs. They must be unused addresses that belong to no host.",
+        readers.addresses,
+        required=True,
+        keys={
+            "write": Key("str", "On the primary, in the public network.", required=True),
+            "read": Key("str", "On a standby if possible, in the public network. Required on every stack but `drbd`."),
+            "replication": Key(
+                "str", "On the primary, in the replication network. Required on `pacemaker`, refused elsewhere."
+            ),
+        },
+        uniform=True,
+    ),
+    "replication_mode": Variable(
+        "str",
+        Scope.CLUSTER,
+        "When a commit is acknowledged. The `drbd` stack accepts only `sync`.",
+        spellings.keyword,
+        default="sync",
+        choices={
+            "sync": "Commits wait for a standby. If none is left, the primary runs without a synchronous standby.",
+            "async": "Commits do not wait, and a failover may lose the latest ones. Only on `pacemaker`.",
+            "strict": "Commits always wait for the standby, even while it is down. Only on `keepalived` and `vote`.",
+        },
+        uniform=True,
+    ),
+    "failure_tolerance_seconds": Variable(
+        "float",
+        Scope.CLUSTER,
+        "A node that stalls for less than this is neither fenced nor demoted. All failure detection timeouts derive "
+        f"from it. From {timeouts.LOWEST:g} to {timeouts.HIGHEST:g}.",
+        spellings.text,
+        default=timeouts.DEFAULT,
+        uniform=True,
+    ),
+    "client_networks": Variable(
+        "list",
+        Scope.CLUSTER,
+        "The networks from which clients may connect, over TLS and with a password.",
+        readers.network_list,
+        default=[],
+    ),
+    "ping_targets": Variable(
+        "list",
+        Scope.CLUSTER,
+        "Addresses outside the cluster that answer ping over the public network, such as the gateway. A node that "
+        "reaches none of them should not be the primary. The `keepalived` stack needs at least one.",
+        readers.host_list,
+        default=[],
+    ),
+    "secrets_file": Variable(
+        "path",
+        Scope.CLUSTER,
+        "The file on the controller that holds the cluster's passwords and keys. The first deploy creates it with mode "
+        "0600. It may be encrypted with `ansible-vault`.",
+        spellings.text,
+        default="",
+        required=True,
+    ),
+    "postgresql_settings": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "PostgreSQL settings by name; may differ per node. Settings that the cluster manages itself are refused.",
+        readers.settings,
+        default={},
+    ),
+    "firewall": Variable(
+        "bool",
+        Scope.CLUSTER,
+        "Restrict the cluster's ports to its own hosts, and the PostgreSQL port also to `pgha_client_networks`. Other "
+        "ports and existing rules are not affected.",
+        spellings.boolean,
+        default=False,
+        uniform=True,
+    ),
+    "accept_split_brain": Variable(
+        "bool",
+        Scope.CLUSTER,
+        "Allow nodes without a fence device. After a network partition two nodes may then accept writes, and the "
+        "commits of one are lost. Refused on a shared disk.",
+        spellings.boolean,
+        default=False,
+        stacks=("pacemaker", "drbd"),
+        uniform=True,
+    ),
+    "clone_max_rate": Variable(
+        "int",
+        Scope.CLUSTER,
+        "The transfer rate limit for cloning a standby, in kB/s, from 32 to 1048576; 0 for no limit. The suffixes `k` "
+        "and `M` are accepted.",
+        readers.rate,
+        default=0,
+        stacks=("pacemaker", "keepalived", "vote"),
+    ),
+    "poolers": Variable(
+        "list",
+        Scope.CLUSTER,
+        "PgBouncer instances to pause during a switchover, so that their clients wait instead of seeing an error. The "
+        "nodes must be able to reach them.",
+        readers.poolers,
+        default=[],
+        keys={
+            "host": Key("str", "Its address.", required=True),
+            "port": Key("int", "Its port.", default=6432),
+            "user": Key("str", "One of its `admin_users`.", required=True),
+            "password": Key("str", "The password of that user. Keep it in a vault."),
+        },
+        stacks=("pacemaker",),
+    ),
+    "hooks": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Where `pgha-agent` sends notifications of events such as a failover.",
+        readers.hooks,
+        default={},
+        keys={
+            "command": Key("str", "A program with arguments. It receives the event as JSON on standard input."),
+            "webhook": Key("str", "A URL that receives the event as JSON."),
+            "mail": Key("str", "One or more addresses, reached through the local MTA."),
+        },
+        stacks=("keepalived", "vote"),
+    ),
+    "relay_port": Variable(
+        "int",
+        Scope.CLUSTER,
+        "The port of the relay on the witness, from 1024 to 65535. Clusters that share a witness need different ports.",
+        spellings.integer,
+        default=5433,
+        stacks=("vote",),
+        uniform=True,
+    ),
+    "storage": Variable(
+        "str",
+        Scope.CLUSTER,
+        "How both nodes get access to the data.",
+        spellings.keyword,
+        default="replicated",
+        choices={
+            "replicated": "Each node has its own disk, and DRBD replicates it.",
+            "shared": "Both nodes reach the same disk (SAN, iSCSI). Each node needs a fence device.",
+        },
+        stacks=("drbd",),
+        uniform=True,
+    ),
+    "service": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "A systemd service that the cluster runs on the disk instead of PostgreSQL.",
+        readers.service,
+        default="",
+        keys={
+            "unit": Key("str", "The name of the service, such as `nginx`.", required=True),
+            "packages": Key("list", "The packages to install; may be empty.", required=True),
+            "directory": Key("path", "The service's data directory, where the disk is mounted.", required=True),
+        },
+        stacks=("drbd",),
+        uniform=True,
+    ),
+}
+
+_HOST = {
+    "addresses": Variable(
+        "dict",
+        Scope.HOST,
+        "The host's own address in each network of `pgha_networks`. They must already be configured on the host.",
+        readers.addresses,
+        default={},
+        required=True,
+        keys={
+            "public": Key("str", "The address in the public network.", required=True),
+            "replication": Key("str", "The address in the replication network. Required except on the witness."),
+            "management": Key("str", "The address in the management network."),
+        },
+    ),
+    "fence_devices": Variable(
+        "list",
+        Scope.HOST,
+        "The devices with which another node fences this one. Required unless `pgha_replication_mode` is `strict` or "
+        "`pgha_accept_split_brain` is set.",
+        readers.fence_devices,
+        default=[],
+        keys={
+            "name": Key("str", "Unique in the cluster: lower-case letters, digits and hyphens.", required=True),
+            "agent": Key("str", "The fence agent, such as `fence_ipmilan`.", required=True),
+            "level": Key(
+                "int", "From 1 to 9. Levels are tried in order; all devices of a level must succeed.", default=1
+            ),
+            "options": Key("dict", "Parameters of the fence agent, such as `ip` and `username`.", default={}),
+            "secrets": Key("dict", "Parameters that only root may read, such as `password`.", default={}),
+            "off_seconds": Key(
+                "int",
+                f"How long a power-off takes, up to {MAX_OFF_SECONDS}. By default {FAST_OFF_SECONDS} for IPMI and "
+                f"`fence_scsi`, and {SLOW_OFF_SECONDS} for other fence agents.",
+            ),
+        },
+    ),
+    "disk": Variable(
+        "path",
+        Scope.HOST,
+        "The empty block device for the data. A shared disk needs the same stable name on both nodes, below "
+        "`/dev/disk/by-id`, `/dev/disk/by-path` or `/dev/mapper`.",
+        spellings.text,
+        required=True,
+        stacks=("drbd",),
+    ),
+}
+
+_RUN = {
+    "target": Variable(
+        "str",
+        Scope.RUN,
+        "The node to promote, rebuild, add or remove. `switchover` and `rebuild_standby` can choose one themselves. "
+        "`rolling_restart` refuses it.",
+        readers.node,
+        default="",
+        playbooks=("switchover", "failover", "rebuild_standby", "add_standby", "remove_standby"),
+    ),
+    "accept": Variable(
+        "list",
+        Scope.RUN,
+        "The risks to accept. The playbook names the code when it refuses to proceed.",
+        readers.risks,
+        default=[],
+        choices={
+            "restart": "A deploy may apply a change that makes Pacemaker restart PostgreSQL.",
+            "long_transaction": "A long-running transaction is aborted.",
+            "backup_running": "A running base backup is interrupted.",
+            "slot_left_behind": "Replication slots that exist only on the old primary are lost.",
+            "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
+        },
+        playbooks=("deploy", "switchover", "rolling_restart"),
+    ),
+    "accept_loss": Variable(
+        "str",
+        Scope.RUN,
+        "The name of the target, repeated to confirm that commits which only another node has will be lost.",
+        readers.node,
+        default="",
+        playbooks=("failover",),
+    ),
+    "thorough": Variable(
+        "bool",
+        Scope.RUN,
+        "Run every task, even if the deploy record shows no change since the last deploy.",
+        spellings.boolean,
+        default=False,
+        playbooks=("deploy",),
+    ),
+    "rebuild": Variable(
+        "str",
+        Scope.RUN,
+        "How to rebuild the standby.",
+        spellings.keyword,
+        default="cheapest",
+        choices={
+            "cheapest": "Reuse the existing data where possible, for example with `pg_rewind`.",
+            "clone": "Copy all data from the primary.",
+        },
+        playbooks=("rebuild_standby",),
+    ),
+    "restart": Variable(
+        "str",
+        Scope.RUN,
+        "What to restart.",
+        spellings.keyword,
+        default="pending",
+        choices={
+            "pending": "PostgreSQL on the nodes where a changed setting needs a restart.",
+            "updates": "Also where a minor PostgreSQL update is available, which is installed during the restart.",
+            "all": "PostgreSQL on every node.",
+            "corosync": "Corosync, for settings that it reads only at startup.",
+        },
+        playbooks=("rolling_restart",),
+    ),
+    "fence_test": Variable(
+        "str",
+        Scope.RUN,
+        "A standby to really power off, as a test of its fence device.",
+        readers.node,
+        default="",
+        playbooks=("fence_check",),
+    ),
+    "fence_test_unproven": Variable(
+        "bool",
+        Scope.RUN,
+        "Allow `pgha_fence_test` with a device that cannot report which machine it controls. If it belongs to another "
+        "node, that node is powered off.",
+        spellings.boolean,
+        default=False,
+        playbooks=("fence_check",),
+    ),
+    "victim": Variable(
+        "str",
+        Scope.RUN,
+        "The node whose changes are discarded to resolve a DRBD split brain.",
+        readers.node,
+        default="",
+        stacks=("drbd",),
+        playbooks=("drbd_resolve_split_brain",),
+    ),
+    "keep_copy": Variable(
+        "bool",
+        Scope.RUN,
+        "Save a copy of the victim's data before discarding it.",
+        spellings.boolean,
+        default=True,
+        stacks=("drbd",),
+        playbooks=("drbd_resolve_split_brain",),
+    ),
+    "status_file": Variable(
+        "path",
+        Scope.RUN,
+        "A file on the controller to which the status is written as JSON.",
+        spellings.text,
+        default="",
+        playbooks=("status",),
+    ),
+    "status_query": Variable(
+        "str",
+        Scope.RUN,
+        "A JMESPath expression that selects a value from the status JSON, for scripts.",
+        spellings.text,
+        default="",
+        playbooks=("status",),
+    ),
+    "playbook_options": Variable(
+        "str",
+        Scope.RUN,
+        "Options to include in every `ansible-playbook` command that a message suggests, such as `--ask-vault-pass`. "
+        "Usually set in the inventory.",
+        readers.command_line,
+        default="",
+    ),
+}
+
+VARIABLES: Mapping[str, Variable] = {**_CLUSTER, **_HOST, **_RUN}
+"""By name, without the prefix."""
+
+INVENTORY = frozenset(name for name, variable in VARIABLES.items() if variable.scope is not Scope.RUN)
+RUN_OPTIONS = frozenset(VARIABLES) - INVENTORY
+
+INTERNAL = frozenset(
+    {
+        "addition", "checked", "compared", "data_plan", "due", "expected", "failover", "leaving", "leaving_slot",
+        "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal", "restart_order", "secrets",
+        "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology", "verify",
+    }
+)  # fmt: skip
+"""The variables that the playbooks set themselves and pass between plays, without the prefix."""

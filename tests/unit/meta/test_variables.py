@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Playbooks and roles read the ``pgha_*`` variables only through the schema."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import INTERNAL, VARIABLES
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+
+GROUPS = {"database", "vote"}
+EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|^ *(?:when|that|until): [^\n]*", re.DOTALL | re.MULTILINE)
+SOURCES = ("playbooks/**/*.yml", "roles/*/*/**/*.yml", "roles/*/templates/**/*")
+
+
+def files(*patterns: str) -> list[Path]:
+    found = [path for pattern in patterns for path in PROJECT.glob(pattern) if path.is_file()]
+    assert found
+    return found
+
+
+def in_expressions(pattern: str) -> list[str]:
+    return [
+        f"{path.relative_to(PROJECT)}: {use[0]}"
+        for path in files(*SOURCES)
+        if path.name != "refuse.yml"
+        for expression in EXPRESSION.findall(path.read_text("utf-8"))
+        for use in re.finditer(pattern, expression)
+    ]
+
+
+def test_the_schema_has_exactly_the_variables_that_are_used() -> None:
+    places = files("playbooks/**/*.yml", "roles/stack_*/*/*.yml", "plugins/module_utils/inventory/topology.py")
+    used = {name for path in places for name in re.findall(r"\bpgha_([a-z0-9_]+)", path.read_text("utf-8"))}
+    assert used - GROUPS == {*VARIABLES, *INTERNAL} - {"status_query"} | used & {"status_query"}
+
+
+def test_every_variable_is_read_through_the_filter_under_its_own_name() -> None:
+    """The filter ``topology`` normalises the networks itself, and ``pgha_secrets_file`` is resolved per host."""
+    names = "|".join(set(VARIABLES) - {"networks", "secrets_file", "failure_tolerance_seconds"})
+    normalised = r"( \| default\(none\))? \| pgha\.cluster\.normalise\('\1'\)"
+    assert not in_expressions(rf"(?<![\w'])pgha_({names})\b(?!=)(?!{normalised})")
