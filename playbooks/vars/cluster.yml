@@ -27,9 +27,9 @@ pgha_module_environment:
 # Every timeout derives from the failure tolerance (docs/adr/S7-a-stall-is-not-a-failure.md). From hostvars come the values that
 # the inventory sets itself: the roles' defaults, which refer to this, are not in there.
 pgha_timeouts: >-
-  {{ pgha_failure_tolerance_seconds | default(none) | pgha.cluster.timeouts(stack=__pgha_stack,
+  {{ pgha_failure_tolerance_seconds | pgha.cluster.normalise('failure_tolerance_seconds') | pgha.cluster.timeouts(stack=__pgha_stack,
   nodes=groups['pgha_database'] | difference([pgha_leaving | default('')]) | length,
-  ping_targets=pgha_ping_targets | default(none) | pgha.cluster.normalise('ping_targets') | length,
+  ping_targets=pgha_ping_targets | pgha.cluster.normalise('ping_targets') | length,
   variables=hostvars[inventory_hostname], settings=__pgha_postgresql_settings) }}
 corosync_timeouts: "{{ pgha_timeouts.corosync }}"
 drbd_timeouts: "{{ pgha_timeouts.drbd }}"
@@ -65,23 +65,24 @@ pgha_expected:
     ansible_inventory_sources, __pgha_playbook_options, lookup('ansible.builtin.env', 'PWD')) }}
 
 # The user's variables in canonical form. Read them only here: a task cannot rewrite a value that -e has set.
-__pgha_accept: "{{ pgha_accept | default(none) | pgha.cluster.normalise('accept') }}"
-__pgha_accept_loss: "{{ pgha_accept_loss | default(none) | pgha.cluster.normalise('accept_loss') }}"
-__pgha_accept_split_brain: "{{ pgha_accept_split_brain | default(none) | pgha.cluster.normalise('accept_split_brain') }}"
+__pgha_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
+__pgha_accept_loss: "{{ pgha_accept_loss | pgha.cluster.normalise('accept_loss') }}"
+__pgha_accept_split_brain: "{{ pgha_accept_split_brain | pgha.cluster.normalise('accept_split_brain') }}"
 __pgha_addresses: "{{ pgha_addresses | pgha.cluster.normalise('addresses') }}"
-__pgha_client_networks: "{{ pgha_client_networks | default(none) | pgha.cluster.normalise('client_networks') }}"
-__pgha_clone_max_rate: "{{ pgha_clone_max_rate | default(none) | pgha.cluster.normalise('clone_max_rate') }}"
+__pgha_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
+__pgha_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
 __pgha_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
-__pgha_fence_test: "{{ pgha_fence_test | default(none) | pgha.cluster.normalise('fence_test') }}"
-__pgha_playbook_options: "{{ pgha_playbook_options | default(none) | pgha.cluster.normalise('playbook_options') }}"
-__pgha_postgresql_settings: "{{ pgha_postgresql_settings | default(none) | pgha.cluster.normalise('postgresql_settings') }}"
+__pgha_fence_test: "{{ pgha_fence_test | pgha.cluster.normalise('fence_test') }}"
+__pgha_playbook_options: "{{ pgha_playbook_options | pgha.cluster.normalise('playbook_options') }}"
+__pgha_postgresql_settings: "{{ pgha_postgresql_settings | pgha.cluster.normalise('postgresql_settings') }}"
 __pgha_primary: "{{ pgha_primary | pgha.cluster.normalise('primary') }}"
-__pgha_rebuild: "{{ pgha_rebuild | default(none) | pgha.cluster.normalise('rebuild') }}"
-__pgha_replication_mode: "{{ pgha_replication_mode | default(none) | pgha.cluster.normalise('replication_mode') }}"
-__pgha_restart: "{{ pgha_restart | default(none) | pgha.cluster.normalise('restart') }}"
+__pgha_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
+__pgha_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
+__pgha_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
 __pgha_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
-__pgha_status_file: "{{ pgha_status_file | default(none) | pgha.cluster.normalise('status_file') }}"
-__pgha_target: "{{ pgha_target | default(none) | pgha.cluster.normalise('target') }}"
-__pgha_thorough: "{{ pgha_thorough | default(none) | pgha.cluster.normalise('thorough') }}"
-__pgha_victim: "{{ pgha_victim | default(none) | pgha.cluster.normalise('victim') }}"
+__pgha_status_file: "{{ pgha_status_file | pgha.cluster.normalise('status_file') }}"
+__pgha_status_query: "{{ pgha_status_query | pgha.cluster.normalise('status_query') }}"
+__pgha_target: "{{ pgha_target | pgha.cluster.normalise('target') }}"
+__pgha_thorough: "{{ pgha_thorough | pgha.cluster.normalise('thorough') }}"
+__pgha_victim: "{{ pgha_victim | pgha.cluster.normalise('victim') }}"
 __pgha_virtual_addresses: "{{ pgha_virtual_addresses | pgha.cluster.normalise('virtual_addresses') }}"

@@ -16,7 +16,7 @@ from ..module_utils.inventory import variables
 from ..module_utils.inventory.schema import VARIABLES
 
 try:
-    from ansible.plugins import accept_args_markers
+    from ansible.template import accept_args_markers
 except ImportError:
     # Before ansible-core 2.19, every filter is called with undefined values.
     def accept_args_markers(plugin: Any) -> Any:
@@ -24,21 +24,23 @@ except ImportError:
         return plugin
 
 
-@accept_args_markers  # type: ignore[untyped-decorator]
-@pass_environment
-def normalise(environment: Environment, value: Any, name: str) -> Any:
-    """Return the canonical form of the value of ``pgha_<name>``, or its default if it is undefined and optional."""
-    if isinstance(value, Undefined) and name in VARIABLES and not VARIABLES[name].required:
-        # Ansible's own filter tells an undefined variable from a failed template or an undecryptable vault value.
-        default: Callable[..., Any] = environment.filters["default"]
-        value = default(value, None)
-    if isinstance(value, Undefined):
-        # Ansible raises the original error when the result is used.
-        return value
+def normalise(value: Any, name: str) -> Any:
+    """Return the canonical form of the value of ``pgha_<name>``."""
     try:
         return variables.normalise(name, value)
     except PghaError as error:
         raise AnsibleFilterError(error.as_result()["msg"]) from None
+
+
+@pass_environment
+def normalise_or_default(environment: Environment, value: Any, name: str) -> Any:
+    """Like :func:`normalise`, but an undefined variable gets its default unless it is required."""
+    if isinstance(value, Undefined) and name in VARIABLES and not VARIABLES[name].required:
+        # Ansible's own filter distinguishes an undefined variable from a failed template or vault decryption.
+        default: Callable[..., Any] = environment.filters["default"]
+        value = default(value, None)
+    # Ansible raises the original error when an undefined result is used.
+    return value if isinstance(value, Undefined) else normalise(value, name)
 
 
 class FilterModule:
@@ -46,4 +48,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return them by name."""
-        return {"normalise": normalise}
+        return {"normalise": accept_args_markers(normalise_or_default)}

@@ -35,11 +35,11 @@ def in_expressions(pattern: str) -> list[str]:
 def test_the_schema_has_exactly_the_variables_that_are_used() -> None:
     places = files("playbooks/**/*.yml", "roles/stack_*/*/*.yml", "plugins/module_utils/inventory/topology.py")
     used = {name for path in places for name in re.findall(r"\bpgha_([a-z0-9_]+)", path.read_text("utf-8"))}
-    assert used - GROUPS == {*VARIABLES, *INTERNAL} - {"status_query"} | used & {"status_query"}
+    assert used - GROUPS == {*VARIABLES, *INTERNAL}
 
 
 def test_every_variable_is_read_through_the_filter_under_its_own_name() -> None:
     """The filter ``topology`` normalises the networks itself, and ``pgha_secrets_file`` is resolved per host."""
-    names = "|".join(set(VARIABLES) - {"networks", "secrets_file", "failure_tolerance_seconds"})
+    names = "|".join(set(VARIABLES) - {"networks", "secrets_file"})
     normalised = r"( \| default\(none\))? \| pgha\.cluster\.normalise\('\1'\)"
     assert not in_expressions(rf"(?<![\w'])pgha_({names})\b(?!=)(?!{normalised})")

@@ -42,4 +42,4 @@ def test_a_misspelt_option_is_refused(tmp_path: Path) -> None:
     arguments = {"primary": "n1", "servers": SERVERS}
     result, _started = ask_ansible("cluster_data_plan", arguments, tmp_path, ("--extra-vars", "pgha_targt=n2"))
     assert result["failed"]
-    assert "write pgha_target for pgha_targt" in result["msg"]
+    assert "Did you mean pgha_target?" in result["msg"]
