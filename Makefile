@@ -62,8 +62,25 @@ demo-down: venv ## Take the demo's lab away, with its data
 	@echo 'What its servers were made of stays for the next lab. To remove that, too: make clean'
 
 .PHONY: test
-test: venv programs ## The checks, and the most telling scenarios on lab servers
-	+@$(MAKE) --jobs=3 molecule lint types unit sanity docs
+test: venv programs ## The checks, the core server tests and one slice of the others, in about an hour (SLICE=number)
+	@python -m tests.runner default $(if $(SLICE),--slice $(SLICE))
+
+.PHONY: test-core
+test-core: venv ## Only the core server tests
+	@python -m tests.runner default --only core
+
+.PHONY: test-slice
+test-slice: venv ## Only one slice of the other server tests (SLICE=number; default: by the number of commits)
+	@python -m tests.runner default --only slice $(if $(SLICE),--slice $(SLICE))
+
+.PHONY: test-all
+test-all: venv programs ## Everything, for hours; resumes (PARTS="drbd web" KEEP=1 REMAINING=1 AGAIN=1 MATCH=regex LABS=2)
+	@python -m tests.runner all $(PARTS) $(if $(KEEP),--keep) $(if $(REMAINING),--remaining) $(if $(AGAIN),--again) \
+		$(if $(value MATCH),--match '$(value MATCH)') $(if $(LABS),--labs $(LABS))
+
+.PHONY: test-plan
+test-plan: venv ## List the parts, the core and the slices of the server tests
+	@python -m tests.runner plan
 
 .PHONY: check
 check: venv programs ## The checks that need no server
@@ -79,7 +96,7 @@ lint: venv ## Style and Ansible's production profile
 	ruff check .
 	ruff format --check .
 	yamllint --strict .
-	shellcheck tools/clean-images tools/molecule-all tools/prerequisites tools/sanity .ci/run roles/drbd/files/cibadmin roles/stack_drbd/files/pgsql roles/stack_pacemaker/files/pgsql roles/stack_pacemaker/files/ocf-shellfuncs
+	shellcheck tools/clean-images tools/prerequisites tools/sanity .ci/run roles/drbd/files/cibadmin roles/stack_drbd/files/pgsql roles/stack_pacemaker/files/pgsql roles/stack_pacemaker/files/ocf-shellfuncs
 	ansible-lint --offline --profile production --strict
 
 .PHONY: types
@@ -101,15 +118,15 @@ docs: venv ## Check the modules' and roles' documentation and the changelog
 	antsibull-changelog lint
 
 .PHONY: molecule
-molecule: venv ## Every stack with every fault on Debian 12, the most telling ones on Debian 13
-	tools/molecule-all
+molecule: test-core ## The same as test-core
 
-# The inventory that a scenario runs on, where it is not of the scenario's name.
+# The inventory of each scenario whose name differs from it.
 STACK_OF_default = pacemaker
 STACK_OF_drbd_operations = drbd
 STACK_OF_web = drbd
 STACK_OF_shared_disk = shared
 STACK_OF_upgrade = $(STACK)
+STACK_OF_take_over = $(STACK)
 
 molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
 	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(or $(STACK_OF_$*),$*); \

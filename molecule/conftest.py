@@ -1,63 +1,35 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the tests of all scenarios share: one cluster, one book of faults, and the table at the end."""
+"""The fixtures that all server tests share. tests/runner/plugin.py selects the tests; catalog.py lists the markers."""
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import testinfra
+from ansible_collections.pgha.cluster.tests.runner import plugin
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, SUCCEEDED
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 from testinfra.host import Host
 
-BOOKS: list[Book] = []
-
-# Files that this run does without, such as "test_membership.py": of two runs in a row, one of them is enough for it.
-LEFT_OUT = os.environ.get("PGHA_LEAVE_OUT", "").split()
-
-# Seconds since 1970 after which no test begins: a run that has to end tests less on a slow machine, and says what.
-DEADLINE = float(os.environ.get("PGHA_DEADLINE", "inf"))
+FAULT_LOGS: list[Book] = []
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Register the markers."""
-    config.addinivalue_line("markers", "scenarios(*names): the Molecule scenarios that the test applies to")
-    config.addinivalue_line("markers", "before_deploy(order): runs before the scenario's deploy")
-
-
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Leave out what is to be left out; molecule names every file by itself, and such a file no list ignores."""
-    left_out = [item for item in items if item.path.name in LEFT_OUT]
-    config.hook.pytest_deselected(items=left_out)
-    items[:] = [item for item in items if item not in left_out]
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_runtest_setup() -> None:
-    """Begin nothing when the time is over."""
-    if time.time() > DEADLINE:
-        pytest.skip("NOT RUN: no time is left")
-
-
-def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
-    """A step of which all was to be left out has not failed; one that finds no test for another reason has."""
-    if LEFT_OUT and exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
-        session.exitstatus = pytest.ExitCode.OK
+    """Register the markers and the selection of tests."""
+    plugin.register(config, SUCCEEDED)
 
 
 @pytest.fixture(scope="session")
 def work() -> Path:
-    """A directory for what the observers write; it stays, for whoever looks into a failure."""
-    path = PROJECT / "build" / chosen_stack().name / f"{os.environ.get('PGHA_RELEASE', 'bookworm')}-{time.time():.0f}"
+    """A directory for the observers' output. It is kept, for investigating failures."""
+    path = PROJECT / "build" / "labs" / f"{Cluster.chosen(PROJECT).name}-{time.time_ns()}"
     path.mkdir(parents=True)
     return path
 
@@ -78,15 +50,15 @@ def clients(cluster: Cluster) -> Cluster:
 
 @pytest.fixture(scope="session")
 def book(work: Path) -> Book:
-    """The book of faults."""
-    made = Book(work / "faults.json")
-    BOOKS.append(made)
-    return made
+    """The log of all faults injected in this session."""
+    log = Book(work / "faults.json")
+    FAULT_LOGS.append(log)
+    return log
 
 
 @pytest.fixture
 def healed(cluster: Cluster) -> Iterator[None]:
-    """Leave a test's server room in order, also when it failed in the middle of a fault."""
+    """Undo all faults in the lab after the test, even if it failed in the middle of one."""
     yield
     cluster.lab.heal()
     for server in cluster.servers() if cluster.stack.back else ():
@@ -94,7 +66,7 @@ def healed(cluster: Cluster) -> Iterator[None]:
 
 
 def host_of(server: Server) -> Host:
-    """Return testinfra's view of a server."""
+    """Return testinfra's view of a node."""
     options = f"-o UserKnownHostsFile={server.directory / 'known_hosts'} -o IdentitiesOnly=yes"
     return testinfra.get_host(
         f"ssh://root@{server.addresses['management']}",
@@ -105,13 +77,13 @@ def host_of(server: Server) -> Host:
 
 @pytest.fixture
 def hosts(cluster: Cluster) -> dict[str, Host]:
-    """The database servers as testinfra sees them."""
+    """The database nodes as testinfra hosts."""
     return {server.name: host_of(server) for server in cluster.servers()}
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Show what the faults did."""
-    for book in BOOKS:
-        terminalreporter.section("faults: longest time without a commit, without a read, until whole")
-        for line in book.table():
+    """Print the outages that the faults caused."""
+    for log in FAULT_LOGS:
+        terminalreporter.section("faults: longest write outage, longest read outage, time until healthy")
+        for line in log.table():
             terminalreporter.write_line(line)

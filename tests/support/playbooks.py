@@ -26,6 +26,8 @@ PROJECT = Path(__file__).resolve().parents[2]
 RECAP = re.compile(r"^(?P<host>\S+)\s+: ok=\d+\s+changed=(?P<changed>\d+)\s+unreachable=\d+\s+failed=\d+", re.MULTILINE)
 DECISION = re.compile(r"msg: ['\"]?(?P<decision>keep|prepare|rewind|finish|clone): ")
 PLAY_SECONDS = 900.0
+SUCCEEDED: list[str] = []
+"""The playbooks that succeeded outside check mode, for the runner's check that the core tier covers all of them."""
 ALONE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
 """Whoever kills this kills everything below it, also Ansible's workers, which have sessions of their own."""
 
@@ -80,9 +82,12 @@ class Playbooks:
     def argv(self, playbook: str, *options: str, **variables: Any) -> list[str]:
         """Return the command line."""
         everything = json.dumps({**self.variables, **variables})
-        path = PROJECT / "playbooks" / f"{playbook}.yml"
         inventories = [word for one in (self.inventory, *self.further) for word in ("-i", str(one))]
-        return ["ansible-playbook", *inventories, str(path), "-e", everything, *options]
+        return ["ansible-playbook", *inventories, self.reference(playbook), "-e", everything, *options]
+
+    def reference(self, playbook: str) -> str:
+        """Return how a playbook is named on the command line."""
+        return str(PROJECT / "playbooks" / f"{playbook}.yml")
 
     @staticmethod
     def environment() -> dict[str, str]:
@@ -110,6 +115,8 @@ class Playbooks:
             timeout=patient(PLAY_SECONDS),
             check=False,
         )
+        if done.returncode == 0 and "--check" not in options:
+            SUCCEEDED.append(playbook)
         return Played(done.returncode, done.stdout, time.monotonic() - began)
 
     def must(self, playbook: str, *options: str, **variables: Any) -> Played:
@@ -173,6 +180,26 @@ class Playbooks:
             assert path.exists(), f"status wrote nothing, rc {played.rc}:\n{played.output[-4000:]}"
             report: dict[str, Any] = json.loads(path.read_text(encoding="utf-8"))
         return report
+
+
+class InstalledPlaybooks(Playbooks):
+    """The playbooks of the collection as installed in a collections path, under Ansible's default configuration."""
+
+    def __init__(self, collections: Path, inventory: Path, variables: Mapping[str, Any], *further: Path) -> None:
+        super().__init__(inventory, variables, *further)
+        self.collections = collections
+        # An empty file, so that Ansible reads no ansible.cfg of the checkout or of this machine.
+        self.config = collections / "empty.cfg"
+        self.config.touch()
+
+    def reference(self, playbook: str) -> str:
+        """Return the fully qualified name of a playbook."""
+        return f"pgha.cluster.{playbook}"
+
+    def environment(self) -> dict[str, str]:
+        """Return an environment without any Ansible setting, in which the checkout cannot be found."""
+        kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHONPATH"))}
+        return {**kept, "ANSIBLE_CONFIG": str(self.config), "ANSIBLE_COLLECTIONS_PATH": str(self.collections)}
 
 
 def play_here(

@@ -34,7 +34,7 @@ def as_it_is(_cluster: Cluster) -> Iterator[None]:
 
 # short: the most telling faults. full: every fault, the default.
 SHORT = os.environ.get("PGHA_FAULTS", "full") == "short"
-full_only = pytest.mark.skipif(SHORT, reason="only PGHA_FAULTS=full runs it")
+full_only = pytest.mark.full_only
 
 
 @dataclass(frozen=True)
@@ -44,7 +44,8 @@ class Fault:
     :ivar moves: whether the other server becomes primary; None where staying is as good as moving.
     :ivar alone: whether the primary has no standby while the fault lasts.
     :ivar steady: whether the primary's PostgreSQL has to go on all the time as if nothing had happened.
-    :ivar short: whether the short list has it.
+    :ivar short: whether it runs with PGHA_FAULTS=short.
+    :ivar core: the parts in whose core tier it runs.
     """
 
     name: str
@@ -54,12 +55,18 @@ class Fault:
     alone: bool = True
     steady: bool = False
     short: bool = False
+    core: tuple[str, ...] = ()
 
 
 def each(faults: Iterable[Fault]) -> pytest.MarkDecorator:
     """Return the mark that lets a test run once with each fault."""
     parameters = [
-        pytest.param(fault, id=fault.name.replace(" ", "-"), marks=() if fault.short else full_only) for fault in faults
+        pytest.param(
+            fault,
+            id=fault.name.replace(" ", "-"),
+            marks=[pytest.mark.core(*fault.core), *([] if fault.short else [full_only])],
+        )
+        for fault in faults
     ]
     return pytest.mark.parametrize("fault", parameters)
 

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from testinfra.host import Host
 
-pytestmark = pytest.mark.scenarios("keepalived", "vote")
+pytestmark = [pytest.mark.scenarios("keepalived", "vote"), pytest.mark.core("keepalived", "vote-trixie")]
 
 
 def test_every_commit_waits_for_the_standby_by_its_name(clients: Cluster) -> None:

@@ -83,6 +83,7 @@ def disks(clients: Cluster) -> Iterator[Cluster]:
     """The cluster with a tablespace on a small disk of its own, and the deploy that makes it known."""
     clients.wait_whole()
     with contextlib.ExitStack() as undo:
+        undo.callback(clients.playbooks.must, "deploy")
         for server in clients.servers():
             server.must(INSTALL, timeout=120)
             undo.callback(remove, server)

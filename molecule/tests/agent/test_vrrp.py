@@ -82,7 +82,7 @@ def test_keepalived_stopped_on_the_primary_promotes_nobody(clients: Cluster, boo
 @pytest.mark.parametrize(
     ("deaf", "ways"),
     [
-        pytest.param("standby", BOTH, id="both-ways"),
+        pytest.param("standby", BOTH, id="both-ways", marks=pytest.mark.core("keepalived")),
         pytest.param("standby", ("input",), id="the-standby-hears-nothing", marks=full_only),
         pytest.param("primary", ("input",), id="the-primary-hears-nothing", marks=full_only),
     ],

@@ -15,7 +15,10 @@ from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.stacks import ARCHIVE
 from testinfra.host import Host
 
-pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote")
+pytestmark = [
+    pytest.mark.scenarios("pacemaker", "keepalived", "vote"),
+    pytest.mark.core("pacemaker", "keepalived", "vote-trixie"),
+]
 
 
 def connect(cluster: Cluster, address: str, **options: str) -> "psycopg2.extensions.connection":

@@ -12,6 +12,7 @@ from collections.abc import Iterable
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
 from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
@@ -33,6 +34,7 @@ def readable(server: Server, places: Iterable[str], words: Iterable[str]) -> lis
     return server.ssh(script, stdin="".join(f"{word}\n" for word in words)).stdout.splitlines()
 
 
+@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_no_secret_stands_on_a_command_line_or_in_a_readable_file(clients: Cluster) -> None:
     secrets = [line.split(": ", 1)[1].strip("'\"") for line in secrets_of(clients).splitlines() if "password: " in line]
     assert secrets
@@ -51,12 +53,14 @@ def secrets_of(cluster: Cluster) -> str:
     return (directory / "secrets.yml").read_text(encoding="utf-8") + f"\npassword: {power}\n"
 
 
+@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_fence_check_finds_every_server_safe(clients: Cluster) -> None:
     played = clients.playbooks.must("fence_check")
     assert "unsafe" not in played.output
     assert "unknown" not in played.output.lower().replace("unknown_", "")
 
 
+@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_status_tells_what_the_servers_say(clients: Cluster) -> None:
     told = clients.status()
     assert told["primary"] == clients.primary().name
@@ -92,9 +96,12 @@ def test_deploy_refuses_bad_input_before_it_touches_a_server(
     assert not played.changed
 
 
+@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_the_secrets_are_for_their_owner_alone(clients: Cluster) -> None:
     path = clients.lab.directory / "secrets.yml"
     assert path.stat().st_mode & 0o777 == 0o600
     assert path.stat().st_uid == os.getuid()
-    tracked = subprocess.run(["git", "ls-files", "inventories"], capture_output=True, text=True, check=True).stdout
+    tracked = subprocess.run(
+        ["git", "ls-files", "inventories"], cwd=PROJECT, capture_output=True, text=True, check=True
+    ).stdout
     assert "secrets.yml" not in tracked

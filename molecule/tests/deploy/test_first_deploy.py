@@ -9,7 +9,6 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.stacks import Agents, Drbd, chosen_stack
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd_operations"),
@@ -42,8 +41,8 @@ def test_check_mode_on_bare_servers_ends_well_and_touches_nothing(cluster: Clust
     assert after == before
 
 
-@pytest.mark.skipif(isinstance(chosen_stack(), Agents), reason="has no corosync")
-@pytest.mark.skipif(isinstance(chosen_stack(), Drbd), reason="the kernels of its servers filter no packets")
+# The agent stacks have no Corosync, and the kernels of DRBD nodes cannot filter packets.
+@pytest.mark.scenarios("pacemaker")
 def test_servers_that_a_firewall_keeps_apart_stay_on(cluster: Cluster) -> None:
     """The vote host would give one of them its vote, and that one cut the power of the other."""
     first, second = cluster.servers()
@@ -58,7 +57,8 @@ def test_servers_that_a_firewall_keeps_apart_stay_on(cluster: Cluster) -> None:
     assert second.must(booted) == before
 
 
-@pytest.mark.skipif(isinstance(chosen_stack(), Drbd), reason="its servers have their packages in their image")
+# DRBD nodes have their packages in the image.
+@pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 def test_packages_that_a_power_cut_ends_are_completed(cluster: Cluster) -> None:
     first = cluster.servers()[0]
     cut_in_a_deploy(cluster, first, "/var/lib/dpkg/updates/0*", IN_A_PACKAGE)

@@ -7,19 +7,23 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
-from ansible_collections.pgha.cluster.tests.support.strikes import SHORT
+from ansible_collections.pgha.cluster.tests.support.stacks import STACKS
+from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd_operations"),
     pytest.mark.before_deploy(order=5),
 ]
 
-POINTS = chosen_stack().deploy_points
+# Each takes minutes, so PGHA_FAULTS=short runs only the first of a stack.
+POINTS = [
+    pytest.param(point, id=f"{name}-{number}", marks=[pytest.mark.stacks(name), *([full_only] if number else [])])
+    for name in ("pacemaker", "keepalived", "vote", "drbd")
+    for number, point in enumerate(STACKS[name].deploy_points)
+]
 
 
-# Each is minutes: the short list takes the first one, and the full list the others.
-@pytest.mark.parametrize("point", POINTS[:1] if SHORT else POINTS[1:])
+@pytest.mark.parametrize("point", POINTS)
 def test_a_deploy_killed_in_the_middle_can_be_killed_again_further_on(cluster: Cluster, point: str) -> None:
     # That it then completes is for the deploy that follows, which is the scenario's own.
     assert cluster.playbooks.interrupted("deploy", point), f"deploy ended without coming to: {point}"

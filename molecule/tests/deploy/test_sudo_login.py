@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 
-pytestmark = [pytest.mark.scenarios("vote"), pytest.mark.before_deploy(order=7)]
+pytestmark = [pytest.mark.prepares_deploy, pytest.mark.scenarios("vote"), pytest.mark.before_deploy(order=7)]
 
 MAKE = """set -e
 export DEBIAN_FRONTEND=noninteractive

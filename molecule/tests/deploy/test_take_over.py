@@ -8,19 +8,11 @@ from __future__ import annotations
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.cluster import PSQL, Cluster
-from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
-from ansible_collections.pgha.cluster.tests.support.strikes import SHORT, data_of
+from ansible_collections.pgha.cluster.tests.support.strikes import data_of
 
-# The short list begins with a database, and the full one without any.
-pytestmark = [
-    pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd_operations"),
-    pytest.mark.before_deploy(order=6),
-    pytest.mark.skipif(
-        not SHORT or not chosen_stack().reads_on_standbys, reason="a cluster that begins with nothing is another one"
-    ),
-]
-# It is the same for every stack, and minutes.
-once = pytest.mark.skipif(chosen_stack().name != "keepalived", reason="with keepalived")
+pytestmark = [pytest.mark.scenarios("take_over"), pytest.mark.before_deploy]
+# These take minutes and are the same on every stack.
+once = pytest.mark.stacks("keepalived")
 INSTALL = """
 export DEBIAN_FRONTEND=noninteractive
 apt-get -qq update && apt-get -qq install --yes --no-install-recommends postgresql >/dev/null 2>&1
@@ -115,6 +107,7 @@ def test_a_pair_is_taken_over_with_all_that_it_holds(pair: Cluster) -> None:
     first.must(f"{PSQL} -c \"SELECT pg_drop_replication_slot('old')\"")
 
 
+@pytest.mark.requires("test_a_pair_is_taken_over_with_all_that_it_holds")
 def test_a_database_that_logs_its_statements_logs_no_password(pair: Cluster) -> None:
     secrets = yaml.safe_load((pair.lab.directory / "secrets.yml").read_text("utf-8"))["pgha_secrets"]
     log = pair.primary().must("cat /var/log/postgresql/*.log")
@@ -123,5 +116,6 @@ def test_a_database_that_logs_its_statements_logs_no_password(pair: Cluster) -> 
 
 
 @once
+@pytest.mark.requires("test_a_pair_is_taken_over_with_all_that_it_holds")
 def test_the_deploy_after_that_changes_nothing(pair: Cluster) -> None:
     assert pair.playbooks.must("deploy", pgha_thorough=True).changes == []

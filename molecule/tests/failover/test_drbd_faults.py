@@ -56,7 +56,7 @@ def loses_power_and_is_barred(trial: Trial) -> Iterator[None]:
 FAULTS = [
     # In place: a recovery there is shorter than one after the disk and the address have moved.
     Fault("postgres killed", lambda trial: faults.killed(trial.primary, "postgres"), False, 90, alone=False),
-    Fault("primary's power cut", loses_power_and_is_barred, True, 180, short=True),
+    Fault("primary's power cut", loses_power_and_is_barred, True, 180, short=True, core=("drbd",)),
     Fault("all the primary's cables cut", lambda trial: faults.cables_cut(trial.primary), True, 180),
     Fault(
         "primary's replication cable cut",

@@ -23,13 +23,22 @@ from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
+CORE = ("pacemaker", "keepalived", "vote-trixie")
 FAULTS = [
-    Fault("postgres killed", lambda trial: faults.killed(trial.primary, "postgres"), None, short=True),
-    Fault("primary's power cut", lambda trial: faults.power_cut(trial.primary), True, short=True),
+    Fault(
+        "postgres killed",
+        lambda trial: faults.killed(trial.primary, "postgres"),
+        None,
+        short=True,
+        core=("pacemaker", "keepalived"),
+    ),
+    Fault("primary's power cut", lambda trial: faults.power_cut(trial.primary), True, short=True, core=CORE),
     Fault("primary frozen", lambda trial: faults.frozen(trial.primary), True),
     Fault("primary's public cable cut", lambda trial: faults.cables_cut(trial.primary, "public"), True, 60, False),
     Fault("primary's replication cable cut", lambda trial: faults.cables_cut(trial.primary, "replication"), False, 60),
-    Fault("all the primary's cables cut", lambda trial: faults.cables_cut(trial.primary), True, 60, short=True),
+    Fault(
+        "all the primary's cables cut", lambda trial: faults.cables_cut(trial.primary), True, 60, short=True, core=CORE
+    ),
     Fault("standby's power cut", lambda trial: faults.power_cut(trial.standby), False, 60),
 ]
 

@@ -39,6 +39,7 @@ def must_not_start(server: Server) -> None:
     assert "only-the-cluster-manager-starts-PostgreSQL" in answer.stderr
 
 
+@pytest.mark.core("keepalived")
 def test_a_primary_that_crashed_does_not_start_in_the_same_boot(clients: Cluster, book: Book) -> None:
     with book.trial(clients, "started after a crash") as trial:
         trial.strike()
@@ -83,6 +84,7 @@ def test_a_former_primary_that_boots_with_autostart_takes_no_write(clients: Clus
         assert clients.must_sql(new, "SELECT pg_postmaster_start_time()") == since
 
 
+@pytest.mark.core("keepalived")
 def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster, book: Book) -> None:
     """With nothing on record that could tell: only the WAL does."""
     with book.trial(clients, "newest data") as trial:

@@ -8,7 +8,6 @@ Each test goes on where the one before it ended.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 
 import pytest
@@ -17,10 +16,10 @@ from ansible_collections.pgha.cluster.tests.support.client import DATABASE
 from ansible_collections.pgha.cluster.tests.support.cluster import DATABASE_SERVERS, Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
-full_only = pytest.mark.skipif(os.environ.get("PGHA_FAULTS") == "short", reason="PGHA_FAULTS=short leaves it out")
 
 THIRD = PROJECT / "molecule" / "pacemaker" / "inventory" / "third.yml"
 BULK = "CREATE TABLE bulk AS SELECT repeat(md5(n::text), 30) AS text FROM generate_series(1, 200000) AS n"
@@ -80,6 +79,7 @@ def test_a_server_that_is_only_in_the_inventory_is_to_be_added(clients: Cluster,
     assert not refused.changed
 
 
+@pytest.mark.core("pacemaker")
 def test_a_server_is_added_under_load(clients: Cluster, three: Playbooks, book: Book) -> None:
     clients.wait_whole()
     before, daemons, seen = started(clients), device_daemons(clients), lost_sight(clients)
@@ -100,6 +100,7 @@ def test_a_server_is_added_under_load(clients: Cluster, three: Playbooks, book: 
     assert "Expected votes:   4" in quorum, quorum
 
 
+@pytest.mark.requires("test_a_server_is_added_under_load")
 def test_adding_it_again_and_deploying_change_nothing(clients: Cluster, three: Playbooks) -> None:
     again = three.must("add_standby", pgha_target="n3")
     assert "there is nothing to do" in again.output
@@ -109,6 +110,7 @@ def test_adding_it_again_and_deploying_change_nothing(clients: Cluster, three: P
 
 
 @full_only
+@pytest.mark.requires("test_a_server_is_added_under_load")
 def test_the_third_server_loses_power_and_comes_back(clients: Cluster, three: Playbooks, book: Book) -> None:
     with book.trial(clients, "third server's power cut") as trial:
         trial.strike()
@@ -118,6 +120,7 @@ def test_the_third_server_loses_power_and_comes_back(clients: Cluster, three: Pl
 
 
 @full_only
+@pytest.mark.requires("test_a_server_is_added_under_load")
 def test_commits_do_not_wait_for_a_standby_that_is_far_behind(clients: Cluster, three: Playbooks, book: Book) -> None:
     """The one that they wait for is lost, and the third streams over a line on which it is minutes behind."""
     with book.trial(clients, "standby lost, third far behind") as trial:
@@ -136,6 +139,7 @@ def test_commits_do_not_wait_for_a_standby_that_is_far_behind(clients: Cluster, 
 
 
 @full_only
+@pytest.mark.requires("test_a_server_is_added_under_load")
 def test_a_new_machine_takes_the_place_of_the_third_one(clients: Cluster, three: Playbooks, book: Book) -> None:
     """It has the name of the old one, of which the cluster knows that its data were proven."""
     before, fenced = started(clients), "stonith_admin --history n3 --verbose"
@@ -153,6 +157,7 @@ def test_a_new_machine_takes_the_place_of_the_third_one(clients: Cluster, three:
     assert started(clients) == before
 
 
+@pytest.mark.requires("test_a_server_is_added_under_load")
 def test_the_primary_is_not_removed(clients: Cluster, three: Playbooks) -> None:
     primary = clients.primary().name
     others = {"pgha_primary": next(name for name in clients.database if name != primary)}
@@ -163,6 +168,8 @@ def test_the_primary_is_not_removed(clients: Cluster, three: Playbooks) -> None:
     assert clients.primary().name == primary
 
 
+@pytest.mark.requires("test_a_server_is_added_under_load")
+@pytest.mark.core("pacemaker")
 def test_a_server_is_removed_under_load_also_when_that_is_interrupted(
     clients: Cluster, three: Playbooks, book: Book
 ) -> None:
@@ -191,6 +198,7 @@ def test_a_server_is_removed_under_load_also_when_that_is_interrupted(
         assert third.ssh(f"systemctl is-enabled {unit}").stdout.strip() == "disabled"
 
 
+@pytest.mark.requires("test_a_server_is_removed_under_load_also_when_that_is_interrupted")
 def test_without_it_in_the_inventory_nothing_is_left_to_change(clients: Cluster, three: Playbooks) -> None:
     told = clients.status()
     assert (told["state"], told["redundant"]) == ("ok", True), told
@@ -199,6 +207,7 @@ def test_without_it_in_the_inventory_nothing_is_left_to_change(clients: Cluster,
     assert not deployed.changed, deployed.changes
 
 
+@pytest.mark.requires("test_a_server_is_removed_under_load_also_when_that_is_interrupted")
 def test_a_server_that_has_left_starts_nothing_when_it_boots(clients: Cluster, three: Playbooks) -> None:
     third = clients.lab["n3"]
     with faults.power_cut(third):

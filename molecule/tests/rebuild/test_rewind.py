@@ -13,6 +13,7 @@ from ansible_collections.pgha.cluster.tests.support.trial import Book
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
 
+@pytest.mark.core("keepalived")
 def test_an_old_primary_is_rewound_and_what_it_had_is_kept(clients: Cluster, book: Book) -> None:
     with book.trial(clients, "rewound") as trial:
         trial.strike()

@@ -51,6 +51,7 @@ def written(server: Server) -> tuple[str, str]:
     return name, content
 
 
+@pytest.mark.requires("test_a_web_server_serves_pages_before_the_deploy")
 def test_the_pages_from_before_the_deploy_are_on_the_disk(web: Cluster) -> None:
     """As tests/before/test_pages.py has left them on one server, and whichever server has the disk now."""
     server = holder(web)

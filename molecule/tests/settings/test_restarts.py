@@ -52,6 +52,28 @@ def packages_fail(server: Server) -> Iterator[None]:
         server.must(f"rm {fault}")
 
 
+@pytest.fixture(autouse=True)
+def _restore_settings(clients: Cluster) -> Iterator[None]:
+    """Return to the inventory's settings, so that later tests find no drift and no pending restart."""
+    yield
+    clients.playbooks.must("reload")
+    if clients.status()["restart_pending"]:
+        clients.playbooks.must("rolling_restart")
+    clients.wait_whole()
+
+
+@pytest.mark.core("keepalived")
+def test_rolling_restart_applies_a_reloaded_setting_under_load(clients: Cluster, book: Book) -> None:
+    clients.playbooks.must("reload", pgha_postgresql_settings={"max_files_per_process": 1200})
+    assert clients.status()["restart_pending"] == {name: ["max_files_per_process"] for name in clients.database}
+    with book.trial(clients, "rolling restart after a reload") as trial:
+        trial.strike()
+        clients.playbooks.must("rolling_restart")
+        trial.primary_is(trial.standby)
+    assert clients.status()["restart_pending"] == {}
+    assert [clients.sql(server, "SHOW max_files_per_process") for server in clients.servers()] == ["1200", "1200"]
+
+
 @full_only
 def test_a_setting_that_needs_a_restart_waits_for_it_and_gets_it_under_load(clients: Cluster, book: Book) -> None:
     """An update of PostgreSQL's packages comes with it."""

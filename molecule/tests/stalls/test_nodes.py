@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd"), 
 STALLS, SECONDS = 10, 4.0
 
 
-@pytest.mark.parametrize("role", ["primary", "standby"])
+@pytest.mark.parametrize("role", [pytest.param("primary", marks=pytest.mark.core("pacemaker")), "standby"])
 def test_ten_stalls_cause_no_fencing_and_no_promotion(clients: Cluster, book: Book, role: str) -> None:
     with book.trial(clients, f"{role} stalls {STALLS} times") as trial:
         before = continuity(clients, trial.primary)

@@ -5,13 +5,15 @@
 
 from __future__ import annotations
 
+import os
+
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.strikes import SHORT, must_switch_in_a_row
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 
-TIMES = 1 if SHORT else 10
+TIMES = 1 if SHORT else int(os.environ.get("PGHA_SWITCHOVERS", "10"))
 pytestmark = [pytest.mark.scenarios("drbd", "shared_disk"), pytest.mark.usefixtures("healed")]
 
 

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -16,14 +15,14 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.history import Outcome
+from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 from ansible_collections.pgha.cluster.tests.support.traffic import Place, Traffic
 from ansible_collections.pgha.cluster.tests.support.trial import Book, Measured
 
-SHORT = os.environ.get("PGHA_FAULTS", "full") == "short"
 pytestmark = [
     pytest.mark.scenarios("pacemaker"),
     pytest.mark.usefixtures("healed"),
-    pytest.mark.skipif(SHORT, reason="only PGHA_FAULTS=full runs it"),
+    full_only,
 ]
 PORT = 6432
 CONFIG = """[databases]

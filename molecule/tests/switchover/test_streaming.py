@@ -28,6 +28,7 @@ TIMES = 2 if SHORT else int(os.environ.get("PGHA_SWITCHOVERS", "10"))
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
 
+@pytest.mark.core("pacemaker", "keepalived", "vote-trixie")
 def test_switchovers_in_a_row(clients: Cluster, book: Book) -> None:
     must_switch_in_a_row(clients, book, TIMES, whole=clients.wait_whole)
 

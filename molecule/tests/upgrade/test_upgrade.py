@@ -15,7 +15,11 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Pl
 from ansible_collections.pgha.cluster.tests.support.stacks import Agents
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 
-pytestmark = [pytest.mark.scenarios("upgrade"), pytest.mark.before_deploy]
+pytestmark = [
+    pytest.mark.core("upgrade-pacemaker", "upgrade-vote"),
+    pytest.mark.scenarios("upgrade"),
+    pytest.mark.before_deploy,
+]
 
 # Long enough for every monitor to have run on the new files.
 OBSERVE_SECONDS = 15

@@ -33,7 +33,7 @@ def unseen(trial: Trial, server: Server) -> contextlib.AbstractContextManager[No
 
 # The primary goes on all the time as if nothing had happened.
 AWAY = [
-    Fault(name, strike, False, alone=False, steady=True, short=short)
+    Fault(name, strike, False, alone=False, steady=True, short=short, core=("vote-trixie",) if short else ())
     for name, short, strike in (
         ("vote host's power cut", True, lambda trial: faults.power_cut(vote(trial))),
         ("vote host slow", True, lambda trial: faults.frozen(vote(trial))),

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 
-pytestmark = pytest.mark.scenarios("vote")
+pytestmark = [pytest.mark.scenarios("vote"), pytest.mark.core("vote-trixie")]
 
 PORT = 5433
 # A request for TLS, to which PostgreSQL says one letter. Printed: that letter, `closed`, or `silent`.

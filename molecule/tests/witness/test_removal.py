@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import secrets
 import shutil
 import time
@@ -18,7 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.client import DATABASE
 from ansible_collections.pgha.cluster.tests.support.cluster import DATABASE_SERVERS, Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
-from ansible_collections.pgha.cluster.tests.support.strikes import vouch
+from ansible_collections.pgha.cluster.tests.support.strikes import full_only, vouch
 from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 TIMED_OUT = 124
@@ -26,7 +25,7 @@ THIRD = PROJECT / "molecule" / "pacemaker" / "inventory" / "third.yml"
 pytestmark = [
     pytest.mark.scenarios("pacemaker"),
     pytest.mark.usefixtures("healed"),
-    pytest.mark.skipif(os.environ.get("PGHA_FAULTS") == "short", reason="PGHA_FAULTS=short leaves it out"),
+    full_only,
 ]
 
 
@@ -164,6 +163,7 @@ def test_the_last_of_three_goes_on_when_both_others_are_lost_for_good(three: Clu
             trial.primary_is(last)
 
 
+@pytest.mark.requires("test_two_servers_without_a_vote_host_decide_by_fencing")
 def test_the_vote_host_is_back(clients: Cluster) -> None:
     told = quorum(clients)
     assert (told["Total votes"], told["Quorate"]) == ("3", "Yes")
