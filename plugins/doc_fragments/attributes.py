@@ -2,26 +2,26 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What every module of the collection promises: check mode, diff, idempotence.
+"""The attributes of the collection's modules: check mode, diff mode and idempotence.
 
-A module that promises less overrides the one attribute that differs, under its own ``attributes:`` key.
+A module with less support overrides that attribute under its own ``attributes:`` key.
 """
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The common promises; ``INFO`` is for modules that only read."""
+    """The common attributes; ``INFO`` is for read-only modules."""
 
     DOCUMENTATION = r"""
 options: {}
 attributes:
   check_mode:
     support: full
-    description: Can run in check mode and return what would change, without changing the server or the cluster.
+    description: Can run in check mode and predict changes without modifying the target.
   diff_mode:
     support: full
-    description: Returns what changed, or in check mode what would change, as a readable text before and after.
+    description: Returns what changed, or would change in check mode, as readable before and after text.
   idempotent:
     support: full
     description: A second run on the same state changes nothing and reports C(changed=false).
@@ -32,11 +32,11 @@ options: {}
 attributes:
   check_mode:
     support: full
-    description: Only reads, so that check mode makes no difference.
+    description: The module is read-only, so check mode makes no difference.
   diff_mode:
     support: N/A
-    description: Only reads, so that there is never a difference to show.
+    description: The module is read-only, so there is no diff.
   idempotent:
     support: N/A
-    description: Only reads, and never reports a change.
+    description: The module is read-only and never reports a change.
 """

@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the modules take that build what a lab's servers boot."""
+"""The options shared by the modules that build the lab's boot images."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The fragment, by the name that Ansible expects. What is laid over the root differs, and stands in each module."""
+    """The shared options. Each module documents its own overlay directories."""
 
     DOCUMENTATION = r"""
 options:
@@ -16,7 +16,7 @@ options:
     type: str
     required: true
   packages:
-    description: Packages beyond those that apt cannot live without.
+    description: Packages to install in addition to the minimal base system.
     type: list
     elements: str
     required: true

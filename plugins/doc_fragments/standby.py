@@ -1,22 +1,22 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the modules that make a standby take."""
+"""The options shared by pg_basebackup and pg_standby."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The fragment, by the name that Ansible expects."""
+    """The shared options."""
 
     DOCUMENTATION = r"""
 options:
   data_directory:
-    description: The data directory. Nothing replaces it while PostgreSQL runs in it. It must not be a mount point.
+    description: The data directory. It is never replaced while PostgreSQL runs in it. It must not be a mount point.
     type: path
     required: true
   bin_directory:
-    description: Where PostgreSQL's programs of that version stand.
+    description: The directory of the PostgreSQL binaries.
     type: path
     required: true
   host:
@@ -28,21 +28,21 @@ options:
     type: int
     default: 5432
   user:
-    description: A role that may replicate.
+    description: A role with the C(REPLICATION) attribute.
     type: str
     required: true
   password:
     description:
-      - The password of O(user) and O(catalog_user), for a server without a password file.
-      - It goes to PostgreSQL's programs through their environment and never on a command line.
+      - The password of O(user) and O(catalog_user), if there is no password file.
+      - It is passed to PostgreSQL's tools in the environment, never on a command line.
     type: str
   catalog_user:
     description:
-      - A role that may connect to the database C(postgres) of the primary, such as the one for C(pg_rewind).
-      - With it the size and the tablespaces of the primary are known before the copy. Check mode then names the size, a
-        clone for which there is no room is refused, and old tablespace directories are moved aside.
-      - Without it that holds for the tablespaces of the old data and of O(tablespace_mapping); a new one needs an empty
-        directory.
+      - A role that can connect to the primary's database C(postgres), such as the role for C(pg_rewind).
+      - It is used to read the primary's size and tablespaces before the copy. Check mode then reports the size, a clone
+        that would not fit is refused, and old tablespace directories are moved aside.
+      - Without it only the tablespaces of the old data and of O(tablespace_mapping) are moved aside; any other needs an
+        empty directory.
     type: str
     default: ""
   expected_system_identifier:
@@ -51,13 +51,13 @@ options:
     default: ""
   slot:
     description:
-      - A physical replication slot that keeps the WAL from the first byte on; made when missing, and made anew when the
-        primary has dropped its WAL. Empty for none.
-      - One that was made for a copy which then fails is dropped again.
+      - A physical replication slot that retains WAL from the start of the copy. It is created if missing, and recreated
+        if it has been invalidated. Empty for none.
+      - A slot that was created for a clone is dropped again if the clone fails.
     type: str
     default: ""
   sslmode:
-    description: How far the primary's certificate is checked.
+    description: How the primary's certificate is verified.
     type: str
     default: verify-ca
     choices: [require, verify-ca, verify-full]
@@ -65,18 +65,18 @@ options:
     description: The certificate authority of the cluster.
     type: path
   checkpoint:
-    description: Whether the primary writes its checkpoint at once or spreads it to spare its disks.
+    description: Whether the primary runs its checkpoint immediately or spreads it to reduce I/O load.
     type: str
     default: fast
     choices: [fast, spread]
   max_rate:
-    description: Kilobytes a second that the copy takes at most, from 32 to 1048576; 0 for no limit.
+    description: The maximum transfer rate in kB/s, from 32 to 1048576; 0 for no limit.
     type: int
     default: 0
   tablespace_mapping:
     description:
-      - Directory of a tablespace on the primary to the directory that it gets here. Others get the same one.
-      - One that the primary does not have is refused, where O(catalog_user) is there to ask.
+      - Maps tablespace directories on the primary to directories on this node. Others keep their path.
+      - With O(catalog_user), a directory that is not a tablespace of the primary is refused.
     type: dict
     default: {}
   wal_directory:
@@ -86,17 +86,17 @@ options:
     type: path
     version_added: 0.2.0
   timeout:
-    description: Seconds that the whole copy may take.
+    description: The timeout for the copy, in seconds.
     type: int
     default: 604800
   connection_elsewhere:
     description:
-      - Whether something else than C(postgresql.auto.conf) says whom the standby follows, such as a resource agent.
-        What that file says of it, after a base backup made by hand for example, is then taken out, as it would win.
+      - Whether the standby's connection is configured outside C(postgresql.auto.conf), for example by a resource agent.
+        Replication settings in that file, such as those from a manual base backup, would override it and are removed.
     type: bool
     default: false
   force:
-    description: Clone even where the present data could follow.
+    description: Clone even if the existing data could stream from the primary.
     type: bool
     default: false
   replace_foreign:
@@ -105,7 +105,7 @@ options:
     default: false
   keep:
     description:
-      - How many directories that were moved aside are kept, at least one. Older ones go when a checked clone stands.
+      - How many moved-aside directories to keep, at least one. Older ones are removed after a verified clone.
     type: int
     default: 1
 """

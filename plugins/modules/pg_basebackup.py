@@ -2,27 +2,25 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes a data directory a copy of the primary's."""
+"""Clones the primary into a data directory."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pg_basebackup
-short_description: Makes a data directory a checked copy of the primary's, so that it can follow as a standby
+short_description: Clone the primary into a data directory and verify the clone
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Leaves the directory alone when control data, WAL and timeline history prove that it can follow the primary as it
-    is, and says what proved it.
-  - Otherwise clones the primary into a directory beside it, checks the clone with C(pg_verifybackup), moves the old
-    directory aside and puts the clone in its place, in one step, so that there is never a moment without a data
-    directory. Nothing is removed before a checked clone is in place.
-  - An interrupted run leaves nothing in service that is half made. The next run removes its leftovers, or completes it
-    when only the last step was missing. Two runs at once into one place are refused.
-  - Runs as the operating system user of PostgreSQL, which must be able to write to the parent of the data directory.
-    The password comes from that user's password file, or from O(password).
-  - The progress of a long clone stands in C(<data_directory>.pgha-progress) while it runs, and what the clone is in
+  - Leaves the directory unchanged if control data, WAL and timeline history prove that it can stream from the primary.
+  - Otherwise clones the primary into a sibling directory, verifies the clone with C(pg_verifybackup), and swaps it with
+    the data directory atomically. The old data is moved aside. Nothing is removed before a verified clone is in place.
+  - An interrupted run never leaves a partial clone in use. The next run removes the leftovers, or completes the swap.
+    Concurrent runs on one data directory are refused.
+  - Run it as PostgreSQL's operating system user, which must be able to write to the parent of the data directory. The
+    password comes from that user's password file, or from O(password).
+  - Progress is written to C(<data_directory>.pgha-progress), and the clone's origin to
     C(<data_directory>.pgha-clone.json).
 extends_documentation_fragment:
   - pgha.cluster.attributes
@@ -30,7 +28,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Make this server a copy of the primary
+- name: Clone the primary
   pgha.cluster.pg_basebackup:
     data_directory: /var/lib/postgresql/15/main
     bin_directory: /usr/lib/postgresql/15/bin
@@ -45,40 +43,39 @@ EXAMPLES = r"""
 RETURN = r"""
 decision:
   description:
-    - V(keep) when the data can follow as it is, V(prepare) when it only lacked its C(standby.signal)
-      or its slot.
-    - V(finish) when an interrupted run had left its clone in place and the old data not yet aside.
-    - V(clone) for a new one.
+    - V(keep) if the data can stream as it is, V(prepare) if it only lacked C(standby.signal) or its slot.
+    - V(finish) if the swap of an interrupted run was completed.
+    - V(clone) for a new clone.
   returned: success
   type: str
 reason:
-  description: Why, in a sentence.
+  description: The reason for the decision.
   returned: success
   type: str
-  sample: "it diverged: 0/5000148 on timeline 3 is not in the primary's past"
+  sample: "it diverged: 0/5000148 on timeline 3 is not in the primary's history"
 size_bytes:
-  description: Size of the primary, V(null) when nobody may ask for it.
+  description: The size of the primary; V(null) without O(catalog_user).
   returned: success
   type: int
 copied_bytes:
-  description: How much was copied.
+  description: The number of bytes copied.
   returned: when something was cloned
   type: int
 seconds:
-  description: How long copying, checking and replacing took.
+  description: The duration of the copy, verification and swap.
   returned: when something changed
   type: float
 moved_aside:
-  description: Where the old data directory went, empty when there was none.
+  description: The new path of the old data directory; empty if there was none.
   returned: when something was cloned
   type: str
 dropped:
-  description: Directories of earlier runs that were removed.
+  description: The moved-aside directories of earlier runs that were removed.
   returned: when something was cloned
   type: list
   elements: str
 progress_file:
-  description: What C(pg_basebackup) said.
+  description: The file with the output of C(pg_basebackup).
   returned: when something was cloned
   type: str
 """
@@ -86,8 +83,7 @@ progress_file:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.postgres.request import ARGUMENTS
-from ..module_utils.postgres.standby import work
+from ..module_utils.postgres.standby import ARGUMENTS, work
 
 
 def main() -> None:

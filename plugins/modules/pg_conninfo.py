@@ -2,13 +2,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The timeouts of a standby's connection to its primary."""
+"""Changes the timeouts of a standby's connection to its primary."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pg_conninfo
-short_description: Changes options in the primary_conninfo of a running standby
+short_description: Change options in the primary_conninfo of a running standby
 version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
@@ -39,7 +39,7 @@ options:
     type: int
     default: 5432
   owner:
-    description: Who to connect as, when this runs as C(root). Empty to connect as whoever runs this.
+    description: The user to connect as when the task runs as C(root). Empty for the current user.
     type: str
     default: ""
   options:
@@ -47,7 +47,7 @@ options:
     type: str
     required: true
   file:
-    description: A file that gets O(options) too, for whatever starts the standby next.
+    description: A file in which to store O(options) for the standby's next start.
     type: path
   only_longer:
     description: Change nothing where that would shorten the connection's C(wal_sender_timeout).
@@ -56,7 +56,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Let the primary wait 9 s for this standby
+- name: Set the replication timeout of this standby to 9 s
   pgha.cluster.pg_conninfo:
     data_directory: /var/lib/postgresql/15/main
     owner: postgres

@@ -2,20 +2,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a PostgreSQL server is at this moment."""
+"""Reports the state of a PostgreSQL server."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: postgres_info
-short_description: Reads what a PostgreSQL server is at this moment, running or stopped
+short_description: Report the state of a PostgreSQL server, running or stopped
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Asks the running server over its socket, and reads the control data of one that is stopped.
-  - A server that is stopped, absent or does not answer is an answer and no failure.
-  - Runs as the operating system user of PostgreSQL, so that no password is needed.
+  - Queries a running server over its socket, and reads the control data of a stopped one.
+  - A stopped, missing or unresponsive server is a result, not a failure.
+  - Run it as PostgreSQL's operating system user, so that no password is needed.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
 options:
@@ -24,7 +24,7 @@ options:
     type: path
     required: true
   bin_directory:
-    description: Where PostgreSQL's programs of that version stand.
+    description: The directory of the PostgreSQL binaries.
     type: path
     required: true
   socket_directory:
@@ -37,14 +37,14 @@ options:
     default: 5432
   owner:
     description:
-      - Who to connect as, both to the operating system and in PostgreSQL, when this runs as C(root). A server on which
-        nothing is installed yet has no such user, and need not have one. Empty to connect as whoever runs this.
+      - The operating system user and role to connect as when the task runs as C(root). The user need not exist before
+        PostgreSQL is installed. Empty for the current user.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Ask PostgreSQL
+- name: Get the state of PostgreSQL
   pgha.cluster.postgres_info:
     data_directory: /var/lib/postgresql/15/main
     bin_directory: /usr/lib/postgresql/15/bin
@@ -55,24 +55,24 @@ EXAMPLES = r"""
 
 RETURN = r"""
 postgres:
-  description: The server. What cannot be known in its present state is V(null).
+  description: The server's state. Values that cannot be determined are V(null).
   returned: always
   type: dict
   contains:
     running:
-      description: Whether a PostgreSQL process serves the data directory.
+      description: Whether a postmaster runs in the data directory.
       type: bool
     role:
       description: V(primary), V(standby), V(stopped), V(not answering) or, without data, V(none).
       type: str
     accepts_writes:
-      description: Whether a write could succeed there.
+      description: Whether it is a primary that is not read-only by default.
       type: bool
     in_recovery:
-      description: Whether it replays WAL of another server.
+      description: Whether it is in recovery.
       type: bool
     system_identifier:
-      description: The cluster that the data belongs to.
+      description: The database system identifier.
       type: str
     version:
       description: PostgreSQL's major version.
@@ -81,13 +81,13 @@ postgres:
       description: The timeline that it writes or replays.
       type: int
     lsn:
-      description: Where its WAL ends. Where RV(postgres.wal) is null, it may go further.
+      description: The end of its WAL. If RV(postgres.wal) is null, this is a lower bound.
       type: str
       sample: 16/B374D848
     wal:
       description:
-        - C(timeline), its C(history) and the C(end) of the WAL; null where the WAL cannot be read.
-        - Of a server that is no primary and does not stream also C(last_commit), if there is one after
+        - The C(timeline), its C(history) and the C(end) of the WAL; null if the WAL cannot be read.
+        - For a server that is neither primary nor streaming also C(last_commit), if there is one after
           C(searched_from).
       type: dict
     receive_lsn:
@@ -97,24 +97,24 @@ postgres:
       description: On a standby, how far it has replayed.
       type: str
     lag_bytes:
-      description: On a standby, what it has received and not yet replayed. The primary's replicas tell the rest.
+      description: On a standby, the WAL received but not yet replayed. For the total lag see the primary's replicas.
       type: int
     lag_seconds:
-      description: On a standby that receives, the age of the last replayed commit while there is more to replay.
+      description: On a streaming standby with WAL left to replay, the age of the last replayed commit.
       type: float
     age_seconds:
       description:
-        - How old the last commit or checkpoint is that it is known to have. Where nothing was written, that is old with
-          nothing missing. Zero on a primary.
+        - The age of its last known commit or checkpoint; zero on a primary. On an idle cluster it grows although no
+          WAL is missing.
       type: float
     sync_state:
-      description: Always V(null), as a standby does not know who waits for it. See the primary's replicas.
+      description: Always V(null), because only the primary knows it. See the primary's replicas.
       type: str
     streaming:
-      description: Whether it receives WAL from another server now.
+      description: Whether it is streaming WAL from another server.
       type: bool
     upstream:
-      description: The host that it receives from.
+      description: The host that it streams from.
       type: str
     synchronous_standby_names:
       description: The setting of that name.
@@ -124,7 +124,7 @@ postgres:
       type: dict
     configured:
       description:
-        - The values in the configuration files and of roles and databases, each with C(name), C(value), C(sources),
+        - The values from configuration files, roles and databases, each with C(name), C(value), C(sources),
           C(deployed) and an C(origin) of V(deploy), V(system), V(file) or V(catalog). Most strings are shown as V(...).
       type: list
       elements: dict
@@ -135,46 +135,46 @@ postgres:
       description: On a standby with C(archive_mode=on), the WAL files that it did not archive while it was primary.
       type: int
     replicas:
-      description: Who receives from this server. Lags are behind what this server has written.
+      description: The replication clients of this server. Lag is relative to this server's current WAL position.
       type: list
       elements: dict
       sample:
         - {"name": "n2", "address": "10.0.1.12", "sync_state": "sync", "lag_bytes": 0, "lag_seconds": 0.1}
     slots:
-      description: Replication slots and the WAL that each keeps.
+      description: The replication slots and the WAL that each retains.
       type: list
       elements: dict
       sample: [{"name": "pgha_n2", "active": true, "wal_status": "reserved", "retained_bytes": 0}]
     longest_transaction_seconds:
-      description: The age of the oldest transaction of a client; V(null) when the server does not run.
+      description: The age of the oldest client transaction; V(null) if the server is not running.
       type: float
     backups:
-      description: How many base backups are being copied from it; V(null) when the server does not run.
+      description: The number of base backups in progress; V(null) if the server is not running.
       type: int
     restart_pending:
       description:
-        - What is in force only after a restart. Settings by their names, and C(an update of its programs) that was
-          installed while the server ran.
+        - The changes that need a restart. These are setting names, C(an update of its programs) and
+          C(an update of libraries that it uses).
       type: list
       elements: str
     restart_lowers:
       description:
-        - Those of them that a restart would make lower, and without which a standby does not start that has to replay a
-          log written with the higher value.
+        - The pending settings that a restart would lower, and that must be at least as high on a standby as in the WAL
+          that it replays.
       type: list
       elements: str
     reload_pending:
-      description: Whether a file of settings is newer than what the server has loaded.
+      description: Whether a configuration file has changed since the last reload.
       type: bool
     archive_waits:
       description:
-        - How many WAL files of a primary wait for an archive that fails, or has taken none for five minutes; zero while
-          it works. They stay on the disk until it is full.
+        - The number of WAL files waiting while archiving fails or has stalled for five minutes; otherwise zero.
+          They accumulate until the disk is full.
       type: int
     control:
       description:
-        - The control data, also of a stopped server. The settings in it are those that the log was written with, and
-          below which no standby starts that replays it.
+        - The control data, also of a stopped server. Its C(settings) are the values that the WAL was written with; a
+          standby with lower values does not start.
       type: dict
       sample:
         state: shut down
@@ -184,7 +184,7 @@ postgres:
         wal_level: replica
         settings: {"max_connections": 200, "max_wal_senders": 10}
     altered:
-      description: Settings that C(ALTER SYSTEM) has made, which win over those of every other file.
+      description: The settings made with C(ALTER SYSTEM), which override every configuration file.
       type: list
       elements: str
     room:
@@ -193,10 +193,10 @@ postgres:
       elements: dict
       sample: [{"directory": /var/lib/postgresql/15/main, "bytes": 107374182400, "free_bytes": 53687091200}]
     elsewhere:
-      description: The data directory of another PostgreSQL that runs and has the port; empty when none has.
+      description: The data directory of another running PostgreSQL that uses the port; otherwise empty.
       type: str
     problem:
-      description: Why something is not known; empty when all is.
+      description: Why the server cannot be queried or started; otherwise empty.
       type: str
 """
 

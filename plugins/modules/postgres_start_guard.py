@@ -6,14 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: postgres_start_guard
-short_description: Keeps PostgreSQL from starting without the start permit
+short_description: Prevent PostgreSQL from starting without the start permit
 version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Makes C(postgresql.conf) include a directory that exists only during a start by C(pgha-start-permit), and for as
-    long as the postmaster of that start lives. The role C(postgresql) places that program.
-  - A server that is running gets its permit first. It needs neither a restart nor a reload.
+  - Makes C(postgresql.conf) include a directory that exists only while C(pgha-start-permit) starts PostgreSQL, and for
+    the lifetime of that postmaster. The role C(postgresql) installs that program.
+  - A running server gets its permit first. It needs neither a restart nor a reload.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -26,7 +26,7 @@ options:
     type: path
     required: true
   permit:
-    description: The path of the start permit, as O(program) knows it.
+    description: The path of the start permit. It must match the one in O(program).
     type: path
     default: /run/postgresql/start-permit.only-the-cluster-manager-starts-PostgreSQL.see-pgha-start-permit--help
   program:
@@ -44,7 +44,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 fixed:
-  description: What was missing.
+  description: The defects that were fixed.
   returned: success
   type: list
   elements: str
@@ -61,7 +61,7 @@ from ..module_utils.postgres.start_guard import PERMIT, PROGRAM, StartGuard
 
 
 def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
-    """Close every gap, and see that none is left."""
+    """Fix every defect, and verify that none is left."""
     guard = StartGuard(
         Path(params["config_directory"]),
         Path(params["data_directory"]),

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A primary and PostgreSQL's programs that only pretend, for what one run does in which order."""
+"""A fake primary and fake PostgreSQL tools, for testing the order of steps in pg_basebackup and pg_standby."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ cat "{FIXTURES}/controldata-$(cat "$2/situation").txt"
 
 @dataclass
 class Primary:
-    """Stands for the server that is asked; writes down what was asked of it."""
+    """Replaces the gateway's functions and records the requests."""
 
     slot_ready: bool = False
     wal_gone: str = ""
     history: History = field(default_factory=lambda: History(1))
     tablespaces: tuple[str, ...] | None = ()
-    asked: list[str] = field(default_factory=list)
+    requests: list[str] = field(default_factory=list)
     logins: list[tuple[str, str]] = field(default_factory=list)
 
     def source(self, login: dict[str, Any], catalog_user: str = "", slot: str = "") -> Source:
@@ -48,20 +48,20 @@ class Primary:
         return Source(True, IDENTIFIER, self.history, Lsn.parse("0/9000000"), 15, "n2", ready, 4711, self.tablespaces)
 
     def ensure_slot(self, login: dict[str, Any], slot: str) -> bool:
-        self.asked.append(f"slot {slot}")
+        self.requests.append(f"slot {slot}")
         made, self.slot_ready = not self.slot_ready, True
         return made
 
     def drop_slot(self, login: dict[str, Any], slot: str) -> None:
-        self.asked.append(f"no slot {slot}")
+        self.requests.append(f"no slot {slot}")
         self.slot_ready = False
 
     def missing_wal(self, login: dict[str, Any], place: Position, segment_bytes: int, position: Lsn) -> str:
         return self.wal_gone
 
 
-def asked_instead(monkeypatch: pytest.MonkeyPatch) -> Primary:
-    """Let this primary be asked in the place of a real one."""
+def patch_gateway(monkeypatch: pytest.MonkeyPatch) -> Primary:
+    """Replace the gateway's functions with a fake primary."""
     primary = Primary()
     for name in ("source", "ensure_slot", "drop_slot", "missing_wal"):
         monkeypatch.setattr(gateway, name, getattr(primary, name))
@@ -69,7 +69,7 @@ def asked_instead(monkeypatch: pytest.MonkeyPatch) -> Primary:
 
 
 def arguments(tmp_path: Path) -> dict[str, Any]:
-    """Return a module's arguments, with programs that only pretend."""
+    """Return module options that point to the fake tools."""
     binaries = tmp_path / "bin"
     binaries.mkdir()
     scripts = {"pg_basebackup": COPY, "pg_controldata": CONTROL, "pg_verifybackup": "#!/bin/sh\n"}
@@ -86,14 +86,14 @@ def arguments(tmp_path: Path) -> dict[str, Any]:
 
 
 def work(given: dict[str, Any], *, check_mode: bool = False, **more: Any) -> dict[str, Any]:
-    """Run a module's work; what it logged is in the result."""
-    said: list[str] = []
-    result = standby.work({**given, **more}, check_mode=check_mode, log=said.append)
-    return {**result, "log": said}
+    """Run the module's logic; the result includes its log lines."""
+    logged: list[str] = []
+    result = standby.work({**given, **more}, check_mode=check_mode, log=logged.append)
+    return {**result, "log": logged}
 
 
 def old_data(given: dict[str, Any]) -> Path:
-    """Make the data directory of a primary that crashed."""
+    """Create the data directory of a crashed primary."""
     data = Path(given["data_directory"])
     (data / "global").mkdir(parents=True)
     (data / "global" / "pg_control").write_text("old\n")

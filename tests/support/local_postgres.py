@@ -25,7 +25,7 @@ OWNER = "postgres"
 
 
 def binaries() -> Path:
-    """Return the directory of PostgreSQL's programs: PGHA_TEST_POSTGRES, or the newest that is installed."""
+    """Return the directory of PostgreSQL's binaries: PGHA_TEST_POSTGRES, or the newest installed version."""
     installed = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"))
     if os.geteuid() != 0 or not installed:
         pytest.skip("NOT RUN: needs root and the package postgresql (tools/prerequisites)")
@@ -34,7 +34,7 @@ def binaries() -> Path:
 
 @dataclass(frozen=True)
 class LocalPostgres:
-    """One server. Those of one directory differ in their name and port."""
+    """One server. Servers in the same directory differ in name and port."""
 
     directory: Path
     bin: Path
@@ -98,7 +98,7 @@ class LocalPostgres:
         """Kill the postmaster, and wait until its children have ended."""
         os.kill(int((self.data / "postmaster.pid").read_text().split()[0]), signal.SIGKILL)
         wait_until(lambda: not pgdata.processes(self.data), 30, "PostgreSQL has ended")
-        # Where no init process reaps it, the postmaster's number stays taken.
+        # Without an init process to reap it, the postmaster's PID stays in use.
         (self.data / "postmaster.pid").unlink()
         (self.directory / f".s.PGSQL.{self.port}.lock").unlink()
 
@@ -116,9 +116,9 @@ class LocalPostgres:
 
 @contextlib.contextmanager
 def local_postgres(*settings: str) -> Iterator[LocalPostgres]:
-    """Run a new primary. Afterwards every process that works in its directory is killed."""
+    """Run a new primary. Afterwards every process in its directory is killed."""
     programs = binaries()
-    # Not pytest's own directory, which the owner may not enter.
+    # Not pytest's tmp_path, which PostgreSQL's user cannot enter.
     with tempfile.TemporaryDirectory(prefix="pgha-", dir="/tmp") as name:
         shutil.chown(name, OWNER, OWNER)
         server = LocalPostgres(Path(name), programs)

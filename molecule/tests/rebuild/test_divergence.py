@@ -63,7 +63,7 @@ def test_what_an_interrupted_rewind_left_is_moved_aside(clients: Cluster, book: 
         old.must(f"""echo '{{"inode": '$(stat -c %i {data})'}}' >{data}.pgha-rewind.json && : >{data}/global/1262""")
         # No name: all that need it, and that is this one.
         done = clients.playbooks.must("rebuild_standby")
-        assert "clone: a pg_rewind of it did not come to its end" in done.output, done.output[-3000:]
+        assert "clone: pg_rewind was interrupted" in done.output, done.output[-3000:]
         clients.wait_whole()
 
 

@@ -119,7 +119,7 @@ def test_a_pool_that_does_not_come_to_rest_keeps_the_primary_from_stopping(clien
             held.cursor().execute("SELECT 1")
             refused = clients.playbooks.run("switchover", pgha_poolers=[pool.as_variable()])
             assert refused.rc != 0
-            assert "did not come to rest" in refused.output, refused.output[-3000:]
+            assert "PgBouncer PAUSE on" in refused.output, refused.output[-3000:]
         writer.wait_writes(time.monotonic(), 30, "clients of the pool go on")
     clients.wait_whole()
     assert clients.primary().name == primary.name

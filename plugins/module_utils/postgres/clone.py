@@ -1,17 +1,17 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copying a primary into a place beside the data directory, and checking the copy. Nothing in service is touched here.
+"""Clones the primary into a directory next to the data directory, and verifies the clone. Live data is not touched.
 
-Names beside the data directory, all of them begin with its own so that the next run knows what is its own:
+Every working name starts with the data directory's name, so that the next run recognises it:
 
-- ``<data>.pgha-clone``: a copy under way. Never in service; the next run removes it.
-- ``<data>.pgha-checked``: a copy that is checked and on the disk, right before it is exchanged with the data directory,
-  and right after it what was there.
-- ``<data>.pgha-clone.json``: what the checked copy is, with its directory's number: which of the two is which.
-- ``<data>.pgha-progress``: what pg_basebackup says while it runs. Whoever clones holds a lock on it.
+- ``<data>.pgha-clone``: a clone in progress. It is never used; the next run removes it.
+- ``<data>.pgha-checked``: a verified and synced clone just before it is swapped with the data directory, and the old
+  data just after.
+- ``<data>.pgha-clone.json``: the journal. It holds the clone's inode, which shows whether the swap has happened.
+- ``<data>.pgha-progress``: the output of pg_basebackup. It is locked while a clone runs.
 
-Tablespaces are copied to ``<their directory>/pgha-clone``, where PostgreSQL does not look.
+Tablespaces are copied to ``<their directory>/pgha-clone``, which PostgreSQL ignores.
 
 This module util is private to the collection.
 """
@@ -42,14 +42,14 @@ STOP_SECONDS = 10
 
 @dataclass(frozen=True)
 class CloneOptions:
-    """How to clone.
+    """The options of a clone.
 
     :ivar connection: keyword parameters of a libpq connection string, without the password.
-    :ivar slot: a physical slot that keeps the WAL from the first byte on, empty for none.
-    :ivar max_rate: kilobytes a second, 0 without limit.
-    :ivar tablespaces: directory of a tablespace on the primary to the directory that it gets here.
-    :ivar timeout: seconds for the whole copy.
-    :ivar wal_directory: where the WAL goes, if not into the data directory.
+    :ivar slot: a physical slot that retains WAL from the start of the backup; empty for none.
+    :ivar max_rate: kilobytes per second; 0 for no limit.
+    :ivar tablespaces: maps each tablespace directory on the primary to its directory on this node.
+    :ivar timeout: seconds for the entire copy.
+    :ivar wal_directory: the WAL directory, if it is outside the data directory.
     """
 
     connection: Mapping[str, Any]
@@ -72,9 +72,9 @@ def conninfo(parameters: Mapping[str, Any]) -> str:
     return " ".join(f"{key}={_quoted(value)}" for key, value in sorted(parameters.items()))
 
 
-def _whom(options: CloneOptions) -> str:
-    """Return how the copy is told whom to connect to, and as what."""
-    # The name keeps a copy from being taken for the standby of that server: see the plan's refusal of "*".
+def _dbname_option(options: CloneOptions) -> str:
+    """Return the --dbname option for pg_basebackup and pg_receivewal."""
+    # A distinct name keeps the clone from counting as a synchronous standby. For the same reason plan.py refuses "*".
     parameters = {**options.connection, "application_name": "pgha_clone", "options": copy_options()}
     return f"--dbname={conninfo(parameters)}"
 
@@ -84,11 +84,11 @@ def _environment(password: str | None) -> dict[str, str]:
 
 
 def argv(options: CloneOptions, bin_directory: Path, place: Path) -> list[str]:
-    """Return the call of pg_basebackup."""
+    """Return the pg_basebackup command line."""
     call = [
         str(bin_directory / "pg_basebackup"),
         f"--pgdata={place}",
-        _whom(options),
+        _dbname_option(options),
         "--wal-method=stream",
         f"--checkpoint={options.checkpoint}",
         "--no-password",
@@ -108,11 +108,10 @@ def argv(options: CloneOptions, bin_directory: Path, place: Path) -> list[str]:
 
 
 @contextlib.contextmanager
-def claimed(data_directory: Path) -> Iterator[TextIO]:
-    """Hold the right to clone into this place, and the file that the progress goes to.
+def locked(data_directory: Path) -> Iterator[TextIO]:
+    """Lock the data directory against other clones, and yield the progress file.
 
-    pg_basebackup inherits the lock: a module that was killed leaves a copy that still runs, and a second one beside it
-    would remove what the first is writing.
+    pg_basebackup inherits the lock. It outlives a killed module, and a second run would delete what it is writing.
     """
     path = beside(data_directory, "progress")
     with path.open("a+", encoding="utf-8", errors="replace") as progress:
@@ -120,15 +119,15 @@ def claimed(data_directory: Path) -> Iterator[TextIO]:
             fcntl.flock(progress, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise PghaError(
-                "Another clone into this place is under way.",
+                "Another clone into this data directory is in progress.",
                 said="".join(path.read_text(encoding="utf-8", errors="replace").splitlines()[-1:]),
-                next_step=f"follow {path} until it ends, or end that pg_basebackup; then run this again",
+                next_step=f"watch {path} until the clone finishes, or stop that pg_basebackup; then run this again",
             ) from None
         yield progress
 
 
-def follow(call: list[str], password: str | None, timeout: float, progress: TextIO) -> None:
-    """Run a long copy; its progress goes to a file that a person can follow while it runs."""
+def run_copy(call: list[str], password: str | None, timeout: float, progress: TextIO) -> None:
+    """Run a long copy and write its output to the progress file."""
     progress.truncate(0)
     environment = _environment(password)
     try:
@@ -137,23 +136,23 @@ def follow(call: list[str], password: str | None, timeout: float, progress: Text
         raise PghaError(f"{call[0]} is not installed.", ran=call) from missing
     try:
         status = copy.wait(timeout)
-    except subprocess.TimeoutExpired as late:
-        raise PghaError(f"The copy took longer than {timeout:g} seconds.", ran=call) from late
+    except subprocess.TimeoutExpired as expired:
+        raise PghaError(f"The copy took longer than {timeout:g} seconds.", ran=call) from expired
     finally:
-        _end(copy)
+        _terminate(copy)
     if status != 0:
         progress.seek(0)
         raise PghaError(
             "The copy failed; nothing was replaced.",
             ran=call,
             said="\n".join(progress.read().splitlines()[-5:]),
-            next_step="mend what it says and run this again",
+            next_step="fix the reported error and run this again",
         )
 
 
-def _end(copy: subprocess.Popen[bytes]) -> None:
+def _terminate(copy: subprocess.Popen[bytes]) -> None:
     if copy.poll() is None:
-        # It removes what it has written when it is asked to stop.
+        # On SIGTERM it removes what it has written.
         copy.terminate()
         try:
             copy.wait(STOP_SECONDS)
@@ -163,11 +162,11 @@ def _end(copy: subprocess.Popen[bytes]) -> None:
 
 
 @contextlib.contextmanager
-def receiving(options: CloneOptions, bin_directory: Path, place: Path, progress: Path) -> Iterator[None]:
-    """Let a copy have the WAL that is written meanwhile; else the primary gives up to keep it (max_slot_wal_keep_size).
+def streaming_wal(options: CloneOptions, bin_directory: Path, place: Path, progress: Path) -> Iterator[None]:
+    """Stream WAL into the clone during verification, so that the slot stays within max_slot_wal_keep_size.
 
-    It goes to a directory of its own: there pg_receivewal begins with what the slot keeps, and beside the copy's files
-    after the last of them, of which only the beginning may have come.
+    pg_receivewal gets an empty directory, where it starts at the slot's position. In pg_wal it would start after the
+    clone's last segment, which may be incomplete.
     """
     if not options.slot:
         yield
@@ -175,19 +174,19 @@ def receiving(options: CloneOptions, bin_directory: Path, place: Path, progress:
     wal = place / "pg_wal"
     received = wal / "pgha-received"
     received.mkdir(mode=0o700)
-    # It holds the slot and never ends by itself, so it must not outlive this process.
+    # It holds the slot and never exits by itself, so it must not outlive this process.
     call = ["setpriv", "--pdeathsig", "TERM", str(bin_directory / "pg_receivewal"), f"--directory={received}"]
-    call += [_whom(options), f"--slot={options.slot}", "--status-interval=1", "--no-password"]
-    # Opened anew, for it must not inherit the lock either.
+    call += [_dbname_option(options), f"--slot={options.slot}", "--status-interval=1", "--no-password"]
+    # Opened again, so that pg_receivewal does not inherit the lock.
     with progress.open("a", encoding="utf-8") as said:
         environment = _environment(options.password)
         receiver = subprocess.Popen(call, stdin=subprocess.DEVNULL, stdout=said, stderr=said, env=environment)
     try:
         yield
     finally:
-        _end(receiver)
+        _terminate(receiver)
     for file in received.iterdir():
-        # Of one that has only begun the primary still keeps all.
+        # The primary still retains all of a partial segment.
         if file.suffix == ".partial":
             file.unlink()
         else:
@@ -197,20 +196,20 @@ def receiving(options: CloneOptions, bin_directory: Path, place: Path, progress:
 
 
 def _verify(bin_directory: Path, place: Path, timeout: float, runner: Runner) -> None:
-    """Compare every file with the manifest, and read the WAL that the copy needs to its end."""
+    """Compare every file with the manifest, and parse all the WAL that the clone needs."""
     call = [str(bin_directory / "pg_verifybackup"), "--exit-on-error", str(place)]
     done = runner(call, timeout=timeout)
     if done.rc != 0:
         raise PghaError(
-            "The copy is damaged and was not put in place.",
+            "The clone is damaged; nothing was replaced.",
             ran=call,
             said=done.stderr or done.stdout,
-            next_step="check the disks and the network of both servers, then run this again",
+            next_step="check the disks and the network of both nodes, then run this again",
         )
 
 
 def sync(path: Path) -> None:
-    """Bring a file's content, or a directory's names, to the disk."""
+    """Flush a file or a directory to disk."""
     handle = os.open(path, os.O_RDONLY)
     try:
         os.fsync(handle)
@@ -219,24 +218,24 @@ def sync(path: Path) -> None:
 
 
 def links(data_directory: Path) -> dict[Path, Path]:
-    """Return the links to tablespaces that stand in a data directory."""
+    """Return the tablespace links of a data directory, with their targets."""
     place = data_directory / "pg_tblspc"
     if not place.is_dir():
         return {}
     return {link: link.readlink() for link in sorted(place.iterdir()) if link.is_symlink()}
 
 
-def left_over(data_directory: Path) -> bool:
-    """Return whether an interrupted run left a copy, as large as the database is."""
+def has_leftovers(data_directory: Path) -> bool:
+    """Return whether an interrupted run left a clone behind, which may be as large as the database."""
     return any(beside(data_directory, name).exists() for name in ("clone", "checked"))
 
 
-def sweep(data_directory: Path, tablespaces: Mapping[str, str], stamp: str, wal: Path | None = None) -> None:
-    """Remove what interrupted runs left, so that half a copy is never taken for a whole one."""
+def remove_leftovers(data_directory: Path, tablespaces: Mapping[str, str], stamp: str, wal: Path | None = None) -> None:
+    """Remove what interrupted runs left behind, so that a partial clone is never mistaken for a complete one."""
     place, checked = beside(data_directory, "clone"), beside(data_directory, "checked")
     own = checked.exists() and checked.stat().st_ino == record(data_directory).get("inode")
     if checked.exists() and not own:
-        # Not provably a copy of ours: it may be what was in service (S4).
+        # Not provably a clone: it may be the previous live data (S4).
         checked.rename(beside(data_directory, f"old-{stamp}-interrupted"))
     left = {Path(directory) / TABLESPACE_COPY for directory in tablespaces.values()}
     left |= {wal / STAGING} if wal else set()
@@ -249,12 +248,20 @@ def sweep(data_directory: Path, tablespaces: Mapping[str, str], stamp: str, wal:
             shutil.rmtree(directory)
 
 
-def write_json(path: Path, content: Mapping[str, Any]) -> None:
-    fresh = path.with_name(f"{path.name}.new")
-    fresh.write_text(json.dumps(content, indent=2, sort_keys=True) + "\n", encoding="utf-8")
-    sync(fresh)
-    fresh.replace(path)
+def write_atomically(path: Path, text: str, mode: int | None = None) -> None:
+    """Replace a file so that a crash leaves either the old or the new content."""
+    draft = path.with_name(f"{path.name}.pgha")
+    draft.write_text(text, encoding="utf-8", errors="surrogateescape")
+    if mode is not None:
+        draft.chmod(mode)
+    sync(draft)
+    draft.replace(path)
     sync(path.parent)
+
+
+def write_json(path: Path, content: Mapping[str, Any]) -> None:
+    """Replace a journal file atomically."""
+    write_atomically(path, json.dumps(content, indent=2, sort_keys=True) + "\n")
 
 
 def clone(
@@ -266,30 +273,30 @@ def clone(
     *,
     runner: Runner = run,
 ) -> int:
-    """Copy and check, so that ``<data>.pgha-checked`` stands ready; return how many bytes came.
+    """Create and verify ``<data>.pgha-checked``; return the number of bytes copied.
 
-    :param origin: whose copy it is, and when: ``stamp`` goes into the name of what is moved aside later.
+    :param origin: the source and time of the clone. ``stamp`` later names the moved-aside directory.
     """
     place = beside(data_directory, "clone")
-    sweep(data_directory, options.tablespaces, origin["stamp"], options.wal_directory)
+    remove_leftovers(data_directory, options.tablespaces, origin["stamp"], options.wal_directory)
     try:
-        follow(argv(options, bin_directory, place), options.password, options.timeout, progress)
-        with receiving(options, bin_directory, place, Path(progress.name)):
+        run_copy(argv(options, bin_directory, place), options.password, options.timeout, progress)
+        with streaming_wal(options, bin_directory, place, Path(progress.name)):
             _verify(bin_directory, place, options.timeout, runner)
     except PghaError:
-        # The disk may be full of it.
-        sweep(data_directory, options.tablespaces, origin["stamp"], options.wal_directory)
+        # The failed clone may have filled the disk.
+        remove_leftovers(data_directory, options.tablespaces, origin["stamp"], options.wal_directory)
         raise
-    # S2: whoever starts this directory by hand gets a standby and no second primary.
+    # S2: a manual start of this directory must yield a standby, not a second primary.
     signal = place / "standby.signal"
     signal.touch(mode=0o600)
     sync(signal)
     sync(place)
     label = backup(place)
     wal = {"timeline": label.timeline, "start": str(label.start), "end": str(label.end)} if label else {}
-    known = {**origin, "wal": wal, "inode": place.stat().st_ino, "in_place": False}
-    known |= {"wal_directory": str(options.wal_directory)} if options.wal_directory else {}
-    write_json(beside(data_directory, "clone.json"), known)
+    journal = {**origin, "wal": wal, "inode": place.stat().st_ino, "in_place": False}
+    journal |= {"wal_directory": str(options.wal_directory)} if options.wal_directory else {}
+    write_json(beside(data_directory, "clone.json"), journal)
     place.rename(beside(data_directory, "checked"))
     sync(data_directory.parent)
     progress.seek(0)

@@ -64,7 +64,7 @@ def setting_value(name: str, value: Any) -> str | bool | int | float:
     :raises PghaError: there is none, or more than one. The message does not repeat a value that may be a secret.
     """
     if not _NAME.fullmatch(name):
-        raise PghaError("is not a valid name of a setting")
+        raise PghaError("is not a valid setting name")
     if value is None:
         return ""
     if isinstance(value, bool) and name.endswith("_command"):
@@ -84,9 +84,9 @@ def setting_value(name: str, value: Any) -> str | bool | int | float:
 
 
 def canonical_settings(settings: Any) -> Any:
-    """Return settings with lower-case names and scalar values. What cannot be serialised stays as it is.
+    """Return settings with lower-case names and scalar values. A value that cannot be serialised is left unchanged.
 
-    Of two spellings of one name the later counts, as in postgresql.conf.
+    If a name appears in two spellings, the later one wins, as in postgresql.conf.
     """
     if not isinstance(settings, Mapping):
         return settings

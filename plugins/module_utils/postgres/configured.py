@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is configured on a server and by what, and what its data directory needs the settings to allow.
+"""Reads a server's settings with their sources, and the on-disk state that needs minimum settings.
 
 This module util is private to the collection.
 """
@@ -39,7 +39,7 @@ SELECT found.name, origin, (array_agg(found.source ORDER BY found.source))[:5] A
 FROM (TABLE files UNION ALL TABLE catalog) AS found JOIN pg_settings ON lower(pg_settings.name) = found.name
 GROUP BY 1, 2, 5 ORDER BY 1, 2, 5
 """
-"""Each value that counts, or will after a reload or restart. A string may hold a password, and is not shown."""
+"""Every value that is in effect, or will be after a reload or restart. Strings may hold passwords and are masked."""
 
 _SLOT = struct.Struct("=16x64sIi")
 """A slot's state file: after the header its name, its database (0 for a physical slot) and its persistency."""
@@ -48,13 +48,13 @@ _ORIGINS_FRAME_BYTES, _ORIGIN_BYTES = 8, 16
 
 
 def stored(data_directory: Path) -> dict[str, Any]:
-    """Return the replication slots, and how many replication origins and prepared transactions there are on disk.
+    """Return the replication slots on disk, and the numbers of replication origins and prepared transactions.
 
-    Read from the files: the server may be stopped, and before the first deploy there is no driver to ask it with.
+    This reads files, because the server may be stopped and psycopg2 is not installed before the first deploy.
     """
     slots, origins = [], 0
     for state in sorted(data_directory.glob("pg_replslot/*/state")):
-        # A slot may be dropped meanwhile; PostgreSQL renames it first.
+        # A slot may be dropped concurrently; PostgreSQL renames it first.
         with contextlib.suppress(FileNotFoundError, struct.error):
             _name, database, persistency = _SLOT.unpack_from(state.read_bytes())
             if persistency == _PERSISTENT and state.parent.suffix != ".tmp":

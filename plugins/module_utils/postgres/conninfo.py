@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changing the timeouts in the ``primary_conninfo`` of a running standby.
+"""Changes the timeouts in the ``primary_conninfo`` of a running standby.
 
-The resource agent and pgha-agent write that setting only when they start PostgreSQL. A reload is enough for a new one:
-the WAL receiver reconnects.
+The resource agent and pgha-agent write that setting only when they start PostgreSQL. A reload applies a new value: the
+WAL receiver reconnects.
 
 This module util is private to the collection.
 """
@@ -20,7 +20,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from . import auto_conf, pgdata
-from .clone import sync
+from .clone import write_atomically
 from .gateway import Session, acting_as
 
 IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"
@@ -28,29 +28,20 @@ _PAIR = re.compile(r"(\w+)\s*=\s*('(?:[^'\\]|\\.)*'|(?:[^\s\\]|\\.)*)")
 
 
 def merged(conninfo: str, options: str) -> str:
-    """Return a connection string with these options in place of its own; unchanged when it has them."""
-    has = dict(_PAIR.findall(conninfo))
-    wanted = has | dict(_PAIR.findall(options))
-    return conninfo if wanted == has else " ".join(f"{key}={value}" for key, value in wanted.items())
+    """Return the connection string with these options set; unchanged if it already has them."""
+    current = dict(_PAIR.findall(conninfo))
+    wanted = current | dict(_PAIR.findall(options))
+    return conninfo if wanted == current else " ".join(f"{key}={value}" for key, value in wanted.items())
 
 
 def sender_timeout(conninfo: str) -> float:
-    """Return the ``wal_sender_timeout`` that a connection asks for, in milliseconds; -1 when it asks for none."""
+    """Return the ``wal_sender_timeout`` of a connection string in milliseconds, or -1 if it sets none."""
     found = re.search(r"wal_sender_timeout=(\d+)", conninfo)
     return -1 if found is None else int(found[1]) or math.inf
 
 
-def _replace(path: Path, text: str, mode: int) -> None:
-    draft = path.with_name(f"{path.name}.pgha")
-    draft.write_text(text, encoding="utf-8", errors="surrogateescape")
-    draft.chmod(mode)
-    sync(draft)
-    draft.replace(path)
-    sync(path.parent)
-
-
 def store(path: Path, options: str, *, only_longer: bool, check: bool) -> bool:
-    """Keep the options for the next start of a standby; return whether they differ from those that were kept."""
+    """Store the options for the standby's next start; return whether they changed."""
     before = path.read_text(encoding="utf-8").strip() if path.exists() else ""
     if before == options or (only_longer and sender_timeout(options) < sender_timeout(before)):
         return False
@@ -58,17 +49,17 @@ def store(path: Path, options: str, *, only_longer: bool, check: bool) -> bool:
         if not path.parent.exists():
             path.parent.mkdir()
             path.parent.chmod(0o755)
-        _replace(path, f"{options}\n", 0o644)
+        write_atomically(path, f"{options}\n", 0o644)
     return True
 
 
-def apply(place: Mapping[str, Any], options: str, *, only_longer: bool, check: bool) -> bool:
-    """Put the options in effect on a running standby; return whether its connection lacked them."""
-    data = Path(place["data_directory"])
+def apply(instance: Mapping[str, Any], options: str, *, only_longer: bool, check: bool) -> bool:
+    """Apply the options to a running standby; return whether its connection changed."""
+    data = Path(instance["data_directory"])
     if not data.exists() or pgdata.postmaster_pid(data) is None or pgdata.replays(data):
         return False
-    owner = place["owner"]
-    login = {"host": place["socket_directory"], "port": place["port"]} | ({"user": owner} if owner else {})
+    owner = instance["owner"]
+    login = {"host": instance["socket_directory"], "port": instance["port"]} | ({"user": owner} if owner else {})
     with contextlib.closing(Session(owner=owner, **login)) as session:
         before, source = next(iter(session.ask(IN_EFFECT)), ("", None))
         after = merged(before, options)
@@ -77,10 +68,10 @@ def apply(place: Mapping[str, Any], options: str, *, only_longer: bool, check: b
         if not source:
             raise PghaError("primary_conninfo is not set in a configuration file.", next_step="rebuild this standby")
         if not check:
-            # As the owner: the directory is PostgreSQL's, and a name in it may lead anywhere.
+            # PostgreSQL's user owns the directory and could plant a symbolic link, so do not write as root.
             with acting_as(owner):
                 text = Path(source).read_text(encoding="utf-8", errors="surrogateescape")
-                _replace(
+                write_atomically(
                     Path(source), auto_conf.assigned(text, {"primary_conninfo": after}), Path(source).stat().st_mode
                 )
             session.ask("SELECT pg_reload_conf()")

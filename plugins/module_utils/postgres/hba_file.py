@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Serialises entries for pg_hba.conf and names for pg_ident.conf.
 
-Pure. A string keeps pg_hba.conf's own syntax (``a,b``, ``+group``, ``@file``, ``all``, double quotes). A mistake in a
-name is no syntax error to PostgreSQL: the entry just never matches, so whatever has two readings is refused here.
+Pure. A string keeps pg_hba.conf's own syntax (``a,b``, ``+group``, ``@file``, ``all``, double quotes). PostgreSQL
+reports no error for a mistyped name, the entry just never matches. So anything ambiguous is refused here.
 
 This module util is private to the collection.
 """
@@ -91,7 +91,7 @@ def address(value: Any) -> str:
     try:
         scoped = ipaddress.IPv6Interface(written)
     except ValueError:
-        raise PghaError(f"{written!r} is no network, address or host name; write it such as 10.0.0.0/24") from None
+        raise PghaError(f"{written!r} is not a network, address or host name; example: 10.0.0.0/24") from None
     return written if "/" in written else f"{written}/{scoped.network.prefixlen}"
 
 
@@ -112,7 +112,7 @@ def _option(name: Any, value: Any) -> str:
 
 
 def _options(value: Any) -> str:
-    """No message quotes them: they may hold an LDAP or RADIUS password."""
+    """Serialise authentication options. Errors never quote them: they may hold an LDAP or RADIUS password."""
     parts = []
     for one in spellings.sequence(value):
         if isinstance(one, Mapping):
@@ -154,7 +154,7 @@ def _entries(written: Any) -> Iterator[Entry]:
         except PghaError as error:
             raise PghaError(f"{key}: {error.message}") from None
     if (fields["type"] == "local") == bool(fields["address"]):
-        raise PghaError("address: an entry of type local has none, and every other entry needs one")
+        raise PghaError("address: must be omitted for type local, and is required for every other type")
     for one in fields["address"] or [""]:
         yield Entry(**{**fields, "address": one})
 
@@ -174,7 +174,7 @@ def entries(written: Any) -> list[Entry]:
 
 
 def shadowed(written: Any) -> list[str]:
-    """Return a warning for each entry that the cluster's own entries, which come first, keep from applying."""
+    """Return a warning for each entry that is shadowed by the cluster's own entries, which come first."""
     return [
         f"postgresql_hba: the local entry with method {entry.method} does not apply to the role postgres. "
         "The cluster logs in as postgres by peer authentication, and that entry comes first."

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a PostgreSQL server is at this moment, running or stopped.
+"""Collects the current state of a PostgreSQL server, running or stopped.
 
 This module util is private to the collection.
 """
@@ -16,14 +16,14 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import auto_conf, configured, gateway, pgdata, wal_extent
-from .disk_space import room
+from .disk_space import file_systems
 from .model import HALF_REWOUND, REPLAYS, SOME_COMMITS, Control, Lsn
 
-LOOK_SECONDS = 10.0
-"""A primary that has just been promoted writes a checkpoint, and what reads its control data waits for the disk."""
+QUERY_SECONDS = 10.0
+"""A newly promoted primary writes a checkpoint, and reading its control data waits for the disk."""
 
-# The timeline of a primary is read from the name of its WAL file: the last checkpoint, which the control data tell of,
-# may be older than its promotion. Lag is unknown, and not zero, while a standby receives nothing.
+# A primary's timeline is taken from its WAL file name, because the last checkpoint in the control file may predate the
+# promotion. Lag is unknown, not zero, while a standby is not streaming.
 SERVER = """
 SELECT pg_is_in_recovery() AS in_recovery,
        current_setting('server_version_num')::int / 10000 AS version,
@@ -83,12 +83,13 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "port": {"type": "int", "default": 5432},
     "owner": {"type": "str", "default": ""},
 }
-"""How a module is told where PostgreSQL stands."""
-COMPILED = Path("/tmp")
-"""Where a PostgreSQL that nobody has packaged has its sockets."""
+"""The module options that locate a PostgreSQL instance."""
+SOURCE_BUILD_SOCKETS = Path("/tmp")
+"""The default socket directory of a PostgreSQL built from source."""
 
-# What a stop of the server would cut. And what an interrupted run placed and nobody loaded; the agent's own file is
-# left out, which it loads itself. An archive on a share that hangs counts no failure: it takes nothing for minutes.
+# Work that a shutdown would interrupt, and configuration that an interrupted deploy wrote but did not load. The
+# resource agent's file is excluded, because it reloads that itself. Archiving to a hung share records no failure, so
+# five minutes without progress count as one.
 PENDING = """
 SELECT
        (SELECT coalesce(extract(epoch FROM max(clock_timestamp() - xact_start)), 0) FROM pg_stat_activity
@@ -115,7 +116,7 @@ SELECT
                 0)::int AS archive_waits
 FROM pg_settings
 """
-# What a former primary's archiver has left: with archive_mode = on a standby archives nothing.
+# WAL that a former primary did not archive: with archive_mode = on a standby archives nothing.
 UNARCHIVED = """
 SELECT count(*)::int AS unarchived FROM pg_ls_archive_statusdir()
 WHERE name ~ '^[0-9A-F]{24}[.]ready$' AND pg_is_in_recovery() AND current_setting('archive_mode') = 'on'
@@ -123,7 +124,7 @@ WHERE name ~ '^[0-9A-F]{24}[.]ready$' AND pg_is_in_recovery() AND current_settin
 
 
 def stopped(control: Control | None, version: int | None, *, exists: bool) -> dict[str, Any]:
-    """Describe a server that does not answer, from its control data alone."""
+    """Describe a server that cannot be queried, from its control data alone."""
     return {
         "running": False,
         "role": "stopped" if exists else "none",
@@ -163,9 +164,9 @@ def stopped(control: Control | None, version: int | None, *, exists: bool) -> di
     }
 
 
-def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dict[str, Any]:
-    """Describe a server that answers."""
-    (row,), replicas, slots, rows, (pending,) = answers
+def running(control: Control | None, results: list[list[dict[str, Any]]]) -> dict[str, Any]:
+    """Describe a running server from the query results."""
+    (row,), replicas, slots, rows, (pending,) = results
     standby = row["in_recovery"]
     # A WAL receiver that starts reports the beginning of its segment, until the primary has sent more.
     received = row["receive_lsn"] and max(filter(None, (row["receive_lsn"], row["replay_lsn"])), key=Lsn.parse)
@@ -185,7 +186,7 @@ def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dic
         "lag_bytes": row["replay_lag_bytes"] if standby else None,
         "lag_seconds": row["lag_seconds"] if standby else None,
         "age_seconds": row["age_seconds"],
-        # Only the primary knows what it waits for: its list of replicas tells.
+        # Only the primary knows this: see its list of replicas.
         "sync_state": None,
         "streaming": row["receiver"] == "streaming",
         "upstream": row["upstream"],
@@ -206,7 +207,7 @@ def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dic
         "stored": {},
         "unarchived": 0,
         "room": [],
-        # After a copy that took hours it answers long before it has replayed what was written meanwhile.
+        # After a long clone the standby accepts connections well before it has replayed the WAL written since.
         "problem": REPLAYS if standby and row["replays"] and row["receiver"] != "streaming" else "",
     }
 
@@ -214,7 +215,7 @@ def running(control: Control | None, answers: list[list[dict[str, Any]]]) -> dic
 def _with_wal(
     found: dict[str, Any], data_directory: Path, bin_directory: Path, control: Control | None, runner: Runner
 ) -> dict[str, Any]:
-    """Add the true end of the WAL. Only a primary and a standby that streams know it themselves."""
+    """Add the real end of the WAL. Only a primary and a streaming standby can report it themselves."""
     primary = found["role"] == "primary"
     if (primary or found["streaming"]) and found["lsn"]:
         wal = wal_extent.unsearched(data_directory, found["timeline"], Lsn.parse(found["lsn"]), wrote=primary)
@@ -234,9 +235,9 @@ def observe(
     owner: str = "",
     runner: Runner = run,
 ) -> dict[str, Any]:
-    """Observe a server; one that is stopped, absent or hangs is an answer and no failure.
+    """Return a server's state. A stopped, missing or hung server is a result, not an error.
 
-    :param owner: the operating system's user to ask the server as; empty to stay who we are.
+    :param owner: the operating system user to connect as; empty for the current user.
     """
     try:
         control = pgdata.control(data_directory, bin_directory, runner)
@@ -244,31 +245,34 @@ def observe(
     except PghaError as unreadable:
         control, problem = None, unreadable.message
     version = pgdata.data_version(data_directory)
-    without = stopped(control, version, exists=pgdata.has_data(data_directory))
-    seen: dict[str, Any] = {"altered": auto_conf.names(auto_conf.read(data_directory)), "room": room(data_directory)}
-    seen |= {"stored": configured.stored(data_directory)}
-    without |= {"problem": problem or without["problem"], **seen}
+    offline = stopped(control, version, exists=pgdata.has_data(data_directory))
+    on_disk: dict[str, Any] = {
+        "altered": auto_conf.names(auto_conf.read(data_directory)),
+        "room": file_systems(data_directory),
+        "stored": configured.stored(data_directory),
+    }
+    offline |= {"problem": problem or offline["problem"], **on_disk}
     pid = pgdata.postmaster_pid(data_directory)
     if pid is None:
-        holder = pgdata.holder([Path(socket_directory), COMPILED], port)
-        return _with_wal({**without, "elsewhere": str(holder or "")}, data_directory, bin_directory, control, runner)
-    place = {"host": socket_directory, "port": port, "owner": owner} | ({"user": owner} if owner else {})
+        holder = pgdata.holder([Path(socket_directory), SOURCE_BUILD_SOCKETS], port)
+        return _with_wal({**offline, "elsewhere": str(holder or "")}, data_directory, bin_directory, control, runner)
+    login = {"host": socket_directory, "port": port, "owner": owner} | ({"user": owner} if owner else {})
     try:
         statements = [SERVER, REPLICAS, SLOTS, SETTINGS, PENDING, configured.CONFIGURED, UNARCHIVED]
-        *answers, values, (unarchived,) = gateway.query(place, statements, LOOK_SECONDS)
-    except PghaError as silent:
-        said = REPLAYS if pgdata.replays(data_directory) else (silent.said or silent.message).strip()
-        without |= {"running": True, "role": "not answering", "problem": said}
-        return _with_wal(without, data_directory, bin_directory, control, runner)
-    found = _with_wal(running(control, answers), data_directory, bin_directory, control, runner)
-    waits = found["restart_pending"] + pgdata.outdated(pid)
-    return {**found, **seen, **unarchived, "restart_pending": waits, "configured": values}
+        *results, values, (unarchived,) = gateway.query(login, statements, QUERY_SECONDS)
+    except PghaError as error:
+        said = REPLAYS if pgdata.replays(data_directory) else (error.said or error.message).strip()
+        offline |= {"running": True, "role": "not answering", "problem": said}
+        return _with_wal(offline, data_directory, bin_directory, control, runner)
+    found = _with_wal(running(control, results), data_directory, bin_directory, control, runner)
+    restart_pending = found["restart_pending"] + pgdata.outdated(pid)
+    return {**found, **on_disk, **unarchived, "restart_pending": restart_pending, "configured": values}
 
 
 def observe_params(given: Mapping[str, Any]) -> dict[str, Any]:
-    """Observe a server as the arguments of a module name it, which are those of :data:`ARGUMENTS`.
+    """Return the state of the server that the module options in :data:`ARGUMENTS` locate.
 
-    :raises PghaError: this user may not look at the data directory.
+    :raises PghaError: the current user cannot read the data directory.
     """
     try:
         return observe(
@@ -280,7 +284,7 @@ def observe_params(given: Mapping[str, Any]) -> dict[str, Any]:
         )
     except OSError as refused:
         raise PghaError(
-            "The data directory cannot be looked at.", said=str(refused), next_step="run this as the user of PostgreSQL"
+            "The data directory cannot be read.", said=str(refused), next_step="run this as the PostgreSQL user"
         ) from refused
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""LSNs, timelines and what a data directory and a running server say of themselves.
+"""LSNs, timelines and control data.
 
 This module util is private to the collection.
 """
@@ -20,7 +20,7 @@ from ..common.errors import ParseError
 @total_ordering
 @dataclass(frozen=True)
 class Lsn:
-    """A place in the write-ahead log, in bytes from its beginning."""
+    """A position in the WAL, as a byte offset."""
 
     value: int
 
@@ -33,17 +33,17 @@ class Lsn:
                 raise ValueError
             return cls((int(high, 16) << 32) + int(low, 16))
         except ValueError:
-            raise ParseError(f"{text!r} is no LSN", where="an LSN such as 16/B374D848") from None
+            raise ParseError(f"{text!r} is not an LSN", where="an LSN such as 16/B374D848") from None
 
     def __lt__(self, other: Lsn) -> bool:
         return self.value < other.value
 
     def segment_start(self, segment_bytes: int) -> Lsn:
-        """Return where the WAL file begins that holds this place."""
+        """Return the start of the WAL segment that contains this position."""
         return Lsn(self.value - self.value % segment_bytes)
 
     def file_name(self, segment_bytes: int) -> str:
-        """Return the name of the WAL file that holds this place, without its timeline."""
+        """Return the name of the WAL segment that contains this position, without the timeline."""
         return f"{self.value >> 32:08X}{(self.value & 0xFFFFFFFF) // segment_bytes:08X}"
 
     def __str__(self) -> str:
@@ -51,18 +51,18 @@ class Lsn:
 
 
 SOME_COMMITS = "synchronous_commit, by ALTER ROLE or ALTER DATABASE,"
-"""What is said of a setting that only some sessions have."""
+"""The key under which postgres_info reports a synchronous_commit that applies to some sessions only."""
 UPDATE = "an update of its programs"
 LIBRARIES = "an update of libraries that it uses"
-"""What waits for a restart beside settings, when packages were updated and the server went on."""
+"""Values in ``restart_pending`` for packages that were updated while the server was running."""
 REPLAYS = "it replays its log"
-"""The problem of a server that does not answer yet, or of a standby that does and has no need to receive yet."""
-HALF_REWOUND = "its rewind was cut off: it is neither old nor new"
-"""The problem of data that no server may be started with."""
+"""The ``problem`` of a server that is still replaying WAL, so it accepts no connections or does not stream yet."""
+HALF_REWOUND = "pg_rewind was interrupted, so the data directory is inconsistent"
+"""The ``problem`` of a data directory that must not be started."""
 
 
 class State(enum.Enum):
-    """What the control file says of a data directory."""
+    """The database cluster state in the control file."""
 
     PRIMARY_STOPPED = "shut down"
     STANDBY_STOPPED = "shut down in recovery"
@@ -77,8 +77,8 @@ class State(enum.Enum):
 class Control:
     """The control data of a data directory (pg_controldata).
 
-    :ivar checkpoint_time: of the latest checkpoint, on the clock of the server that wrote it, in seconds since 1970.
-    :ivar settings: those that the log was written with, and below which no standby starts that replays it.
+    :ivar checkpoint_time: Unix time of the latest checkpoint, by the clock of the server that wrote it.
+    :ivar settings: the values that the WAL was written with. A standby with lower values does not start.
     """
 
     system_identifier: str
@@ -99,8 +99,8 @@ class Control:
     def reached_timeline(self) -> int:
         """The timeline that was written or replayed last.
 
-        A promotion notes its new timeline as minimum recovery point (PostgreSQL's CreateEndOfRecoveryRecord); the
-        latest checkpoint names it only minutes later.
+        A promotion records its new timeline in the minimum recovery point (CreateEndOfRecoveryRecord in PostgreSQL).
+        The latest checkpoint has it only minutes later.
         """
         return max(self.timeline, self.min_recovery_timeline)
 
@@ -121,7 +121,7 @@ class Control:
 
 @dataclass(frozen=True)
 class TimelineSwitch:
-    """The end of a timeline: ``timeline`` was left at ``lsn``."""
+    """One line of a timeline history: ``timeline`` ended at ``lsn``."""
 
     timeline: int
     lsn: Lsn
@@ -129,9 +129,9 @@ class TimelineSwitch:
 
 @dataclass(frozen=True)
 class Position:
-    """How far a data directory has come.
+    """A WAL position on a timeline.
 
-    :ivar is_end: the LSN is where the last record ends; else where it begins, as a checkpoint is known.
+    :ivar is_end: the LSN is the end of the last record. Otherwise it is the start, as for a checkpoint.
     """
 
     timeline: int
@@ -144,7 +144,7 @@ class Position:
 
 @dataclass(frozen=True)
 class Backup:
-    """The WAL that a base backup needs to be consistent; what it holds reaches to ``end``."""
+    """The WAL range that a base backup needs to become consistent."""
 
     timeline: int
     start: Lsn
@@ -153,38 +153,40 @@ class Backup:
 
 @dataclass(frozen=True)
 class History:
-    """A timeline and the ends of the timelines that it came from, oldest first."""
+    """A timeline and the switch points of its ancestors, oldest first."""
 
     timeline: int
     switches: tuple[TimelineSwitch, ...] = field(default=())
 
     def switch_point(self, timeline: int) -> Position | None:
-        """Return where a timeline of this past was left; None for one that is not in it, or has not been left."""
-        return next((Position(fork.timeline, fork.lsn) for fork in self.switches if fork.timeline == timeline), None)
+        """Return where an ancestor timeline ended; None if the timeline is not an ancestor."""
+        return next(
+            (Position(switch.timeline, switch.lsn) for switch in self.switches if switch.timeline == timeline), None
+        )
 
     def after(self, timeline: int) -> int:
-        """Return the timeline that followed a timeline of this past."""
-        return min((fork.timeline for fork in self.switches if fork.timeline > timeline), default=self.timeline)
+        """Return the successor of an ancestor timeline."""
+        return min((switch.timeline for switch in self.switches if switch.timeline > timeline), default=self.timeline)
 
     def shares_history(self, other: History) -> bool:
-        """Return whether another history is a part of this one, as far as both tell.
+        """Return whether every timeline switch of another history is also in this one.
 
-        Two servers that were promoted apart from each other both call their timeline by the same number.
+        Timeline numbers alone are not enough: two servers that were promoted independently choose the same number.
         """
-        return all(fork in self.switches for fork in other.switches)
+        return all(switch in self.switches for switch in other.switches)
 
     def contains(self, position: Position) -> bool:
-        """Return whether everything up to a position is part of this timeline's past.
+        """Return whether all WAL up to a position is part of this history.
 
-        A record that ends at the fork is the last common one. A record that begins there was written by the server
-        that was left behind, and nobody else has it.
+        A record that ends at the switch point is the last common one. A record that starts there exists only on the old
+        primary.
         """
         if position.timeline == self.timeline:
             return True
         return any(
-            fork.timeline == position.timeline
-            and (position.lsn <= fork.lsn if position.is_end else position.lsn < fork.lsn)
-            for fork in self.switches
+            switch.timeline == position.timeline
+            and (position.lsn <= switch.lsn if position.is_end else position.lsn < switch.lsn)
+            for switch in self.switches
         )
 
     left = switch_point  # FORMER

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a data directory says of itself without its server: files, processes and PostgreSQL's offline tools.
+"""Inspects a data directory without connecting: its files, its processes and PostgreSQL's offline tools.
 
 This module util is private to the collection.
 """
@@ -22,46 +22,46 @@ from .model import LIBRARIES, UPDATE, Backup, Control, History, Lsn, Position, S
 from .plan import Target
 
 LIBRARY_REPLACED = re.compile(r"\.so[.\d]* \(deleted\)$", re.MULTILINE)
-"""How the kernel lists one that a process goes on using: an update of OpenSSL is in force only after a restart."""
+"""A deleted library in /proc/<pid>/maps. An update of OpenSSL, for example, takes effect only after a restart."""
 MANIFEST_TAIL_BYTES = 4096
 READ_SECONDS = 86400
-"""For reading WAL: a large copy brings all along that was written while it was checked."""
+"""The timeout for pg_waldump: a large clone includes all the WAL that was written during its verification."""
 
 
 def postmaster_pid(data_directory: Path) -> int | None:
-    """Return the process that serves the directory, None when none does.
+    """Return the PID of the directory's postmaster, or None if none is running.
 
-    A pid file outlives a crash, and its number may belong to another program by then: the process must work in this
-    directory. A PostgreSQL that may not be looked at counts as this one: what runs must never be taken for stopped.
+    A PID file survives a crash and the PID may be reused, so the process must have this working directory. A PostgreSQL
+    process that cannot be inspected counts as a match: a running server must never be reported as stopped.
     """
     try:
         pid = int((data_directory / "postmaster.pid").read_text(encoding="ascii").split("\n", 1)[0])
     except (FileNotFoundError, NotADirectoryError, ValueError):
         return None
-    return pid if _works_in(pid, data_directory) in (True, None) else None
+    return pid if _has_cwd(pid, data_directory) in (True, None) else None
 
 
 def replays(data_directory: Path) -> bool:
-    """Tell whether a server that runs has not replayed its log yet. Clients hear it in any language."""
+    """Return whether a running server is still in startup recovery. Its error to clients is localised."""
     try:
         return (data_directory / "postmaster.pid").read_text(encoding="utf-8").split("\n")[7].strip() == "starting"
     except (FileNotFoundError, IndexError):
         return False
 
 
-def _works_in(pid: int, directory: Path) -> bool | None:
-    """Return whether a process works in a directory, None when that may not be seen of a PostgreSQL."""
+def _has_cwd(pid: int, directory: Path) -> bool | None:
+    """Return whether this is the process's working directory; None for a PostgreSQL that cannot be inspected."""
     try:
         return str(Path(f"/proc/{pid}/cwd").readlink()) == os.path.realpath(directory)
     except (FileNotFoundError, ProcessLookupError):
         return False
     except PermissionError:
-        # After a boot the numbers begin anew, and the one that a power cut has left is soon somebody else's.
+        # PIDs start over at boot, so one left by a power failure soon belongs to another user's process.
         return None if _is_postgres(pid) else False
 
 
 def outdated(pid: int) -> list[str]:
-    """Return what an update has replaced since a program began, itself or a library; nothing where that is hidden."""
+    """Return whether the executable or a library was replaced since the process started; empty if unreadable."""
     try:
         maps = Path(f"/proc/{pid}/maps").read_text(encoding="utf-8", errors="replace")
         program = str(Path(f"/proc/{pid}/exe").readlink())
@@ -73,18 +73,18 @@ def outdated(pid: int) -> list[str]:
 
 
 def in_use(data_directory: Path) -> bool:
-    """Return whether any process of PostgreSQL works in the directory, also one whose pid file is gone."""
+    """Return whether any PostgreSQL process runs in the directory, even without a PID file."""
     return postmaster_pid(data_directory) is not None or bool(processes(data_directory))
 
 
 def processes(data_directory: Path) -> list[int]:
-    """Return the processes of PostgreSQL that work in the directory and that this user may look at."""
+    """Return the PostgreSQL processes in the directory that the current user can inspect."""
     running = (int(entry.name) for entry in Path("/proc").iterdir() if entry.name.isdigit())
-    return [pid for pid in running if _works_in(pid, data_directory) and _is_postgres(pid)]
+    return [pid for pid in running if _has_cwd(pid, data_directory) and _is_postgres(pid)]
 
 
 def _is_postgres(pid: int) -> bool:
-    """Return whether a process has PostgreSQL's name; yes where not even that may be seen."""
+    """Return whether a process is named like PostgreSQL; True if even its name is unreadable."""
     try:
         return Path(f"/proc/{pid}/comm").read_text(encoding="utf-8").strip() in ("postgres", "postmaster")
     except (FileNotFoundError, ProcessLookupError):
@@ -94,35 +94,35 @@ def _is_postgres(pid: int) -> bool:
 
 
 def holder(directories: Sequence[Path], port: int) -> Path | None:
-    """Return the data directory of the server that has a port, whoever's it is; None when nobody has it.
+    """Return the data directory of the server that uses a port, or None.
 
-    :param directories: where a server's sockets may be. The lock of one outlives a crash, as a pid file does.
+    :param directories: the possible socket directories. A socket's lock file survives a crash, like a PID file.
     """
     for directory in directories:
         try:
             pid, data = (directory / f".s.PGSQL.{port}.lock").read_text(encoding="utf-8").splitlines()[:2]
-            if _works_in(int(pid), Path(data)) in (True, None):
+            if _has_cwd(int(pid), Path(data)) in (True, None):
                 return Path(data)
         except (OSError, ValueError):
-            # Nobody's, or not to be read by this user.
+            # Missing, or unreadable by this user.
             continue
     return None
 
 
 def major_version(bin_directory: Path, runner: Runner = run) -> int | None:
-    """Return the major version of the programs, None when they do not say."""
+    """Return the major version of the binaries, or None if it is unknown."""
     done = runner([str(bin_directory / "pg_basebackup"), "--version"], timeout=20)
     found = re.search(r" (\d+)[.\w]*(?: \(.*\))?\s*$", done.stdout)
     return int(found.group(1)) if done.rc == 0 and found else None
 
 
 def has_data(data_directory: Path) -> bool:
-    """Tell whether there is a cluster's data; PG_VERSION alone is the bare directory that the role places."""
+    """Return whether the directory holds a database. The role's placeholder has only PG_VERSION."""
     return (data_directory / "global" / "pg_control").exists()
 
 
 def data_version(data_directory: Path) -> int | None:
-    """Return the major version that the data belongs to, None without data."""
+    """Return the major version of the data directory, or None without one."""
     try:
         return int((data_directory / "PG_VERSION").read_text(encoding="ascii").split(".")[0])
     except (FileNotFoundError, NotADirectoryError, ValueError):
@@ -130,7 +130,7 @@ def data_version(data_directory: Path) -> int | None:
 
 
 def control(data_directory: Path, bin_directory: Path, runner: Runner = run) -> Control | None:
-    """Read the control data; None where there is no data directory, no PostgreSQL yet, or nothing that can be read."""
+    """Read the control data; None if there is no database, PostgreSQL is not installed, or pg_controldata fails."""
     tool = bin_directory / "pg_controldata"
     if not has_data(data_directory) or not tool.exists():
         return None
@@ -141,15 +141,15 @@ def control(data_directory: Path, bin_directory: Path, runner: Runner = run) -> 
 
 
 def backup(data_directory: Path) -> Backup | None:
-    """Return what a clone that has not run yet reaches to; None for a directory that has run.
+    """Return the WAL range of a clone that has never been started; otherwise None.
 
-    The server removes the label when it has replayed the clone's own WAL.
+    The server removes the backup label once it has replayed the clone's own WAL.
     """
     manifest = data_directory / "backup_manifest"
     if not (data_directory / "backup_label").exists() or not manifest.exists():
         return None
     with manifest.open("rb") as opened:
-        # The list of files before it has a line for every file of the database.
+        # The rest of the manifest has one line per file of the database.
         opened.seek(max(0, manifest.stat().st_size - MANIFEST_TAIL_BYTES))
         return parse.backup(opened.read().decode("utf-8", errors="replace"))
 
@@ -157,9 +157,9 @@ def backup(data_directory: Path) -> Backup | None:
 def wal_end(
     data_directory: Path, bin_directory: Path, found: Control, label: Backup | None, runner: Runner = run
 ) -> Position | None:
-    """Return where the WAL in a stopped standby's directory ends; None when it cannot be told.
+    """Return the end of the WAL of a stopped standby, or None if it is unknown.
 
-    What a standby received and did not replay stands in no control data, and it is replayed at the next start.
+    The control data do not cover WAL that was received but not replayed, and the next start will replay it.
     """
     if label is not None:
         timeline, start = label.timeline, label.start
@@ -169,8 +169,8 @@ def wal_end(
             start = found.min_recovery_end
     else:
         return None
-    # Told where the files end, pg_waldump does not wait five seconds for one more to appear.
-    present = _unbroken(data_directory / "pg_wal", timeline, start, found.segment_bytes)
+    # With --end, pg_waldump does not wait five seconds for another segment.
+    present = _contiguous_end(data_directory / "pg_wal", timeline, start, found.segment_bytes)
     if not start < present:
         return None
     call = [str(bin_directory / "pg_waldump"), "--quiet", f"--path={data_directory / 'pg_wal'}"]
@@ -178,8 +178,8 @@ def wal_end(
     return Position(timeline, present) if done.rc == 0 else parse.wal_end(timeline, done.stderr)
 
 
-def _unbroken(directory: Path, timeline: int, start: Lsn, segment_bytes: int) -> Lsn:
-    """Return where the row of WAL files ends that holds a place."""
+def _contiguous_end(directory: Path, timeline: int, start: Lsn, segment_bytes: int) -> Lsn:
+    """Return the end of the contiguous run of WAL segments that contains ``start``."""
     place = start.segment_start(segment_bytes)
     while (directory / f"{timeline:08X}{place.file_name(segment_bytes)}").exists():
         place = Lsn(place.value + segment_bytes)
@@ -187,44 +187,44 @@ def _unbroken(directory: Path, timeline: int, start: Lsn, segment_bytes: int) ->
 
 
 def obstacle(data_directory: Path) -> str:
-    """Return why the directory could not be replaced by one beside it, empty when it can."""
+    """Return why the directory cannot be swapped with a sibling, or "" if it can."""
     parent = data_directory.parent
     if data_directory.is_mount():
         return f"{data_directory} is a mount point and cannot be moved aside; mount the disk at {parent}"
     if not parent.is_dir():
         return f"{parent} does not exist"
     if not os.access(parent, os.W_OK | os.X_OK):
-        return f"the user that this runs as may not write to {parent}"
+        return f"the current user cannot write to {parent}"
     return ""
 
 
 def beside(data_directory: Path, what: str) -> Path:
-    """Return a name beside the data directory."""
+    """Return the path of a working file or directory next to the data directory."""
     return data_directory.with_name(f"{data_directory.name}.pgha-{what}")
 
 
-def bare(directory: Path) -> bool:
-    """Tell whether there is nothing to keep: no directory, or the bare one with PG_VERSION that the role places."""
+def is_placeholder(directory: Path) -> bool:
+    """Return whether there is nothing to keep: no directory, or only the role's placeholder with PG_VERSION."""
     names = {one.name for one in directory.iterdir()} if directory.exists() else set()
     wal = directory / "pg_wal"
-    # A disk for the WAL that has been prepared.
+    # A prepared WAL disk.
     empty = wal.is_dir() and {one.name for one in wal.iterdir()} <= {"lost+found", "pgha-clone"}
     return names <= {"PG_VERSION", *(["pg_wal"] if empty else [])}
 
 
 def record(data_directory: Path) -> dict[str, Any]:
-    """Return what the last clone into this place is, nothing when there was none."""
+    """Return the journal of the last clone, or an empty dictionary."""
     path = beside(data_directory, "clone.json")
     return dict(json.loads(path.read_text(encoding="utf-8"))) if path.exists() else {}
 
 
 def in_service(data_directory: Path) -> bool:
-    """Tell whether the last clone is what stands in the place: a directory keeps its number when it is moved."""
+    """Return whether the last clone is now the data directory. A directory keeps its inode when it is renamed."""
     return data_directory.exists() and data_directory.stat().st_ino == record(data_directory).get("inode")
 
 
 def half_rewound(data_directory: Path) -> bool:
-    """Tell whether a pg_rewind of this very directory has begun and not come to its end."""
+    """Return whether pg_rewind started on this directory and did not finish."""
     data_directory = data_directory.resolve()
     path = beside(data_directory, "rewind.json")
     if not path.exists() or not data_directory.exists():
@@ -233,26 +233,26 @@ def half_rewound(data_directory: Path) -> bool:
 
 
 def history(data_directory: Path, timeline: int) -> History | None:
-    """Return the past of a timeline as it is written in a data directory; None where it is not."""
+    """Return a timeline's history from pg_wal, or None if there is no history file."""
     path = data_directory / "pg_wal" / f"{timeline:08X}.history"
     return parse.history(timeline, path.read_text(encoding="utf-8")) if path.exists() else None
 
 
 def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> Target:
-    """Observe the data directory that is to follow."""
+    """Inspect the data directory that is to become a standby."""
     exists = has_data(data_directory)
     if in_service(data_directory) and not record(data_directory).get("in_place", True):
-        # Its WAL, or a part of its files, may not be in place yet: there is nothing to read.
+        # Its WAL or some of its files may not be in place yet, so nothing can be read.
         return Target(exists=exists, running=in_use(data_directory), unfinished=True)
-    if not exists and not bare(data_directory):
+    if not exists and not is_placeholder(data_directory):
         raise PghaError(
-            f"{data_directory} is not empty, and holds no PostgreSQL data.",
-            next_step="see what is in it and move it away by hand",
+            f"{data_directory} is not empty and holds no PostgreSQL data.",
+            next_step="check its contents and move them away",
         )
     running = in_use(data_directory)
     found, label = control(data_directory, bin_directory, runner), backup(data_directory)
     parent = data_directory.parent
-    room = os.statvfs(parent) if parent.is_dir() else None
+    usage = os.statvfs(parent) if parent.is_dir() else None
     return Target(
         exists=exists,
         running=running,
@@ -263,7 +263,7 @@ def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> T
         half_rewound=half_rewound(data_directory),
         signal=(data_directory / "standby.signal").exists(),
         obstacle=obstacle(data_directory),
-        free_bytes=room.f_bavail * room.f_frsize if room else None,
+        free_bytes=usage.f_bavail * usage.f_frsize if usage else None,
         programs=major_version(bin_directory, runner),
     )
 

@@ -1,14 +1,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a server's data may follow a primary as it is, after its own writes are undone, or as a clone.
+"""Decides whether a data directory can stream from the primary as it is, after a rewind, or only as a new clone.
 
-Pure: what was found in, a decision with its reason out. The rule: data is kept only when control data, WAL and timeline
-history prove that the primary has all of it, and the primary still has what comes after. A primary that did not stop
-cleanly may hold more than it ever sent.
+Pure. Data is kept only if control data, WAL and timeline history prove that the primary has all of it and still has the
+WAL that comes next. A primary that did not shut down cleanly may hold WAL that it never sent.
 
-Writes are undone (pg_rewind) only from a fork that both servers provably share. pg_rewind itself believes the numbers
-of timelines; two servers that were promoted apart from each other give the same number to different ones.
+pg_rewind is used only from a divergence point that both servers provably share. pg_rewind itself trusts timeline
+numbers, but two servers that were promoted independently give the same number to different timelines.
 
 This module util is private to the collection.
 """
@@ -21,7 +20,7 @@ from dataclasses import dataclass
 from ..common.errors import PghaError
 from .model import Backup, Control, History, Lsn, Position, State
 
-# States of a data directory whose server was not taken down in order while it took writes.
+# States of a primary that did not shut down cleanly.
 CRASHED_PRIMARY = frozenset({State.PRIMARY, State.CRASH_RECOVERY, State.STARTING, State.STOPPING})
 
 
@@ -29,37 +28,36 @@ class Decision(enum.Enum):
     """What the data directory needs."""
 
     KEEP = "keep"
-    """It can follow as it is."""
+    """It can stream as it is."""
     PREPARE = "prepare"
-    """It can follow, and lacks its standby.signal or its slot on the primary, or says itself whom it follows."""
+    """It can stream, but lacks standby.signal or its slot, or has conflicting settings in postgresql.auto.conf."""
     REWIND = "rewind"
-    """What it wrote and the primary does not have is to be undone."""
+    """Its changes after the divergence point must be undone."""
     FINISH = "finish"
-    """It is the clone of a run that was interrupted while it tidied up."""
+    """It is a clone whose swap was interrupted."""
     CLONE = "clone"
-    """It has to be replaced."""
+    """It must be replaced."""
 
 
 @dataclass(frozen=True)
 class Target:
-    """The data directory that is to follow the primary.
+    """The data directory that is to become a standby.
 
-    :ivar exists: there is data, and not just the bare directory that waits for it.
-    :ivar running: a process of PostgreSQL works in it.
-    :ivar control: its control data, None without data or when they could not be read.
-    :ivar backup: what the base backup reaches to that this directory is, for a clone that has not run yet. Its control
-        data are still a copy of the primary's.
-    :ivar wal_end: where the WAL in it ends, for a stopped standby or clone: it may have received more than it replayed.
-    :ivar wal_gone: the primary's answer when it no longer has the WAL that comes next.
-    :ivar history: of its own timeline, None when it is not written there.
-    :ivar half_rewound: a pg_rewind of it has begun and not come to its end.
-    :ivar against_rewind: what was seen that forbids pg_rewind.
-    :ivar signal: a standby.signal stands in it.
-    :ivar misled: what C(ALTER SYSTEM) or a base backup says there of whom it follows, where something else says that.
-    :ivar unfinished: it is a clone whose run was interrupted after it came into service.
-    :ivar obstacle: why it could not be replaced, empty when it can.
-    :ivar free_bytes: room beside it.
-    :ivar programs: major version of the programs here.
+    :ivar exists: it holds a database, not just the placeholder.
+    :ivar running: a PostgreSQL process runs in it.
+    :ivar control: its control data; None without a database or if they are unreadable.
+    :ivar backup: the WAL range of a clone that has never been started. Its control data are still the primary's.
+    :ivar wal_end: the end of the WAL of a stopped standby or clone, which may have received more than it replayed.
+    :ivar wal_gone: the primary's error if it no longer has the next WAL.
+    :ivar history: the history of its timeline; None if there is no history file.
+    :ivar half_rewound: pg_rewind started on it and did not finish.
+    :ivar rewind_blocker: a finding that rules out pg_rewind.
+    :ivar signal: it has a standby.signal.
+    :ivar overrides: replication settings in postgresql.auto.conf that would override the cluster manager's.
+    :ivar unfinished: it is a clone whose run was interrupted after the swap.
+    :ivar obstacle: why it cannot be replaced; empty if it can.
+    :ivar free_bytes: free space in its parent directory.
+    :ivar programs: the major version of the local binaries.
     """
 
     exists: bool
@@ -70,9 +68,9 @@ class Target:
     wal_gone: str = ""
     history: History | None = None
     half_rewound: bool = False
-    against_rewind: str = ""
+    rewind_blocker: str = ""
     signal: bool = True
-    misled: tuple[str, ...] = ()
+    overrides: tuple[str, ...] = ()
     unfinished: bool = False
     obstacle: str = ""
     free_bytes: int | None = None
@@ -81,15 +79,15 @@ class Target:
 
 @dataclass(frozen=True)
 class Source:
-    """The server to follow.
+    """The server to stream from.
 
     :ivar primary: it is not in recovery.
     :ivar position: where its WAL ends now.
     :ivar version: its major version.
     :ivar synchronous_names: its setting synchronous_standby_names.
-    :ivar slot_ready: it keeps WAL for the standby in the slot that was asked for, or none was.
-    :ivar size_bytes: what a copy takes, None when nobody may ask.
-    :ivar tablespaces: directories of its tablespaces, None when nobody may ask.
+    :ivar slot_ready: the requested slot retains WAL, or no slot was requested.
+    :ivar size_bytes: the size of a clone; None without a catalog user.
+    :ivar tablespaces: its tablespace directories; None without a catalog user.
     """
 
     primary: bool
@@ -105,9 +103,9 @@ class Source:
 
 @dataclass(frozen=True)
 class CloneStep:
-    """The decision with its reason, one sentence.
+    """A decision with its reason.
 
-    :ivar undo: the data would do without what it wrote after the fork.
+    :ivar undo: undoing the changes after the divergence point would be enough.
     """
 
     decision: Decision
@@ -116,7 +114,7 @@ class CloneStep:
 
 
 def position_of(target: Target) -> Position | None:
-    """Return how far the data has come at the most, None when that cannot be told."""
+    """Return the furthest WAL position of the data directory, or None if it is unknown."""
     control = target.control
     if control is None:
         return None
@@ -128,7 +126,10 @@ def position_of(target: Target) -> Position | None:
         known = [checkpoint, replayed, target.wal_end]
     else:
         known = [checkpoint]
-    return max((place for place in known if place), key=lambda place: (place.timeline, place.lsn, place.is_end))
+    return max(
+        (position for position in known if position),
+        key=lambda position: (position.timeline, position.lsn, position.is_end),
+    )
 
 
 def _foreign(target: Target, source: Source) -> bool:
@@ -136,152 +137,154 @@ def _foreign(target: Target, source: Source) -> bool:
 
 
 def refuse_source(source: Source, expected_identifier: str) -> None:
-    """Refuse a source that is not the primary of the cluster that was meant."""
+    """Refuse a source that is not the primary of the expected cluster."""
     if not source.primary:
         raise PghaError(
-            "The server to copy from is in recovery: it is a standby.",
+            "The source server is in recovery: it is a standby.",
             expected="the primary",
-            next_step="run the status playbook and give the address of the primary",
+            next_step="run the status playbook and use the primary's address",
         )
     if expected_identifier and source.system_identifier != expected_identifier:
         raise PghaError(
-            f"The server to copy from belongs to another cluster (system identifier {source.system_identifier}).",
+            f"The source server belongs to another cluster (system identifier {source.system_identifier}).",
             expected=f"the system identifier {expected_identifier}",
-            next_step="see which server answers on the address that was given",
+            next_step="check which server listens on that address",
         )
 
 
 def _refuse_running(target: Target, reason: str) -> None:
     if target.running:
         raise PghaError(
-            f"PostgreSQL runs in the data directory: {reason}.",
+            f"PostgreSQL is running in the data directory: {reason}.",
             expected="a stopped server",
-            next_step="let the cluster manager stop PostgreSQL on this server first; the rebuild_standby playbook does",
+            next_step="run the rebuild_standby playbook, which has the cluster manager stop PostgreSQL first",
         )
 
 
 def _refuse_clone(target: Target, source: Source, reason: str, replace_foreign: bool) -> None:
-    """Refuse a clone that could not be put in place, before a byte is copied."""
+    """Refuse a clone that could not be swapped in, before anything is copied."""
     if _foreign(target, source) and not replace_foreign and target.control:
         raise PghaError(
             f"The data directory belongs to another cluster (system identifier {target.control.system_identifier}, "
             f"the primary has {source.system_identifier}).",
-            next_step="move that data directory aside by hand, or set replace_foreign",
+            next_step="move that data directory aside, or set replace_foreign",
         )
     _refuse_running(target, reason)
     if target.obstacle:
-        raise PghaError(f"A clone is due ({reason}), and it could not be put in place: {target.obstacle}.")
+        raise PghaError(f"A clone is needed ({reason}), but it could not be swapped in: {target.obstacle}.")
     if target.programs is not None and target.programs != source.version:
         raise PghaError(
-            f"The primary runs PostgreSQL {source.version}, the programs here are those of {target.programs}.",
-            next_step=f"give the directory of the programs of PostgreSQL {source.version}",
+            f"The primary runs PostgreSQL {source.version}, but the local binaries are version {target.programs}.",
+            next_step=f"set bin_directory to the binaries of PostgreSQL {source.version}",
         )
     if "*" in source.synchronous_names:
-        # pg_basebackup reports what it has written to its half-made directory, under any name: commits would be
-        # acknowledged by a copy that no server could start from.
+        # pg_basebackup reports flush positions whatever its name, so an incomplete clone would acknowledge commits.
         raise PghaError(
-            "On the primary synchronous_standby_names names every standby (*), so that the copy under way would "
+            "synchronous_standby_names on the primary matches every standby (*), so the incomplete clone would "
             "acknowledge commits.",
-            expected="the standbys by their names",
-            next_step="set synchronous_standby_names to the names of the servers",
+            expected="a list of standby names",
+            next_step="set synchronous_standby_names to the node names",
         )
-    _refuse_room(target, source)
+    _refuse_low_space(target, source)
 
 
-def _refuse_room(target: Target, source: Source) -> None:
-    # With tablespaces the size is spread over several disks, and only their own "no space left" tells the truth.
+def _refuse_low_space(target: Target, source: Source) -> None:
+    # With tablespaces the size is spread over several disks, so only ENOSPC during the copy is reliable.
     known = source.size_bytes is not None and target.free_bytes is not None and not source.tablespaces
     if known and source.size_bytes and target.free_bytes is not None and target.free_bytes < source.size_bytes:
         raise PghaError(
-            f"There is no room for the clone: it takes {source.size_bytes} bytes, {target.free_bytes} are free.",
-            expected="room for a second copy: the old data directory is dropped only after the clone is checked",
-            next_step="make room: what earlier clones have left beside it ends with .pgha-old- and a time, and may go; "
-            "or move the old data directory to another disk by hand",
+            f"Not enough disk space for the clone: it needs {source.size_bytes} bytes, {target.free_bytes} are free.",
+            expected="space for a second copy, because the old data directory is kept during the clone",
+            next_step="remove the *.pgha-old-<time> directories that earlier clones left next to the data directory, "
+            "or move the old data directory to another disk",
         )
 
 
-def _judge_data(target: Target, source: Source) -> CloneStep:
-    """Decide about data of this cluster."""
-    control, place = target.control, position_of(target)
-    if control is None or place is None:
+def _assess_data(target: Target, source: Source) -> CloneStep:
+    """Decide what a data directory of this cluster needs."""
+    control, position = target.control, position_of(target)
+    if control is None or position is None:
         return CloneStep(Decision.CLONE, "the control data cannot be read")
     if target.half_rewound:
-        return CloneStep(Decision.CLONE, "a pg_rewind of it did not come to its end; it is neither old nor new")
+        return CloneStep(Decision.CLONE, "pg_rewind was interrupted, so the data directory is inconsistent")
     if target.history is not None and not source.history.shares_history(target.history):
         return CloneStep(
-            Decision.CLONE, f"its timeline {target.history.timeline} did not begin where the primary's history says"
+            Decision.CLONE, f"the history of its timeline {target.history.timeline} differs from the primary's"
         )
     if target.backup is None and control.state in CRASHED_PRIMARY:
-        reason = "the server was a primary and did not stop in order; it may hold more than it sent"
+        reason = "the server was a primary and did not shut down cleanly, so it may hold WAL that it never sent"
         return CloneStep(Decision.CLONE, reason, undo=True)
-    if target.backup is None and control.state is State.PRIMARY_STOPPED and place.timeline == source.history.timeline:
+    if (
+        target.backup is None
+        and control.state is State.PRIMARY_STOPPED
+        and position.timeline == source.history.timeline
+    ):
         return CloneStep(
             Decision.CLONE,
-            f"both servers were primary on timeline {place.timeline}; nothing tells their writes apart",
+            f"both servers were primary on timeline {position.timeline}, so their writes cannot be told apart",
         )
-    ahead = place.timeline == source.history.timeline and place.lsn > source.position
-    if ahead or not source.history.contains(place):
-        return CloneStep(Decision.CLONE, f"it diverged: {place} is not in the primary's past", undo=True)
+    ahead = position.timeline == source.history.timeline and position.lsn > source.position
+    if ahead or not source.history.contains(position):
+        return CloneStep(Decision.CLONE, f"it diverged: {position} is not in the primary's history", undo=True)
     if target.wal_gone:
-        return CloneStep(
-            Decision.CLONE, f"the primary has no WAL any more for what comes after {place}: {target.wal_gone}"
-        )
+        return CloneStep(Decision.CLONE, f"the primary no longer has the WAL after {position}: {target.wal_gone}")
     if not target.signal:
-        return CloneStep(Decision.PREPARE, f"it can follow the primary ({place}), and lacks its standby.signal")
-    if target.misled and not target.running:
-        wrong = " and ".join(target.misled)
-        return CloneStep(Decision.PREPARE, f"it can follow the primary ({place}), and has a {wrong} of its own")
+        return CloneStep(Decision.PREPARE, f"it can stream from the primary ({position}), but lacks standby.signal")
+    if target.overrides and not target.running:
+        names = " and ".join(target.overrides)
+        reason = f"it can stream from the primary ({position}), but postgresql.auto.conf sets {names}"
+        return CloneStep(Decision.PREPARE, reason)
     if not source.slot_ready:
         return CloneStep(
-            Decision.PREPARE, f"it can follow the primary ({place}), which has no slot for it that keeps WAL"
+            Decision.PREPARE, f"it can stream from the primary ({position}), but no slot retains WAL for it"
         )
-    return CloneStep(Decision.KEEP, f"it can follow the primary: {place} is in the primary's past")
+    return CloneStep(Decision.KEEP, f"it can stream from the primary: {position} is in the primary's history")
 
 
-def _against_rewind(target: Target, source: Source) -> str:
-    """Return why pg_rewind cannot or must not be used, empty when nothing is known that forbids it."""
+def _rewind_blocker(target: Target, source: Source) -> str:
+    """Return why pg_rewind cannot or must not be used, or "" if there is no known reason."""
     control = target.control
     if control is None or source.history.switch_point(control.reached_timeline) is None:
-        return "the primary never left the timeline that it is on"
+        return "its timeline is not an ancestor of the primary's"
     if not (control.checksums or control.wal_log_hints):
         return "it has neither data checksums nor wal_log_hints"
     if target.backup is not None or control.state is State.STANDBY:
-        return "it is a standby or a clone that was not stopped in order"
+        return "it is a standby or a clone that was not shut down cleanly"
     if target.programs is not None and target.programs != source.version:
-        return f"the programs here are those of PostgreSQL {target.programs}"
-    return target.against_rewind
+        return f"the local binaries are PostgreSQL {target.programs}"
+    return target.rewind_blocker
 
 
-def _rewound(target: Target, source: Source, step: CloneStep) -> CloneStep:
-    """Return the same step with pg_rewind in the place of a clone, or with why not."""
-    against = _against_rewind(target, source)
-    if against:
-        return CloneStep(Decision.CLONE, f"{step.reason}; it cannot be rewound: {against}")
+def _prefer_rewind(target: Target, source: Source, step: CloneStep) -> CloneStep:
+    """Turn a clone step into a rewind, or add the reason why that is impossible."""
+    blocker = _rewind_blocker(target, source)
+    if blocker:
+        return CloneStep(Decision.CLONE, f"{step.reason}; it cannot be rewound: {blocker}")
     _refuse_running(target, step.reason)
-    fork = source.history.switch_point(target.control.reached_timeline) if target.control else None
-    return CloneStep(Decision.REWIND, f"{step.reason}; both have the same past up to {fork}")
+    divergence = source.history.switch_point(target.control.reached_timeline) if target.control else None
+    return CloneStep(Decision.REWIND, f"{step.reason}; the divergence point is {divergence}")
 
 
 def clone_plan(
     target: Target, source: Source, *, force: bool = False, replace_foreign: bool = False, rewind: bool = False
 ) -> CloneStep:
-    """Decide between keeping, rewinding where that is allowed, and cloning.
+    """Decide between keeping, rewinding (if allowed) and cloning.
 
-    :raises PghaError: a clone is due, and a running server, another cluster's data or the place forbid it.
+    :raises PghaError: a clone is needed, but a running server, foreign data or the directory layout prevents it.
     """
     if target.unfinished:
-        _refuse_running(target, "a clone has to be completed")
-        return CloneStep(Decision.FINISH, "an interrupted run left its clone in place and the old data not yet aside")
+        _refuse_running(target, "an interrupted clone must be completed")
+        return CloneStep(Decision.FINISH, "an interrupted run swapped its clone in but did not move the old data aside")
     if not target.exists:
         step = CloneStep(Decision.CLONE, "there is no data yet")
     elif _foreign(target, source):
-        step = CloneStep(Decision.CLONE, "the data belongs to another cluster, and replacing it was asked for")
+        step = CloneStep(Decision.CLONE, "the data belongs to another cluster, and replace_foreign is set")
     elif force:
-        step = CloneStep(Decision.CLONE, "a new clone was asked for")
+        step = CloneStep(Decision.CLONE, "a new clone was requested")
     else:
-        step = _judge_data(target, source)
+        step = _assess_data(target, source)
         if step.undo and rewind:
-            step = _rewound(target, source, step)
+            step = _prefer_rewind(target, source, step)
     if step.decision is Decision.CLONE:
         _refuse_clone(target, source, step.reason, replace_foreign)
     return step

@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Connection pools before the cluster (pgbouncer): they hold their clients for the moment of a switchover.
+"""Pauses the PgBouncer instances in front of the cluster during a switchover.
 
-A pool that is told to pause lets transactions end, closes its connections to the server and lets clients wait, until
-it is told to resume (pgbouncer's documentation, "Admin console"). The danger is a pool that nobody tells to resume:
-whoever paused it resumes it whatever has become of the switchover, and the other server does, too.
+PAUSE waits for running transactions, closes the server connections and queues clients until RESUME (PgBouncer
+documentation, "Admin console"). The risk is a pool that is never resumed, so both nodes send RESUME, whatever the
+outcome of the switchover.
 
 This module util is private to the collection.
 """
@@ -24,7 +24,7 @@ from .gateway import PoolerConsole
 CONSOLE = "pgbouncer"
 WITHOUT = "without pausing it: -e '{\"pgha_poolers\": []}'"
 PAUSE_SECONDS = 5.0
-"""How long running transactions have for their end. Clients whose pool is paused already wait as long."""
+"""How long running transactions may take to finish. Clients of an already paused pool wait just as long."""
 
 
 class SqlSession(Protocol):
@@ -36,9 +36,9 @@ class SqlSession(Protocol):
 
 @dataclass(frozen=True)
 class Poolers:
-    """All pools before one cluster.
+    """All PgBouncer instances of one cluster.
 
-    :ivar logins: for each the keyword parameters of a connection, its password included.
+    :ivar logins: the connection parameters of each, including the password.
     """
 
     logins: Sequence[Mapping[str, Any]]
@@ -50,9 +50,9 @@ class Poolers:
             yield console
 
     def check(self) -> None:
-        """See that each of them lets us in, before anything depends on it.
+        """Check that every admin console accepts the login, before anything depends on it.
 
-        :raises PghaError: one does not.
+        :raises PghaError: a login failed.
         """
         for login in self.logins:
             try:
@@ -60,33 +60,35 @@ class Poolers:
                     console.ask("SHOW VERSION")
             except PghaError as failed:
                 raise PghaError(
-                    f"The connection pool on {login['host']} port {login['port']} does not let this server pause it.",
+                    f"Cannot log in to the PgBouncer admin console on {login['host']} port {login['port']}.",
                     said=failed.said or str(failed),
-                    expected=f"a pgbouncer that has {login['user']} among its admin_users",
-                    next_step=f"correct pgha_poolers or the pgbouncer, or switch over {WITHOUT}",
+                    expected=f"{login['user']} in PgBouncer's admin_users",
+                    next_step=f"correct pgha_poolers or the PgBouncer configuration, or switch over {WITHOUT}",
                 ) from failed
 
     def pause(self) -> None:
-        """Let the clients of all of them wait.
+        """Pause all pools.
 
-        :raises PghaError: transactions did not end in time. All are resumed then.
+        :raises PghaError: transactions did not finish in time. All pools are then resumed.
         """
-        ends = time.monotonic() + PAUSE_SECONDS
+        deadline = time.monotonic() + PAUSE_SECONDS
         for login in self.logins:
             try:
                 with self._console(login) as console:
-                    console.ask("PAUSE", seconds=max(ends - time.monotonic(), 0.1))
+                    console.ask("PAUSE", seconds=max(deadline - time.monotonic(), 0.1))
             except PghaError as failed:
                 self.resume()
                 raise PghaError(
-                    f"The connection pool on {login['host']} port {login['port']} did not come to rest.",
+                    f"PgBouncer PAUSE on {login['host']} port {login['port']} failed or timed out "
+                    f"after {PAUSE_SECONDS:g} s.",
                     said=failed.said or str(failed),
-                    expected=f"transactions of less than {PAUSE_SECONDS:g} seconds, pool_mode transaction or statement",
-                    next_step=f"run this again, or switch over {WITHOUT}",
+                    expected=f"transactions shorter than {PAUSE_SECONDS:g} s, and pool_mode transaction or statement",
+                    next_step="look for long transactions or pool_mode = session and run this again, "
+                    f"or switch over {WITHOUT}",
                 ) from failed
 
     def resume(self) -> None:
-        """Let the clients go on; one that was not paused says so, and one that is not there has nobody waiting."""
+        """Resume all pools. Errors are ignored: such a pool was not paused, or is down and has no clients."""
         for login in self.logins:
             with suppress(PghaError), self._console(login) as console:
                 console.ask("RESUME")

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 PINNED = {
-    # Each caller has its own deadline, and a CHECKPOINT or a clone takes as long as it takes.
+    # Each caller has its own deadline, and a CHECKPOINT or a clone can take any time.
     "statement_timeout": "0",
     "lock_timeout": "0",
     "idle_in_transaction_session_timeout": "0",
@@ -23,14 +23,14 @@ PINNED = {
     # A standby rejects every serializable query.
     "default_transaction_isolation": "read committed",
     "default_transaction_read_only": "off",
-    # What a statement means, and with whose rights it runs.
+    # The meaning of a statement, and the privileges it runs with.
     "role": "none",
     "search_path": "pg_catalog,pg_temp",
     "standard_conforming_strings": "on",
     "array_nulls": "on",
     "transform_null_equals": "off",
     "local_preload_libraries": "",
-    # What a result looks like.
+    # The format of results.
     "client_encoding": "UTF8",
     "client_min_messages": "warning",
     "datestyle": "ISO,MDY",
@@ -59,7 +59,7 @@ COPY = {
     "tcp_keepalives_interval": "10",
     "tcp_keepalives_count": "60",
 }
-"""For a clone or a rewind. The server's own values detect a lost standby in seconds; no commit waits for a copy."""
+"""For a clone or rewind. The server's values detect a lost standby within seconds, but no commit waits for a copy."""
 PASSWORD = {
     "password_encryption": "scram-sha-256",
     "log_statement": "none",

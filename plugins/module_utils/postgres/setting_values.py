@@ -18,7 +18,7 @@ _UNITS |= {"b": 1, "kb": 2**10, "mb": 2**20, "gb": 2**30, "tb": 2**40}
 
 
 def word(value: object) -> str:
-    """Return a boolean's or an enumeration's value in lower case, with ``on`` and ``off`` for all their synonyms."""
+    """Return a boolean or enum value in lower case, with all synonyms mapped to ``on`` and ``off``."""
     text = str(value).lower()
     return "on" if _TRUE.fullmatch(text) else "off" if _FALSE.fullmatch(text) else text
 
@@ -26,7 +26,7 @@ def word(value: object) -> str:
 def integer(value: object, unit: str = "") -> int | None:
     """Return an integer setting's value, rounded to its own unit; None for what PostgreSQL would reject.
 
-    :param unit: the setting's own, as in pg_settings. ``100ms`` is 0 for a setting that counts seconds.
+    :param unit: the setting's unit, as in pg_settings. ``100ms`` is 0 for a setting in seconds.
     """
     found = _NUMBER.fullmatch(str(value).lower())
     if found is None or (found[3] and not (unit and found[3] in _UNITS)):

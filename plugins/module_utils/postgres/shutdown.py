@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps clients and the archiver from holding up a fast shutdown, which stays a clean one.
+"""Keeps clients and the archiver from delaying a fast shutdown, which remains a clean shutdown.
 
 PostgreSQL waits, without a limit, until every replication client has confirmed all WAL, until the archiver has run out
 of files, and (before 18) for connections that have not sent their startup packet. It accepts no session by then, so
 this works with signals. It never starts a shutdown, and does nothing to a server that is not shutting down.
 
-The Pacemaker stacks place this file on the servers as it is: it needs nothing but Python's standard library.
+The Pacemaker stacks install this file on the nodes as a script, so it may import only the standard library.
 
 This module util is private to the collection.
 """
@@ -30,7 +30,7 @@ from pathlib import Path
 GRACE_SECONDS = 0.5
 """A replication client that keeps up receives the last commits in this time."""
 REPEAT_SECONDS = 0.1
-"""A process whose client does not read blocks while it sends its farewell; only a second SIGTERM ends it."""
+"""A backend whose client does not read blocks while sending its final error; only a second SIGTERM ends it."""
 KILL_SECONDS = 0.2
 """From SIGTERM to SIGKILL, for the archiver."""
 POLL_SECONDS = 0.02
@@ -60,10 +60,10 @@ def _signal(pid: int, number: signal.Signals) -> None:
 
 
 class Shutdown:
-    """One shutdown of the postmaster that serves a data directory now.
+    """One shutdown of a data directory's current postmaster.
 
     :param spared: the WAL senders of the cluster's own standbys, which must receive the shutdown checkpoint.
-    :param first: WAL senders that get no grace, because their clients have never confirmed anything.
+    :param first: WAL senders that get no grace period, because their clients have never confirmed any WAL.
     :param archiver_seconds: how long the archiver may take; None for as long as it needs.
     """
 
@@ -79,15 +79,15 @@ class Shutdown:
 
     @property
     def archiver_ended(self) -> bool:
-        """Whether the archiver was ended, so that WAL files may be left unarchived."""
+        """Whether the archiver was terminated, which may leave WAL files unarchived."""
         return self._kill_at is not None
 
     def runs(self) -> bool:
-        """Tell whether the postmaster is still there."""
+        """Return whether the postmaster is still running."""
         return _parent(self.postmaster) is not None
 
-    def spared_are_there(self) -> bool:
-        """Tell whether the standbys still have the WAL senders that are spared."""
+    def spared_are_running(self) -> bool:
+        """Return whether all spared WAL senders are still running."""
         return all(_parent(pid) == self.postmaster for pid in self._spared)
 
     def _is_stopping(self) -> bool:
@@ -99,7 +99,7 @@ class Shutdown:
             return CONTROL_STATE.unpack(control.read(CONTROL_STATE.size))[0] in SHUT_DOWN
 
     def step(self) -> None:
-        """End what is overdue. To be called often; it does not block."""
+        """Terminate overdue processes. Call this often; it does not block."""
         now = time.monotonic()
         if now < self._next or not self._is_stopping():
             return
@@ -109,11 +109,11 @@ class Shutdown:
         candidates = self._first if waited < GRACE_SECONDS else [int(one.name) for one in Path("/proc").glob("[0-9]*")]
         children = {pid for pid in candidates if _parent(pid) == self.postmaster}
         archivers = {pid for pid in children if ARCHIVER.match(_text(Path(f"/proc/{pid}/cmdline")))}
-        # The checkpointer, the logger and the I/O workers ignore SIGTERM; the others were told to end already.
+        # The checkpointer, the logger and the I/O workers ignore SIGTERM; the others have already been signalled.
         for pid in children - archivers - self._spared:
             _signal(pid, signal.SIGTERM)
         overdue = self._archiver_seconds is not None and waited >= self._archiver_seconds
-        # The postmaster takes a killed archiver for a crash: not before the standbys have the shutdown checkpoint.
+        # The postmaster treats a killed archiver as a crash, so wait until the standbys have the shutdown checkpoint.
         if overdue and archivers and not children & self._spared and self._has_checkpoint():
             self._kill_at = self._kill_at or now + KILL_SECONDS
             for pid in archivers:
@@ -122,7 +122,7 @@ class Shutdown:
 
 
 def _archive_command(postmaster: int) -> str:
-    """Return the archive_command of a running server that would not run it as a standby; otherwise nothing."""
+    """Return the server's archive_command if it would not run on a standby; otherwise an empty string."""
     program, *words = _text(Path(f"/proc/{postmaster}/cmdline")).rstrip("\0").split("\0")
 
     def setting(name: str) -> str:
@@ -131,7 +131,7 @@ def _archive_command(postmaster: int) -> str:
     return setting("archive_command") if program and setting("archive_mode") == "on" else ""
 
 
-def archive_rest(data: Path, command: str) -> bool:
+def archive_remaining(data: Path, command: str) -> bool:
     """Run archive_command for the files that the archiver has left; return whether that succeeded.
 
     The server comes back as a standby, and a standby archives only with archive_mode = always.
@@ -147,33 +147,33 @@ def archive_rest(data: Path, command: str) -> bool:
 
 
 def main(words: Sequence[str]) -> int:
-    """Attend to one shutdown, as PostgreSQL's owner, until the postmaster has ended."""
+    """Supervise one shutdown, as PostgreSQL's user, until the postmaster exits."""
     parser = argparse.ArgumentParser(description="Keep clients from holding up a fast shutdown of PostgreSQL.")
     parser.add_argument("data", type=Path, help="the data directory")
     parser.add_argument("--spare", type=int, nargs="*", default=[], help="WAL senders of the cluster's standbys")
-    parser.add_argument("--first", type=int, nargs="*", default=[], help="WAL senders that get no grace")
-    parser.add_argument("--archiver-seconds", type=float, help="end the archiver after this long")
-    parser.add_argument("--archive-rest", action="store_true", help="afterwards archive what the archiver has left")
+    parser.add_argument("--first", type=int, nargs="*", default=[], help="WAL senders that get no grace period")
+    parser.add_argument("--archiver-seconds", type=float, help="terminate the archiver after this many seconds")
+    parser.add_argument("--archive-rest", action="store_true", help="archive the remaining WAL files afterwards")
     parser.add_argument("--begins-within", type=float, default=2.0, help="seconds to wait for the shutdown to begin")
-    parser.add_argument("--seconds", type=float, default=600.0, help="seconds to attend to it at most")
+    parser.add_argument("--seconds", type=float, default=600.0, help="maximum seconds to supervise the shutdown")
     given = parser.parse_args(words)
     shutdown, started = Shutdown(given.data, given.spare, given.first, given.archiver_seconds), time.monotonic()
     command = None
     while shutdown.runs() and time.monotonic() - started < given.seconds:
         # A standby that has reconnected has another WAL sender, which would not be spared.
-        stale = shutdown.began is None and not shutdown.spared_are_there()
+        stale = shutdown.began is None and not shutdown.spared_are_running()
         shutdown.step()
         if shutdown.began is None and (stale or time.monotonic() - started > given.begins_within):
             return 0
         slow = shutdown.began is not None and time.monotonic() - shutdown.began > GRACE_SECONDS
-        # Asked now: the start guard makes the configuration unreadable once the server has stopped.
+        # Read it now: the start guard makes the configuration unreadable once the server has stopped.
         if given.archive_rest and slow and command is None:
             command = _archive_command(shutdown.postmaster)
         time.sleep(POLL_SECONDS)
     if command and shutdown.archiver_ended and not shutdown.runs():
-        # Two of these may attend to one shutdown.
+        # Two instances may supervise the same shutdown.
         fcntl.flock(os.open(given.data / "pg_wal" / "archive_status", os.O_RDONLY), fcntl.LOCK_EX)
-        return 0 if archive_rest(given.data, command) else 1
+        return 0 if archive_remaining(given.data, command) else 1
     return 0
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The way from two servers as they are to a data directory that can follow: look, decide, act, look again.
+"""Turns a data directory into a standby of the primary: inspect, plan, apply, and inspect again.
 
 This module util is private to the collection.
 """
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
@@ -18,21 +19,60 @@ from typing import Any, TextIO
 
 from ..common.errors import PghaError
 from . import auto_conf, gateway, pgdata, wal_directory
-from .clone import CloneOptions, claimed, clone, left_over, links, sweep
+from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers
 from .model import Control
 from .pgdata_swap import drop_older, mark_standby, put_in_place
 from .plan import CloneStep, Decision, Source, Target, clone_plan, position_of, refuse_source
-from .request import CONNECTION, refuse
-from .rewind import IN_ORDER, Rewinder
+from .rewind import CLEAN_SHUTDOWN, Rewinder
+
+CONNECTION = ("host", "port", "user", "sslmode", "sslrootcert")
+
+ARGUMENTS: dict[str, dict[str, Any]] = {
+    "data_directory": {"type": "path", "required": True},
+    "bin_directory": {"type": "path", "required": True},
+    "host": {"type": "str", "required": True},
+    "port": {"type": "int", "default": 5432},
+    "user": {"type": "str", "required": True},
+    "password": {"type": "str", "no_log": True},
+    "catalog_user": {"type": "str", "default": ""},
+    "expected_system_identifier": {"type": "str", "default": ""},
+    "slot": {"type": "str", "default": ""},
+    "sslmode": {"type": "str", "default": "verify-ca", "choices": ["require", "verify-ca", "verify-full"]},
+    "sslrootcert": {"type": "path"},
+    "checkpoint": {"type": "str", "default": "fast", "choices": ["fast", "spread"]},
+    "max_rate": {"type": "int", "default": 0},
+    "tablespace_mapping": {"type": "dict", "default": {}},
+    "wal_directory": {"type": "path"},
+    "timeout": {"type": "int", "default": 604800},
+    "force": {"type": "bool", "default": False},
+    "connection_elsewhere": {"type": "bool", "default": False},
+    "replace_foreign": {"type": "bool", "default": False},
+    "keep": {"type": "int", "default": 1},
+}
+"""The options of pg_basebackup and pg_standby, documented in the fragment C(standby)."""
+
+
+def check_options(given: Mapping[str, Any], data: Path) -> None:
+    """Refuse options that would fail late, or produce an unusable clone."""
+    if given["slot"] and not re.fullmatch("[a-z0-9_]{1,63}", given["slot"]):
+        raise PghaError(f"{given['slot']!r} is not a valid replication slot name.", expected="a-z, 0-9 and _")
+    if given["max_rate"] and not 32 <= given["max_rate"] <= 1048576:
+        raise PghaError(f"max_rate cannot be {given['max_rate']}.", expected="0 for no limit, or 32 to 1048576 kB/s")
+    place = data if data.exists() else data.parent
+    if os.geteuid() == 0 and place.exists() and place.stat().st_uid != 0:
+        raise PghaError(
+            f"The task runs as root, but {place.owner()} owns {place}: PostgreSQL cannot start on files owned by root.",
+            next_step=f"add 'become_user: {place.owner()}' to the task",
+        )
 
 
 @dataclass(frozen=True)
 class Job:
-    """Where, from whom, and how.
+    """One run of pg_basebackup or pg_standby.
 
     :ivar given: the module's arguments.
-    :ivar log: writes a line to the server's system log, where a person looks while a clone takes its hours.
-    :ivar estimate: say what a rewind would cost, where that can be told before.
+    :ivar log: writes a line to the node's system log, for the operator to watch during a long clone.
+    :ivar estimate: report the size of a rewind, if it can be known in advance.
     """
 
     given: Mapping[str, Any]
@@ -48,86 +88,86 @@ class Job:
 
     @property
     def login(self) -> dict[str, Any]:
-        """The same with the password, where one was given."""
+        """The connection parameters with the password, if one was given."""
         password = self.given["password"]
         return self.connection | ({"password": password} if password is not None else {})
 
     @property
-    def misled(self) -> tuple[str, ...]:
-        """What the data directory itself says of whom it follows, where something else has to say it."""
+    def overrides(self) -> tuple[str, ...]:
+        """The replication settings in postgresql.auto.conf that would override the cluster manager's."""
         found = auto_conf.names(auto_conf.read(self.data)) if self.given["connection_elsewhere"] else []
         return tuple(name for name in found if auto_conf.is_connection(name))
 
     @property
     def rewinder(self) -> Rewinder:
-        """What undoes writes."""
+        """The pg_rewind wrapper for this data directory."""
         login = {**self.login, "user": self.given["catalog_user"]}
         given = self.given
         return Rewinder(self.data, self.binaries, login, given["config_file"] or "", given["timeout"], given["keep"])
 
     def plan(self, *, force: bool) -> tuple[CloneStep, Source, Target]:
-        """Look at both servers and decide."""
+        """Inspect both servers and decide."""
         source = gateway.source(self.login, self.given["catalog_user"], self.given["slot"])
         refuse_source(source, self.given["expected_system_identifier"])
-        target = replace(pgdata.target(self.data, self.binaries), misled=self.misled)
+        target = replace(pgdata.target(self.data, self.binaries), overrides=self.overrides)
 
         def decide(found: Target) -> CloneStep:
-            # Reading the primary's files takes a role for it.
+            # Reading the primary's files requires the catalog user.
             rewind = self.given["rewind"] and self.given["catalog_user"] != ""
             return clone_plan(found, source, force=force, replace_foreign=self.given["replace_foreign"], rewind=rewind)
 
-        step, place = decide(target), position_of(target)
+        step, position = decide(target), position_of(target)
         stays = step.decision in (Decision.KEEP, Decision.PREPARE)
-        if stays and place and target.control and not target.running:
-            gone = gateway.missing_wal(self.login, place, target.control.segment_bytes, source.position)
+        if stays and position and target.control and not target.running:
+            gone = gateway.missing_wal(self.login, position, target.control.segment_bytes, source.position)
             step = decide(replace(target, wal_gone=gone))
         elif step.decision is Decision.CLONE:
             self._refuse_mapping(source)
             self.wal_directory()
         elif step.decision is Decision.REWIND and target.control:
-            against, cost = self._weigh_rewind(target.control, source)
-            step = decide(replace(target, against_rewind=against))
+            blocker, cost = self._assess_rewind(target.control, source)
+            step = decide(replace(target, rewind_blocker=blocker))
             if cost is not None:
                 step = replace(step, reason=f"{step.reason}; {round(cost / 2**20)} MB to copy")
         return step, source, target
 
-    def _weigh_rewind(self, control: Control, source: Source) -> tuple[str, int | None]:
-        """Return what speaks against a rewind, and what it would copy where that can be told before."""
+    def _assess_rewind(self, control: Control, source: Source) -> tuple[str, int | None]:
+        """Return what rules out a rewind, and its size if that can be known in advance."""
         try:
-            against = self.rewinder.against(control, source, self.login)
-            told = self.estimate and not against and control.state in IN_ORDER
-            return against, self.rewinder.cost() if told else None
+            blocker = self.rewinder.blocker(control, source, self.login)
+            measurable = self.estimate and not blocker and control.state in CLEAN_SHUTDOWN
+            return blocker, self.rewinder.cost() if measurable else None
         except PghaError as failed:
             return str(failed.said or failed), None
 
     @property
     def mapping(self) -> dict[str, str]:
-        """Where a person wants the tablespaces, by the names that the primary itself has for them."""
-        return {os.path.normpath(there): here for there, here in self.given["tablespace_mapping"].items()}
+        """The tablespace mapping, with its keys normalised to the primary's spelling."""
+        return {os.path.normpath(remote): local for remote, local in self.given["tablespace_mapping"].items()}
 
     def _refuse_mapping(self, source: Source) -> None:
-        """Refuse a word that is for no tablespace: its copy would go to the primary's path, on another disk perhaps."""
-        there = source.tablespaces
-        unknown = sorted(set(self.mapping) - set(there)) if there is not None else []
+        """Refuse a mapping that matches no tablespace. After a typo the clone might fill the wrong disk."""
+        remote = source.tablespaces
+        unknown = sorted(set(self.mapping) - set(remote)) if remote is not None else []
         if unknown:
             raise PghaError(
                 f"The primary has no tablespace in {' or '.join(unknown)}, which tablespace_mapping names.",
-                expected=", ".join(there or ()) or "no mapping: it has none",
+                expected=", ".join(remote or ()) or "no mapping, because the primary has no tablespaces",
             )
 
     def wal_directory(self) -> Path | None:
-        """Return where a clone's WAL goes, if not into the data directory."""
+        """Return the clone's WAL directory, if it is outside the data directory."""
         return wal_directory.for_clone(self.data, self.given.get("wal_directory"))
 
     def tablespaces(self, source: Source) -> dict[str, str]:
-        """Return each directory of a tablespace on the primary with the one that it gets here."""
+        """Map each tablespace directory on the primary to its directory on this node."""
         mapping = self.mapping
         if source.tablespaces is not None:
             return {directory: mapping.get(directory, directory) for directory in source.tablespaces}
         return {str(target): str(target) for target in links(self.data).values()} | mapping
 
     def clone(self, source: Source, progress: TextIO) -> dict[str, Any]:
-        """Copy, check and replace."""
+        """Copy, verify and swap."""
         given = self.given
         self.log(f"cloning {given['host']} for {self.data}; progress in {progress.name}")
         options = CloneOptions(
@@ -147,9 +187,9 @@ class Job:
         return {"copied_bytes": copied, "moved_aside": moved, "progress_file": progress.name}
 
     def rewind(self, source: Source, target: Target, progress: TextIO) -> dict[str, Any]:
-        """Undo what the server wrote; when that fails half-way, say so, and the next look finds that a clone is due.
+        """Rewind. A failure inside pg_rewind is returned as a result, and the next plan then chooses a clone.
 
-        :raises PghaError, OSError: it failed before anything was undone; the next run can rewind.
+        :raises PghaError, OSError: it failed before the data was modified; the next run can rewind.
         """
         if target.control is None:
             return {}
@@ -162,11 +202,11 @@ class Job:
             said = f"{failed} {getattr(failed, 'said', None) or ''}".strip()
             self.log(f"rewinding failed, cloning instead: {said}")
             return {"rewind_failed": said}
-        self.log(f"rewound {self.data}; the WAL of what was undone is in {done['diverged_wal']}")
+        self.log(f"rewound {self.data}; the diverged WAL is in {done['diverged_wal']}")
         return done
 
     def apply(self, decision: Decision, source: Source, target: Target, progress: TextIO) -> dict[str, Any]:
-        """Take one step."""
+        """Apply one decision."""
         slot = self.given["slot"]
         made = bool(slot) and gateway.ensure_slot(self.login, slot)
         if decision is Decision.REWIND:
@@ -175,27 +215,27 @@ class Job:
             try:
                 return self.clone(source, progress)
             except (PghaError, OSError):
-                # For a copy that nobody has it would keep the primary's WAL until the disk there is full.
+                # Without a clone to use it, the slot would retain WAL until the primary's disk is full.
                 if made and not pgdata.beside(self.data, "checked").exists():
                     with contextlib.suppress(PghaError):
                         gateway.drop_slot(self.login, slot)
                 raise
         if decision is Decision.FINISH:
             return {"moved_aside": put_in_place(self.data)}
-        # A running server writes this file itself, and what it has read of it counts until it stops.
-        if self.misled and not target.running:
+        # A running server writes this file itself, and keeps the values it has read until it stops.
+        if self.overrides and not target.running:
             auto_conf.replace(self.data, auto_conf.without(auto_conf.read(self.data), auto_conf.is_connection))
         mark_standby(self.data)
         return {}
 
     def result(self, step: CloneStep, source: Source) -> dict[str, Any]:
-        """Return what check mode and a real run report alike."""
-        changed = step.decision is not Decision.KEEP or left_over(self.data)
+        """Return the result fields that check mode and a real run share."""
+        changed = step.decision is not Decision.KEEP or has_leftovers(self.data)
         after = {
-            Decision.KEEP: "the same, without the half copy beside it",
-            Decision.PREPARE: "it can follow",
-            Decision.REWIND: "it can follow, and its own writes after the fork are undone",
-        }.get(step.decision, "a checked clone of the primary")
+            Decision.KEEP: "unchanged; the partial clone next to it is removed",
+            Decision.PREPARE: "ready to stream",
+            Decision.REWIND: "ready to stream; its changes after the divergence point are undone",
+        }.get(step.decision, "a verified clone of the primary")
         return {
             "changed": changed,
             "decision": step.decision.value,
@@ -207,35 +247,37 @@ class Job:
             },
         }
 
-    def carry_out(self) -> dict[str, Any]:
-        """Do what is due, and look again until nothing is."""
+    def converge(self) -> dict[str, Any]:
+        """Apply and plan again until nothing is left to do."""
         began = time.monotonic()
-        with claimed(self.data) as progress:
-            # Planned again under the lock: another run may have come first.
+        with locked(self.data) as progress:
+            # Plan again under the lock: another run may have finished in the meantime.
             step, source, target = self.plan(force=self.given["force"])
-            result, due, done = self.result(step, source), step, set[Decision]()
+            result, pending, done = self.result(step, source), step, set[Decision]()
             aside = set[str]()
             if step.decision is not Decision.FINISH:
-                # A rewind needs its room, too, and a server that just goes on will.
-                sweep(self.data, self.tablespaces(source), _stamp())
-            # The clone that an interrupted run left may be too old by now, and a rewind may fail: one more step then.
-            while due.decision is not Decision.KEEP and due.decision not in done:
-                done.add(due.decision)
-                result |= self.apply(due.decision, source, target, progress)
+                # A rewind needs the disk space too, and so will the running server.
+                remove_leftovers(self.data, self.tablespaces(source), _stamp())
+            # A completed clone may be too old by now, and a rewind may fail. Either takes one more step.
+            while pending.decision is not Decision.KEEP and pending.decision not in done:
+                done.add(pending.decision)
+                result |= self.apply(pending.decision, source, target, progress)
                 aside.add(result.get("moved_aside", ""))
-                due, source, target = self.plan(force=False)
-                if due.decision is Decision.CLONE:
-                    result |= self.result(_after(due, result.get("rewind_failed", "")), source)
-        if due.decision is not Decision.KEEP:
-            raise PghaError(f"The data is in place and still could not follow: {due.reason}.")
+                pending, source, target = self.plan(force=False)
+                if pending.decision is Decision.CLONE:
+                    result |= self.result(_with_rewind_failure(pending, result.get("rewind_failed", "")), source)
+        if pending.decision is not Decision.KEEP:
+            raise PghaError(
+                f"The data directory is in place but still cannot stream from the primary: {pending.reason}."
+            )
         pgdata.beside(self.data, "rewind.json").unlink(missing_ok=True)
         if done & {Decision.CLONE, Decision.FINISH}:
             result["dropped"] = drop_older(self.data, max(self.given["keep"], 1), aside)
         return result | {"seconds": round(time.monotonic() - began, 1)}
 
 
-def _after(step: CloneStep, failed: str) -> CloneStep:
-    """Return the same step with what became of a rewind before it."""
+def _with_rewind_failure(step: CloneStep, failed: str) -> CloneStep:
+    """Return the step with a preceding rewind failure as its reason."""
     return replace(step, reason=f"a rewind failed ({failed.splitlines()[-1]})") if failed else step
 
 
@@ -244,23 +286,23 @@ def _stamp() -> str:
 
 
 def work(given: Mapping[str, Any], *, check_mode: bool, log: Callable[[str], None]) -> dict[str, Any]:
-    """Do the module's work.
+    """Run the module.
 
-    :raises PghaError: whatever a person has to act on.
+    :raises PghaError: anything that needs the operator's attention.
     """
     try:
-        # The real directory: a link would be moved aside in its place.
+        # Resolve links, or the link would be moved aside instead of the directory.
         data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
-        refuse(given, data)
+        check_options(given, data)
         job = Job(given, data, binaries, log, estimate=check_mode)
         step, source, _target = job.plan(force=given["force"])
         announced = job.result(step, source)
         if check_mode or not announced["changed"]:
             return announced
-        return job.carry_out()
+        return job.converge()
     except OSError as refused:
         raise PghaError(
-            "The system refused a file operation.",
+            "A file operation failed.",
             said=str(refused),
-            next_step="see that this runs as the user of PostgreSQL and that the disk has room, then run this again",
+            next_step="check that the task runs as the PostgreSQL user and the disk has space, then run this again",
         ) from refused

@@ -21,12 +21,12 @@ from . import pgdata
 
 PROGRAM = Path("/usr/local/sbin/pgha-start-permit")
 PERMIT = Path("/run/postgresql/start-permit.only-the-cluster-manager-starts-PostgreSQL.see-pgha-start-permit--help")
-"""As in that program. PostgreSQL's error message is this name, so it has to say what to do."""
+"""Must match that program. PostgreSQL's error message shows only this path, so the path explains what to do."""
 NAME = "pgha-start-guard.conf"
 
 
 def permitted(argv: list[str]) -> list[str]:
-    """Return a command that starts PostgreSQL, with the start permit where the role postgresql has placed it."""
+    """Wrap a command that starts PostgreSQL in pgha-start-permit, if that is installed."""
     return [str(PROGRAM), "run", *argv] if PROGRAM.exists() else argv
 
 
@@ -51,7 +51,7 @@ def _write(path: Path, flag: int, text: str) -> None:
 
 @dataclass(frozen=True)
 class Gap:
-    """Something that the guard lacks, and what closes it."""
+    """A defect of the start guard, and the function that fixes it."""
 
     text: str
     close: Callable[[], None]
@@ -59,7 +59,7 @@ class Gap:
 
 @dataclass(frozen=True)
 class StartGuard:
-    """The guard of one PostgreSQL instance."""
+    """The start guard of one PostgreSQL instance."""
 
     config_directory: Path
     data_directory: Path
@@ -68,7 +68,7 @@ class StartGuard:
     runner: Runner = run
 
     def gaps(self) -> Iterator[Gap]:
-        """Yield what is missing, in an order in which no reload of a running server fails."""
+        """Yield the defects, ordered so that fixing them never makes a reload fail."""
         if pgdata.postmaster_pid(self.data_directory) is not None and not self.permit.exists():
             yield Gap("PostgreSQL runs without its start permit, and cannot reload its configuration", self._bind)
         guard, needs = self.config_directory / NAME, f"include_dir {_quoted(self.permit)}"
@@ -78,7 +78,7 @@ class StartGuard:
                 f"the start guard {guard} is missing or disabled",
                 partial(_write, guard, os.O_TRUNC, f"{text}{needs}\n"),
             )
-        # "if exists": a base backup carries the line along, and has to start on a host that is no node.
+        # "if exists": a base backup includes this line and must also start on a host outside the cluster.
         include = f"include_if_exists {_quoted(guard)}"
         # initdb leaves a postgresql.conf in the data directory, which a plain `pg_ctl -D` reads.
         for main in dict.fromkeys(one / "postgresql.conf" for one in (self.config_directory, self.data_directory)):
@@ -88,7 +88,7 @@ class StartGuard:
                 yield Gap(f"{main} does not include the start guard", partial(_write, main, os.O_APPEND, line))
 
     def is_open(self) -> bool:
-        """Tell whether a stopped server has a permit: a start is under way, or was killed before it could end."""
+        """Return whether a stopped server has a permit: a start is in progress, or was killed."""
         return self.permit.exists() and not pgdata.in_use(self.data_directory)
 
     def _bind(self) -> None:

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How far the WAL in a data directory really goes, and where its last commit is.
+"""Finds the real end of the WAL in a data directory, and its last commit.
 
-The control data know the last checkpoint only, and a restarted standby reports the start of a segment as received.
+The control data have only the last checkpoint, and a restarted standby reports the start of a segment as received.
 
 This module util is private to the collection.
 """
@@ -23,7 +23,7 @@ from . import pgdata
 from .model import Control, History, Lsn, Position, State, TimelineSwitch
 
 WINDOWS = (2, 8, 32)
-"""How many of the last segments are searched for a commit, one attempt after the other."""
+"""How many of the last segments to search for a commit, in successive attempts."""
 READ_SECONDS = 60.0
 PAGE_HEADER = struct.Struct("=HHIQ")
 """XLogPageHeaderData up to xlp_pageaddr. A recycled segment still has the address of its former use there."""
@@ -39,7 +39,7 @@ class Extent:
     :ivar searched_from: nothing is known of commits before this.
     :ivar last_commit: where the last commit or prepared transaction begins; None if the search found none.
     :ivar last_start: the last shutdown or end-of-crash-recovery checkpoint before that commit, if the search found one.
-    :ivar origin: the first record of its timeline, where that is still there. Two promotions may take the same number.
+    :ivar origin: the first record of its timeline, if still present. Two promotions may choose the same number.
     :ivar wrote: this node wrote the end of that WAL itself, as a primary.
     """
 
@@ -58,7 +58,7 @@ class Extent:
         """Return plain data."""
         return {
             "timeline": self.history.timeline,
-            "history": [{"timeline": fork.timeline, "lsn": str(fork.lsn)} for fork in self.history.switches],
+            "history": [{"timeline": switch.timeline, "lsn": str(switch.lsn)} for switch in self.history.switches],
             "end": str(self.end),
             "searched_from": str(self.searched_from),
             "last_commit": str(self.last_commit) if self.last_commit else None,
@@ -72,10 +72,10 @@ class Extent:
         """Read what :meth:`as_result` returned."""
         if not raw:
             return None
-        forks = tuple(TimelineSwitch(int(one["timeline"]), Lsn.parse(one["lsn"])) for one in raw["history"])
+        switches = tuple(TimelineSwitch(int(one["timeline"]), Lsn.parse(one["lsn"])) for one in raw["history"])
         commit, start = (Lsn.parse(raw[key]) if raw[key] else None for key in ("last_commit", "last_start"))
         end, searched = Lsn.parse(raw["end"]), Lsn.parse(raw["searched_from"])
-        return cls(History(int(raw["timeline"]), forks), end, searched, commit, start, raw["origin"], raw["wrote"])
+        return cls(History(int(raw["timeline"]), switches), end, searched, commit, start, raw["origin"], raw["wrote"])
 
 
 def _history(data_directory: Path, timeline: int) -> History | None:
@@ -99,7 +99,7 @@ class _Reader:
     runner: Runner
 
     def histories(self) -> Iterator[History]:
-        """Yield the timelines that recovery could follow, newest first. A standby also fetches those it cannot."""
+        """Yield the timelines that recovery could reach, newest first. A standby also fetches unreachable ones."""
         control, timeline = self.control, self.control.reached_timeline
         checkpoint = Position(control.timeline, control.checkpoint_lsn, is_end=False)
         named = (int(one.stem, 16) for one in (self.data / "pg_wal").glob("[0-9A-F]" * 8 + ".history"))
@@ -119,7 +119,7 @@ class _Reader:
         return bool(magic) and address == start
 
     def segments(self, history: History) -> list[int]:
-        """Return where the segments begin that form the unbroken end of a timeline."""
+        """Return the start positions of the last contiguous segments of a timeline."""
         size, timeline = self.control.segment_bytes, history.timeline
         begin = history.switches[-1].lsn if history.switches else Lsn(0)
         first = last = max(begin, self.control.checkpoint_lsn).segment_start(size).value
@@ -131,7 +131,7 @@ class _Reader:
 
     def dump(self, timeline: int, start: int, stop: int, *options: str) -> str:
         """Return what pg_waldump prints. It always ends with an error, at the first invalid record."""
-        # Told where the files end, it does not wait five seconds for another one.
+        # With --end, it does not wait five seconds for another segment.
         where = [f"--path={self.data / 'pg_wal'}", f"--timeline={timeline}", f"--start={Lsn(start)}"]
         argv = [str(self.binaries / "pg_waldump"), *where, f"--end={Lsn(stop)}", *options]
         return self.runner(argv, timeout=READ_SECONDS, env={"TZ": "UTC"}).stdout
@@ -166,7 +166,7 @@ class _Reader:
 
 
 def read(data_directory: Path, bin_directory: Path, control: Control, runner: Runner = run) -> Extent | None:
-    """Read the end of the WAL from the files; None where it cannot be told."""
+    """Read the end of the WAL from the files; None if it cannot be determined."""
     reader = _Reader(data_directory, bin_directory, control, runner)
     try:
         history = next((one for one in reader.histories() if reader.segments(one)), None)

@@ -10,7 +10,7 @@ from pathlib import Path
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 
 
-def test_the_file_shrinks_only_when_that_is_allowed_and_never_in_check_mode(tmp_path: Path) -> None:
+def test_the_stored_timeout_shrinks_only_when_allowed_and_never_changes_in_check_mode(tmp_path: Path) -> None:
     file = tmp_path / "pgha" / "standby.conninfo"
 
     def changes(timeout: int, *, only_longer: bool = False, check_mode: bool = False) -> bool:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the plan: a primary that cannot be asked is an error, and nothing is touched."""
+"""The module pg_standby: an unreachable primary is an error, and nothing is changed."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The start guard and pgha-start-permit on a real PostgreSQL that was running before they came."""
+"""The start guard and pgha-start-permit, installed on a real PostgreSQL that is already running."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def _node() -> Iterator[Node]:
         yield Node(postgres)
 
 
-def test_it_comes_into_effect_without_a_restart_and_outlasts_a_crash(node: Node) -> None:
+def test_it_takes_effect_without_a_restart_and_survives_a_crash(node: Node) -> None:
     assert node.guard(check_mode=True)["fixed"] == node.guard()["fixed"] != []
     assert node.guard()["changed"] is False
     node.must_reload(5)
@@ -98,7 +98,7 @@ def test_systemd_gets_the_permit_only_for_the_agent(node: Node) -> None:
     assert not guard.is_open()
 
 
-def test_what_was_disabled_is_put_back_and_a_backup_starts_elsewhere(node: Node) -> None:
+def test_a_disabled_guard_is_restored_and_a_backup_starts_elsewhere(node: Node) -> None:
     node.guard()
     main = node.config / "postgresql.conf"
     main.write_text(main.read_text().replace("include_if_exists", "#include_if_exists"))
@@ -107,7 +107,7 @@ def test_what_was_disabled_is_put_back_and_a_backup_starts_elsewhere(node: Node)
     backup = node.postgres.standby("backup")
     backup.stop()
     node.postgres.stop()
-    # A host that is no node has no such file.
+    # A host outside the cluster has no such file.
     (node.config / NAME).unlink()
     backup.start()
     assert backup.sql("SELECT 1") == "1"

@@ -164,7 +164,7 @@ def test_a_primary_that_is_judged_unfit_to_stop_does_not(
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({}))
     monkeypatch.setattr("os.kill", lambda *_given: pytest.fail("the primary was stopped"))
-    with pytest.raises(PghaError, match="pm-t2 is no synchronous standby"):
+    with pytest.raises(PghaError, match="pm-t2 is not a synchronous standby"):
         switchover.give(terms, Cluster("LATEST"))
 
 
@@ -245,7 +245,7 @@ def test_pools_pause_right_before_the_stop_and_go_on_when_nothing_comes_of_it(
     rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({}))
-    with pytest.raises(PghaError, match="no synchronous standby"):
+    with pytest.raises(PghaError, match="not a synchronous standby"):
         switchover.give(pooled(terms, said), Cluster("LATEST"))
     assert said == ["SHOW VERSION", "PAUSE", "RESUME"]
 

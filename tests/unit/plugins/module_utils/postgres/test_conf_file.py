@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What PostgreSQL and libpq read from postgresql.conf and .pgpass is what the YAML said."""
+"""PostgreSQL and libpq read back from postgresql.conf and .pgpass exactly what the YAML specified."""
 
 from __future__ import annotations
 
@@ -143,7 +143,7 @@ def test_any_password_logs_in(server: LocalPostgres, password: str) -> None:
     assert logs_in(server, "standby", password, passfile)
 
 
-def test_the_role_places_passwords_that_log_in_and_keeps_those_of_others(server: LocalPostgres, tmp_path: Path) -> None:
+def test_the_role_writes_working_passwords_and_keeps_other_entries(server: LocalPostgres, tmp_path: Path) -> None:
     others, passfile = "backup:*:*:archive:secret\n*:*:*:*:any\n", tmp_path / ".pgpass"
     passfile.write_text(others)
     tasks = yaml.safe_load((PROJECT / "roles/postgresql/tasks/configure.yml").read_text("utf-8"))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From a real server's settings and slots to what status says, and to what a deploy refuses."""
+"""Status findings and deploy refusals for the settings and slots of a real server."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalP
 def _shared() -> Iterator[LocalPostgres]:
     settings = ("wal_level = logical", "max_replication_slots = 20", "max_prepared_transactions = 2")
     with local_postgres(*settings) as server:
-        # What the tests' own configuration has is the deploy's here.
+        # Treat the test server's configuration as the deployed one.
         (server.data / "conf.d").mkdir()
         (server.data / "postgresql.conf").rename(server.data / "conf.d" / "50-pgha.conf")
         (server.data / "postgresql.conf").write_text("include_dir = 'conf.d'\n")

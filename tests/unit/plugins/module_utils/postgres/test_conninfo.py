@@ -20,7 +20,7 @@ def test_only_the_named_options_change() -> None:
     )
 
 
-def test_a_string_that_has_them_stays_as_it_is_written() -> None:
+def test_a_string_that_has_the_options_is_unchanged() -> None:
     assert merged("host = a  keepalives_count=3 keepalives_count=11", "keepalives_count=11").startswith("host = a  ")
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every question to PostgreSQL ends, in whichever thread it was asked."""
+"""Every query has a deadline, in every thread."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway impo
 
 @contextlib.contextmanager
 def silent_server() -> Iterator[int]:
-    """Take connections and say nothing."""
+    """Accept connections and never respond."""
     with socket.socket() as opened:
         opened.bind(("127.0.0.1", 0))
         opened.listen(5)
         yield opened.getsockname()[1]
 
 
-def test_a_server_that_says_nothing_is_given_up() -> None:
+def test_an_unresponsive_server_times_out() -> None:
     with silent_server() as port:
         began = time.monotonic()
-        with pytest.raises(PghaError, match="does not answer"):
+        with pytest.raises(PghaError, match="does not respond"):
             Session(host="127.0.0.1", port=port, user="nobody", patience=0.2)
         assert 0.2 <= time.monotonic() - began < 2
 
 
-def test_the_end_of_one_thread_s_question_takes_nobody_else_s_limit_away() -> None:
+def test_one_thread_does_not_clear_the_deadline_of_another() -> None:
     with silent_server() as port, _limited(60):
         before = _limits.deadline
 
@@ -49,7 +49,7 @@ def test_the_end_of_one_thread_s_question_takes_nobody_else_s_limit_away() -> No
         assert _limits.deadline == before
 
 
-def test_a_question_within_another_gives_its_limit_back() -> None:
+def test_a_nested_deadline_restores_the_outer_one() -> None:
     with _limited(60):
         before = _limits.deadline
         with _limited(1):

@@ -30,7 +30,7 @@ NAME = st.text(st.sampled_from(" \t#'\\=.-aZé0"), min_size=1, max_size=8).map(s
 
 @pytest.fixture(scope="module")
 def server() -> Iterator[LocalPostgres]:
-    """The views read the files again; the server itself keeps the rules that it started with."""
+    """The views reread the files; the server keeps the rules that it started with."""
     with local_postgres() as one:
         yield one
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said of a server, from answers that PostgreSQL 15 and 17 gave."""
+"""The state of a server, from query results captured on PostgreSQL 15 and 17."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def test_a_primary_with_its_standby(version: str) -> None:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_standby_in_step(version: str) -> None:
+def test_a_standby_that_has_caught_up(version: str) -> None:
     found = described(version, "standby")
     assert (found["role"], found["accepts_writes"], found["streaming"]) == ("standby", False, True)
     assert (found["lag_bytes"], found["lag_seconds"], found["sync_state"]) == (0, 0.0, None)
@@ -87,7 +87,7 @@ def test_a_standby_that_received_and_did_not_replay(version: str) -> None:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_standby_without_a_primary_does_not_claim_to_be_in_step(version: str) -> None:
+def test_a_standby_without_a_primary_has_unknown_lag(version: str) -> None:
     found = described(version, "standby-alone")
     assert (found["streaming"], found["lag_seconds"], found["upstream"]) == (False, None, None)
 
@@ -98,7 +98,7 @@ def test_right_after_its_promotion_a_primary_is_on_the_new_timeline(version: str
     assert (found["role"], found["timeline"]) == ("primary", 2)
 
 
-def test_a_standby_that_replays_what_a_copy_has_brought_is_none_that_cannot_follow() -> None:
+def test_a_standby_that_replays_the_wal_of_its_clone_is_reported_as_replaying() -> None:
     answers = json.loads((FIXTURES / "15" / "rows-standby-alone.json").read_text())
     for replays, problem in ((False, ""), (True, REPLAYS)):
         answers[0][0] |= {"age_seconds": 2.5, "replays": replays}
@@ -121,9 +121,9 @@ def test_stopped_and_running_servers_have_the_same_keys(tmp_path: Path) -> None:
     assert set(observed(tmp_path)) == set(described("15", "primary"))
 
 
-def test_a_server_that_does_not_answer_is_no_stopped_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_unresponsive_server_is_not_reported_as_stopped(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def silent(*_: object) -> None:
-        raise PghaError("PostgreSQL does not answer.", said="no answer within 5 seconds")
+        raise PghaError("PostgreSQL does not respond.", said="no response within 5 seconds")
 
     monkeypatch.setattr(pgdata, "postmaster_pid", lambda _: 1)
     monkeypatch.setattr(gateway, "query", silent)
@@ -133,12 +133,10 @@ def test_a_server_that_does_not_answer_is_no_stopped_one(tmp_path: Path, monkeyp
     assert (found["role"], found["running"], found["accepts_writes"]) == ("not answering", True, False)
     (tmp_path / "main/postmaster.pid").write_text("1\n/d\n1\n5432\n/run\n*\n  1 2\nstarting\n")
     assert observed(tmp_path)["problem"] == REPLAYS
-    assert found["problem"] == "no answer within 5 seconds"
+    assert found["problem"] == "no response within 5 seconds"
 
 
-def test_programs_that_were_updated_under_a_running_server_wait_for_a_restart(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_updated_binaries_are_a_pending_restart(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     answers = [*json.loads((FIXTURES / "15" / "rows-primary.json").read_text()), [PENDING]]
     answers[0][0]["age_seconds"] = 2.5
     monkeypatch.setattr(gateway, "query", lambda *_: [*answers, [], [{"unarchived": 0}]])
@@ -155,7 +153,7 @@ def test_programs_that_were_updated_under_a_running_server_wait_for_a_restart(
     assert not pgdata.outdated(server.pid), "it has ended"
 
 
-def test_a_library_that_was_updated_counts_as_well(tmp_path: Path) -> None:
+def test_an_updated_library_is_a_pending_restart(tmp_path: Path) -> None:
     lines = Path("/proc/self/maps").read_text().splitlines()
     library, update = tmp_path / "libm.so.6", tmp_path / "update"
     for place in (library, update):
@@ -169,13 +167,13 @@ def test_a_library_that_was_updated_counts_as_well(tmp_path: Path) -> None:
     assert (before, after) == ([], ["an update of libraries that it uses"])
 
 
-def test_data_that_no_server_may_start_with_is_named(tmp_path: Path) -> None:
+def test_an_interrupted_rewind_is_reported(tmp_path: Path) -> None:
     assert observed(tmp_path)["problem"] == ""
     (tmp_path / "main.pgha-rewind.json").write_text(json.dumps({"inode": (tmp_path / "main").stat().st_ino}))
     assert observed(tmp_path)["problem"] == HALF_REWOUND
 
 
-def test_a_bare_directory_holds_no_data(tmp_path: Path) -> None:
+def test_a_placeholder_directory_holds_no_data(tmp_path: Path) -> None:
     (tmp_path / "PG_VERSION").write_text("17\n")
     found = info.observe(tmp_path, tmp_path, "/nowhere", 5432)
     assert (found["role"], found["system_identifier"], found["problem"]) == ("none", None, "")

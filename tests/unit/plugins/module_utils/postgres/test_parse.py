@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What PostgreSQL's tools print, of both versions, and what is made of it."""
+"""Parsing the captured output of the tools of PostgreSQL 15 and 17."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_real_control_data_are_read(version: str, situation: str) -> None:
 
 @pytest.mark.parametrize("version", VERSIONS)
 @pytest.mark.parametrize(("situation", "connections"), [("primary", 200), ("standby", 200), ("stopped-primary", 100)])
-def test_control_data_tell_what_the_log_was_written_with(version: str, situation: str, connections: int) -> None:
+def test_control_data_include_the_settings_of_the_wal(version: str, situation: str, connections: int) -> None:
     assert parse.control(text(version, f"controldata-{situation}.txt")).settings == {
         "max_connections": connections,
         "max_worker_processes": 8,
@@ -65,24 +65,24 @@ def test_control_data_tell_what_the_log_was_written_with(version: str, situation
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_real_history_is_read(version: str) -> None:
-    past = parse.history(3, text(version, "history-3.txt"))
-    assert [fork.timeline for fork in past.switches] == [1, 2]
-    assert past.switches[0].lsn < past.switches[1].lsn
+    history = parse.history(3, text(version, "history-3.txt"))
+    assert [switch.timeline for switch in history.switches] == [1, 2]
+    assert history.switches[0].lsn < history.switches[1].lsn
     stopped = parse.control(text(version, "controldata-stopped-primary.txt"))
     # The standby that was promoted had the shutdown checkpoint: it is the last common record.
-    assert past.contains(Position(1, stopped.checkpoint_lsn, is_end=False))
-    assert not past.contains(Position(1, past.switches[0].lsn, is_end=False))
+    assert history.contains(Position(1, stopped.checkpoint_lsn, is_end=False))
+    assert not history.contains(Position(1, history.switches[0].lsn, is_end=False))
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_real_manifest_says_what_the_clone_needs(version: str) -> None:
+def test_a_real_manifest_yields_the_wal_range(version: str) -> None:
     found = parse.backup(text(version, "backup_manifest-tail.txt"))
     assert (found.timeline, str(found.start)) == (1, "0/3000028")
     assert found.start < found.end
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_the_end_of_real_wal_lies_beyond_what_the_checkpoint_tells(version: str) -> None:
+def test_the_end_of_real_wal_lies_beyond_the_checkpoint(version: str) -> None:
     end = parse.wal_end(1, text(version, "waldump-standby.txt"))
     stopped = parse.control(text(version, "controldata-stopped-standby.txt"))
     assert end is not None
@@ -101,20 +101,20 @@ def test_the_timeline_of_a_promotion_is_known_before_its_first_checkpoint() -> N
     assert (found.timeline, found.reached_timeline) == (1, 2)
 
 
-@pytest.mark.parametrize("said", ["", "nonsense", "Database cluster state: dreaming\n"])
-def test_control_data_that_cannot_be_read_are_an_error(said: str) -> None:
+@pytest.mark.parametrize("printed", ["", "nonsense", "Database cluster state: dreaming\n"])
+def test_control_data_that_cannot_be_read_are_an_error(printed: str) -> None:
     with pytest.raises(ParseError):
-        parse.control(said)
+        parse.control(printed)
 
 
-def test_a_number_that_is_none_is_named() -> None:
+def test_an_invalid_number_is_reported() -> None:
     broken = text("15", "controldata-primary.txt").replace("TimeLineID:       2", "TimeLineID:       two")
     with pytest.raises(ParseError, match="Latest checkpoint's TimeLineID"):
         parse.control(broken)
 
 
 @pytest.mark.parametrize(("zone", "hours"), [("UTC", 0), ("XXX-2", 2)])
-def test_a_checkpoint_is_of_a_time_of_this_server(monkeypatch: pytest.MonkeyPatch, zone: str, hours: int) -> None:
+def test_the_checkpoint_time_is_local_time(monkeypatch: pytest.MonkeyPatch, zone: str, hours: int) -> None:
     monkeypatch.setenv("TZ", zone)
     time.tzset()
     try:
@@ -126,14 +126,14 @@ def test_a_checkpoint_is_of_a_time_of_this_server(monkeypatch: pytest.MonkeyPatc
     assert found.checkpoint_time == written - hours * 3600
 
 
-@pytest.mark.parametrize("said", ["", "gestern", "Sat Mrz 21 09:13:50 2026", "Sat Nov 21 soon 2026"])
-def test_a_time_that_is_none_is_named(said: str) -> None:
-    broken = text("17", "controldata-crashed-standby.txt").replace("Sat Nov 21 09:13:50 2026", said)
+@pytest.mark.parametrize("printed", ["", "gestern", "Sat Mrz 21 09:13:50 2026", "Sat Nov 21 soon 2026"])
+def test_an_invalid_time_is_reported(printed: str) -> None:
+    broken = text("17", "controldata-crashed-standby.txt").replace("Sat Nov 21 09:13:50 2026", printed)
     with pytest.raises(ParseError, match="Time of latest checkpoint"):
         parse.control(broken)
 
 
-def test_a_history_line_without_lsn_is_named() -> None:
+def test_a_history_line_without_lsn_is_reported() -> None:
     with pytest.raises(ParseError, match="line 2"):
         parse.history(3, "1\t0/1752A28\tno recovery target\nbroken\n")
 
@@ -143,14 +143,14 @@ def test_a_manifest_without_wal_is_an_error() -> None:
         parse.backup('{ "PostgreSQL-Backup-Manifest-Version": 1 }')
 
 
-def test_a_tool_that_says_something_else_tells_no_end() -> None:
+def test_another_pg_waldump_error_yields_no_end() -> None:
     assert parse.wal_end(1, "pg_waldump: error: could not find any WAL file") is None
 
 
-@pytest.mark.parametrize("said", ["", "16", "16/", "/1", "x/1", "123456789/0"])
-def test_what_is_no_lsn_is_refused(said: str) -> None:
+@pytest.mark.parametrize("printed", ["", "16", "16/", "/1", "x/1", "123456789/0"])
+def test_an_invalid_lsn_is_refused(printed: str) -> None:
     with pytest.raises(ParseError):
-        Lsn.parse(said)
+        Lsn.parse(printed)
 
 
 @given(LSNS, LSNS)
@@ -160,35 +160,35 @@ def test_lsns_read_back_and_keep_their_order(one: Lsn, other: Lsn) -> None:
 
 
 @given(LSNS)
-def test_a_place_lies_in_its_wal_file(place: Lsn) -> None:
+def test_a_position_lies_in_its_wal_segment(position: Lsn) -> None:
     size = 16 * 1024 * 1024
-    start = place.segment_start(size)
-    assert start <= place < Lsn(start.value + size)
-    assert start.file_name(size) == place.file_name(size)
+    start = position.segment_start(size)
+    assert start <= position < Lsn(start.value + size)
+    assert start.file_name(size) == position.file_name(size)
 
 
 @given(st.lists(LSNS, min_size=1, max_size=6), st.text(alphabet="abc #\t", max_size=20))
-def test_histories_read_back(places: list[Lsn], reason: str) -> None:
-    forks = tuple(TimelineSwitch(number, place) for number, place in enumerate(sorted(places), start=1))
-    written = "".join(f"{fork.timeline}\t{fork.lsn}\t{reason}\n" for fork in forks)
-    current = len(forks) + 1
-    assert parse.history(current, written) == History(current, forks)
+def test_histories_read_back(positions: list[Lsn], reason: str) -> None:
+    switches = tuple(TimelineSwitch(number, position) for number, position in enumerate(sorted(positions), start=1))
+    written = "".join(f"{switch.timeline}\t{switch.lsn}\t{reason}\n" for switch in switches)
+    current = len(switches) + 1
+    assert parse.history(current, written) == History(current, switches)
 
 
 @given(LSNS, LSNS)
-def test_the_past_ends_at_the_fork(fork: Lsn, place: Lsn) -> None:
-    past = History(2, (TimelineSwitch(1, fork),))
-    assert past.contains(Position(1, place)) == (place <= fork)
-    assert past.contains(Position(1, place, is_end=False)) == (place < fork)
-    assert past.contains(Position(2, place))
-    assert not past.contains(Position(3, place))
+def test_an_ancestor_timeline_ends_at_its_switch_point(switch: Lsn, position: Lsn) -> None:
+    history = History(2, (TimelineSwitch(1, switch),))
+    assert history.contains(Position(1, position)) == (position <= switch)
+    assert history.contains(Position(1, position, is_end=False)) == (position < switch)
+    assert history.contains(Position(2, position))
+    assert not history.contains(Position(3, position))
 
 
 @pytest.mark.parametrize("version", ["15", "17"])
-def test_a_rewind_says_what_it_costs_and_where_its_wal_begins(version: str) -> None:
+def test_rewind_size_and_wal_start_are_parsed(version: str) -> None:
     assert parse.rewind_cost(text(version, "rewind-dry-run.txt")) > 2**20
     assert parse.label_start(text(version, "backup_label-rewound.txt")) == Lsn.parse("0/3000028")
     with pytest.raises(ParseError, match="how much it has to copy"):
         parse.rewind_cost(text(version, "rewind-wal-recycled.txt"))
-    with pytest.raises(ParseError, match="where its WAL begins"):
+    with pytest.raises(ParseError, match="no WAL start location"):
         parse.label_start("")

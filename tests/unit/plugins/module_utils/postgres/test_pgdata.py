@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A stopped data directory as it is read: processes, WAL, leftovers and obstacles."""
+"""Inspecting a stopped data directory: processes, WAL, leftovers and obstacles."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def control_of(situation: str) -> Control:
 
 
 class Tool:
-    """Stands for one of PostgreSQL's programs and remembers how it was called."""
+    """A fake PostgreSQL tool that records its calls."""
 
     def __init__(self, rc: int = 0, stdout: str = "", stderr: str = "") -> None:
         self.answer = Completed(rc, stdout, stderr)
@@ -50,11 +50,11 @@ def _data(tmp_path: Path) -> Path:
 
 @pytest.fixture(name="other")
 def _other(data: Path, tmp_path: Path) -> Iterator[int]:
-    """A process of PostgreSQL's name that works in the directory."""
+    """A process named like PostgreSQL that runs in the directory."""
     program = tmp_path / "postgres"
     program.symlink_to("/bin/sleep")
     with subprocess.Popen([str(program), "60"], cwd=data) as process:
-        # It gets its name a moment after it has begun.
+        # Its name changes shortly after the fork.
         while Path(f"/proc/{process.pid}/comm").read_text() != "postgres\n":
             time.sleep(0.01)
         yield process.pid
@@ -64,19 +64,19 @@ def _other(data: Path, tmp_path: Path) -> Iterator[int]:
 def test_a_stale_pid_file_is_no_running_server(data: Path) -> None:
     assert pgdata.postmaster_pid(data) is None
     (data / "postmaster.pid").write_text(f"{os.getpid()}\n{data}\n")
-    assert pgdata.postmaster_pid(data) is None, "the process works elsewhere"
+    assert pgdata.postmaster_pid(data) is None, "the process has another working directory"
     (data / "postmaster.pid").write_text("nonsense\n")
     assert pgdata.postmaster_pid(data) is None
 
 
-def test_a_process_that_works_in_the_directory_is_one(data: Path, other: int) -> None:
+def test_a_process_in_the_directory_is_the_postmaster(data: Path, other: int) -> None:
     (data / "postmaster.pid").write_text(f"{other}\n{data}\n")
     assert pgdata.postmaster_pid(data) == other
 
 
-@pytest.fixture(name="strangers")
-def _strangers(monkeypatch: pytest.MonkeyPatch) -> None:
-    """All processes are another user's: the directory that one works in is not to be seen."""
+@pytest.fixture(name="foreign_processes")
+def _foreign_processes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """All processes belong to another user, so their working directories are unreadable."""
 
     def refused(path: Path) -> Path:
         raise PermissionError
@@ -84,20 +84,20 @@ def _strangers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Path, "readlink", refused)
 
 
-@pytest.mark.usefixtures("strangers")
-def test_a_postgresql_that_may_not_be_looked_at_counts_as_running(data: Path, other: int) -> None:
+@pytest.mark.usefixtures("foreign_processes")
+def test_a_postgresql_that_cannot_be_inspected_counts_as_running(data: Path, other: int) -> None:
     (data / "postmaster.pid").write_text(f"{other}\n")
     assert pgdata.postmaster_pid(data) == other
 
 
-@pytest.mark.usefixtures("strangers")
-def test_a_number_that_somebody_else_s_program_has_since_the_boot_is_no_running_server(data: Path) -> None:
+@pytest.mark.usefixtures("foreign_processes")
+def test_a_pid_reused_by_another_program_is_not_a_running_server(data: Path) -> None:
     (data / "postmaster.pid").write_text("1\n")
     assert pgdata.postmaster_pid(data) is None
 
 
-@pytest.mark.usefixtures("strangers")
-def test_a_process_of_which_nothing_may_be_seen_counts_as_running(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.usefixtures("foreign_processes")
+def test_a_completely_hidden_process_counts_as_running(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (data / "postmaster.pid").write_text("1\n")
     read = Path.read_text
 
@@ -110,14 +110,14 @@ def test_a_process_of_which_nothing_may_be_seen_counts_as_running(data: Path, mo
     assert pgdata.postmaster_pid(data) == 1
 
 
-def test_a_server_whose_pid_file_is_gone_is_still_served(data: Path, other: int) -> None:
+def test_a_directory_is_in_use_even_without_a_pid_file(data: Path, other: int) -> None:
     assert other
     assert pgdata.postmaster_pid(data) is None
     assert pgdata.in_use(data)
     assert not pgdata.in_use(data.parent)
 
 
-def test_whoever_has_the_port_is_found_by_the_lock_of_its_socket(data: Path, other: int, tmp_path: Path) -> None:
+def test_the_user_of_a_port_is_found_by_its_socket_lock(data: Path, other: int, tmp_path: Path) -> None:
     sockets = [tmp_path / "absent", tmp_path]
     assert pgdata.holder(sockets, 5432) is None
     lock = tmp_path / ".s.PGSQL.5432.lock"
@@ -126,10 +126,10 @@ def test_whoever_has_the_port_is_found_by_the_lock_of_its_socket(data: Path, oth
     assert pgdata.holder(sockets, 5433) is None
     for left in (f"{os.getpid()}\n{data}\n", f"{other}\n", "nonsense\n", ""):
         lock.write_text(left)
-        assert pgdata.holder(sockets, 5432) is None, "a lock that a crash has left is nobody's"
+        assert pgdata.holder(sockets, 5432) is None, "a lock left by a crash does not count"
 
 
-def test_control_data_of_a_bare_or_absent_directory_are_none(data: Path, tmp_path: Path) -> None:
+def test_a_placeholder_or_missing_directory_has_no_control_data(data: Path, tmp_path: Path) -> None:
     (tmp_path / "pg_controldata").touch()
     tool = Tool(0, (FIXTURES / "15" / "controldata-primary.txt").read_text())
     found = pgdata.control(data, tmp_path, tool)
@@ -141,7 +141,7 @@ def test_control_data_of_a_bare_or_absent_directory_are_none(data: Path, tmp_pat
     assert len(tool.calls) == 1
 
 
-def test_a_clone_that_has_not_run_tells_what_it_reaches_to(data: Path) -> None:
+def test_a_clone_that_never_started_reports_its_wal_range(data: Path) -> None:
     tail = (FIXTURES / "15" / "backup_manifest-tail.txt").read_text()
     (data / "backup_manifest").write_text('{ "Files": [\n' + '{ "Path": "x" },\n' * 5000 + tail)
     assert pgdata.backup(data) is None, "it has run: the server removes the label"
@@ -156,12 +156,12 @@ def test_the_wal_that_was_received_is_read_to_its_end(data: Path) -> None:
     tool = Tool(1, "", (FIXTURES / "15" / "waldump-standby.txt").read_text())
     end = pgdata.wal_end(data, Path("/bin"), stopped, None, tool)
     assert end == Position(1, Lsn(0x4012E98), is_end=False)
-    # Up to the gap: beyond it pg_waldump waits five seconds for a file that will never come.
+    # Only up to the gap: beyond it pg_waldump would wait five seconds for the missing segment.
     assert tool.calls[0][-3:] == ["--timeline=1", f"--start={stopped.redo_lsn}", "--end=0/5000000"]
     assert pgdata.wal_end(data, Path("/bin"), stopped, None, Tool(0)) == Position(1, Lsn(0x5000000))
 
 
-def test_without_wal_files_nothing_is_claimed(data: Path) -> None:
+def test_without_wal_files_the_end_is_unknown(data: Path) -> None:
     tool = Tool()
     assert pgdata.wal_end(data, Path("/bin"), control_of("stopped-standby"), None, tool) is None
     assert tool.calls == []
@@ -173,7 +173,7 @@ def test_a_stopped_primary_is_known_by_its_checkpoint_alone(data: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("said", "version"),
+    ("printed", "version"),
     [
         ("pg_basebackup (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)\n", 15),
         ("pg_basebackup (PostgreSQL) 17.6\n", 17),
@@ -181,24 +181,24 @@ def test_a_stopped_primary_is_known_by_its_checkpoint_alone(data: Path) -> None:
         ("what?\n", None),
     ],
 )
-def test_the_programs_tell_their_version(said: str, version: int | None) -> None:
-    assert pgdata.major_version(Path("/bin"), Tool(0, said)) == version
+def test_the_version_of_the_binaries_is_parsed(printed: str, version: int | None) -> None:
+    assert pgdata.major_version(Path("/bin"), Tool(0, printed)) == version
 
 
-def test_what_could_not_be_replaced_is_named(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_obstacles_to_a_swap_are_reported(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert pgdata.obstacle(data) == ""
     assert "does not exist" in pgdata.obstacle(data / "no" / "where")
     monkeypatch.setattr(os, "access", lambda *_: False)
-    assert "may not write" in pgdata.obstacle(data)
+    assert "cannot write" in pgdata.obstacle(data)
     monkeypatch.setattr(Path, "is_mount", lambda _: True)
     assert "mount point" in pgdata.obstacle(data)
 
 
-def test_a_directory_with_something_else_is_not_touched(tmp_path: Path) -> None:
+def test_a_directory_with_foreign_files_is_refused(tmp_path: Path) -> None:
     data = tmp_path / "main"
     data.mkdir()
     (data / "PG_VERSION").write_text("15\n")
     assert not pgdata.target(data, tmp_path, Tool()).exists
-    (data / "somebody's").touch()
+    (data / "foreign").touch()
     with pytest.raises(PghaError, match="holds no PostgreSQL data"):
         pgdata.target(data, tmp_path, Tool())

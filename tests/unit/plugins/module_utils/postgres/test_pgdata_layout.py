@@ -61,7 +61,7 @@ def test_a_place_without_room_for_a_copy_is_refused() -> None:
 
     refused("/nowhere/main", set())
     for kept in (set(), {"n2"}):
-        with pytest.raises(PghaError, match="others have files in /: ") as shared:
+        with pytest.raises(PghaError, match="other users have files in /: ") as shared:
             refused("/pgdata", kept)
         assert "/pgdata/main" in str(shared.value.as_result())
     with pytest.raises(PghaError, match="/proc on n2 is a mount point"):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has to be known before a rewind, in which order it is done, and what an interrupted or failed one leaves."""
+"""The checks before a rewind, the order of its steps, and what an interrupted or failed rewind leaves behind."""
 
 from __future__ import annotations
 
@@ -31,24 +31,24 @@ COST = (FIXTURES / "rewind-dry-run.txt").read_text()
 CRASHED = (FIXTURES / "controldata-crashed-primary.txt").read_text()
 CONTROL = parse.control(CRASHED)
 SEGMENT = 16 * 2**20
-FORK = Lsn(0x3000000 + 5000)
-PAST = History(2, (TimelineSwitch(1, FORK),))
-WITH_FORK = "000000020000000000000003"
-PARTED = replace(CONTROL, timeline=1)
-PRIMARY = Source(True, CONTROL.system_identifier, PAST, Lsn(0x9000000), 15)
-# The copy: what pg_rewind prints, and what it does to the directory that stands in for the real one.
+DIVERGENCE = Lsn(0x3000000 + 5000)
+HISTORY = History(2, (TimelineSwitch(1, DIVERGENCE),))
+DIVERGENCE_SEGMENT = "000000020000000000000003"
+DIVERGED = replace(CONTROL, timeline=1)
+PRIMARY = Source(True, CONTROL.system_identifier, HISTORY, Lsn(0x9000000), 15)
+# A fake pg_rewind: its output and its effect on the data directory.
 REWIND = """#!/bin/sh
 for word in "$@"; do case "$word" in --target-pgdata=*) data="${{word#--target-pgdata=}}";; esac; done
 cp "{label}" "$data/backup_label"
 touch "$data/pg_wal/{copied}"
-cat "{said}" >&2
+cat "{output}" >&2
 exit {status}
 """
 
 
 @dataclass
 class Tools:
-    """Stands for PostgreSQL's programs; writes down what was called."""
+    """Fake PostgreSQL tools that record their calls."""
 
     dry_run: Completed = field(default_factory=lambda: Completed(0, "", COST))
     recovery: Completed = field(default_factory=lambda: Completed(0, "", ""))
@@ -76,9 +76,9 @@ def _tools() -> Tools:
     return Tools()
 
 
-@pytest.fixture(name="asked")
-def _asked(monkeypatch: pytest.MonkeyPatch, wal: bytes) -> dict[str, Any]:
-    """The primary: the digests of its files, and what it was asked."""
+@pytest.fixture(name="primary")
+def _primary(monkeypatch: pytest.MonkeyPatch, wal: bytes) -> dict[str, Any]:
+    """A fake primary: the digests of its files, and the requests it received."""
     state: dict[str, Any] = {"digest": [hashlib.sha256(wal[:5000]).hexdigest()], "gone": "", "checkpoints": 0}
 
     def checkpoint(login: dict[str, Any]) -> None:
@@ -116,61 +116,61 @@ def _rewinder(tmp_path: Path, tools: Tools, wal: bytes) -> Rewinder:
     return Rewinder(data, binaries, login, "/etc/postgresql/15/main/postgresql.conf", 60, 1, tools)
 
 
-def script(binaries: Path, status: int, said: str = "rewind-dry-run.txt", copied: str = WITH_FORK) -> None:
+def script(binaries: Path, status: int, output: str = "rewind-dry-run.txt", copied: str = DIVERGENCE_SEGMENT) -> None:
     path, label = binaries / "pg_rewind", FIXTURES / "backup_label-rewound.txt"
-    path.write_text(REWIND.format(label=label, status=status, said=FIXTURES / said, copied=copied))
+    path.write_text(REWIND.format(label=label, status=status, output=FIXTURES / output, copied=copied))
     path.chmod(0o755)
 
 
-def rewind(rewinder: Rewinder, control: Control = PARTED, stamp: str = "20260101T000000Z") -> dict[str, Any]:
+def rewind(rewinder: Rewinder, control: Control = DIVERGED, stamp: str = "20260101T000000Z") -> dict[str, Any]:
     with pgdata.beside(rewinder.data, "progress").open("a+", encoding="utf-8") as progress:
-        return rewinder.rewind(control, PAST, stamp, progress)
+        return rewinder.rewind(control, HISTORY, stamp, progress)
 
 
-def test_the_wal_before_the_fork_is_compared_byte_by_byte(rewinder: Rewinder, asked: dict[str, Any]) -> None:
-    assert rewinder.against(PARTED, PRIMARY, {}) == ""
-    assert asked["length"] == 5000
-    assert asked["names"] == [
+def test_the_wal_before_the_divergence_point_is_compared(rewinder: Rewinder, primary: dict[str, Any]) -> None:
+    assert rewinder.blocker(DIVERGED, PRIMARY, {}) == ""
+    assert primary["length"] == 5000
+    assert primary["names"] == [
         "000000010000000000000003", "000000010000000000000003.partial", "000000020000000000000003",
     ]  # fmt: skip
-    assert asked["from"] == Position(2, FORK)
+    assert primary["from"] == Position(2, DIVERGENCE)
 
 
 @pytest.mark.parametrize(
     ("situation", "digests"),
-    [("the primary has none of the files", []), ("they are others", ["0" * 64]), ("one is", ["own", "0" * 64])],
+    [("the primary has none of the files", []), ("all differ", ["0" * 64]), ("one differs", ["own", "0" * 64])],
 )
-def test_wal_that_is_not_provably_the_same_forbids_it(
-    rewinder: Rewinder, asked: dict[str, Any], wal: bytes, situation: str, digests: list[str]
+def test_wal_that_is_not_provably_identical_blocks_the_rewind(
+    rewinder: Rewinder, primary: dict[str, Any], wal: bytes, situation: str, digests: list[str]
 ) -> None:
     own = hashlib.sha256(wal[:5000]).hexdigest()
-    asked["digest"] = [own if digest == "own" else digest for digest in digests]
-    assert "not provably the primary's" in rewinder.against(PARTED, PRIMARY, {}), situation
+    primary["digest"] = [own if digest == "own" else digest for digest in digests]
+    assert "not provably the primary's" in rewinder.blocker(DIVERGED, PRIMARY, {}), situation
 
 
-def test_own_wal_that_is_gone_proves_nothing(rewinder: Rewinder, asked: dict[str, Any]) -> None:
+def test_missing_local_wal_blocks_the_rewind(rewinder: Rewinder, primary: dict[str, Any]) -> None:
     (rewinder.data / "pg_wal" / "000000010000000000000003").unlink()
-    assert "not provably" in rewinder.against(PARTED, PRIMARY, {})
-    assert "names" not in asked
+    assert "not provably" in rewinder.blocker(DIVERGED, PRIMARY, {})
+    assert "names" not in primary
 
 
-def test_a_fork_at_the_beginning_of_a_file_is_proven_by_the_one_before(
-    rewinder: Rewinder, asked: dict[str, Any]
+def test_a_divergence_at_a_segment_boundary_compares_the_previous_segment(
+    rewinder: Rewinder, primary: dict[str, Any]
 ) -> None:
     edge = replace(PRIMARY, history=History(2, (TimelineSwitch(1, Lsn(0x4000000)),)))
     own = rewinder.data / "pg_wal" / "000000010000000000000003"
-    asked["digest"] = [hashlib.sha256(own.read_bytes()).hexdigest()]
-    assert rewinder.against(PARTED, edge, {}) == ""
-    assert asked["length"] == SEGMENT
-    assert asked["names"][0] == "000000010000000000000003"
+    primary["digest"] = [hashlib.sha256(own.read_bytes()).hexdigest()]
+    assert rewinder.blocker(DIVERGED, edge, {}) == ""
+    assert primary["length"] == SEGMENT
+    assert primary["names"][0] == "000000010000000000000003"
 
 
-def test_wal_that_the_primary_has_no_more_forbids_it(rewinder: Rewinder, asked: dict[str, Any]) -> None:
-    asked["gone"] = "requested WAL segment has already been removed"
-    assert "already been removed" in rewinder.against(PARTED, PRIMARY, {})
+def test_wal_that_the_primary_has_removed_blocks_the_rewind(rewinder: Rewinder, primary: dict[str, Any]) -> None:
+    primary["gone"] = "requested WAL segment has already been removed"
+    assert "already been removed" in rewinder.blocker(DIVERGED, PRIMARY, {})
 
 
-def test_the_cost_is_what_pg_rewind_says_and_changes_nothing(rewinder: Rewinder, tools: Tools) -> None:
+def test_the_cost_comes_from_a_dry_run(rewinder: Rewinder, tools: Tools) -> None:
     assert rewinder.cost() == 53 * 2**20
     assert "--dry-run" in tools.called[0]
     assert "s3cret" not in tools.called[0]
@@ -182,7 +182,7 @@ def test_before_the_primarys_first_checkpoint_the_cost_is_not_known(rewinder: Re
     assert rewinder.cost() is None
 
 
-def test_what_pg_rewind_complains_of_is_told(rewinder: Rewinder, tools: Tools) -> None:
+def test_an_error_of_pg_rewind_is_reported(rewinder: Rewinder, tools: Tools) -> None:
     tools.dry_run = Completed(1, "", (FIXTURES / "rewind-wal-recycled.txt").read_text())
     with pytest.raises(PghaError, match="pg_rewind failed") as failure:
         rewinder.cost()
@@ -190,7 +190,7 @@ def test_what_pg_rewind_complains_of_is_told(rewinder: Rewinder, tools: Tools) -
 
 
 def test_a_crashed_server_replays_its_wal_first_and_keeps_it(
-    rewinder: Rewinder, tools: Tools, asked: dict[str, Any]
+    rewinder: Rewinder, tools: Tools, primary: dict[str, Any]
 ) -> None:
     # As the resource agent leaves it when it refuses to start an old primary: "standby mode is not supported".
     (rewinder.data / "standby.signal").touch()
@@ -200,32 +200,32 @@ def test_a_crashed_server_replays_its_wal_first_and_keeps_it(
     assert "--single" in recovery
     assert "wal_keep_size=2147483647" in recovery
     assert "config_file=/etc/postgresql/15/main/postgresql.conf" in recovery
-    assert not [call for call in tools.called if "--dry-run" in call], "it fetches all that a rewind does"
-    assert asked["checkpoints"] == 1, "before its first checkpoint the primary's control data name the old timeline"
+    assert not [call for call in tools.called if "--dry-run" in call], "a dry run would double the time"
+    assert primary["checkpoints"] == 1, "until a checkpoint the primary's control data have the old timeline"
     assert done["copied_bytes"] == 53 * 2**20
 
 
-def test_the_wal_of_what_is_undone_is_kept(rewinder: Rewinder, asked: dict[str, Any]) -> None:
+def test_the_diverged_wal_is_kept(rewinder: Rewinder, primary: dict[str, Any]) -> None:
     older = pgdata.beside(rewinder.data, "diverged-20250101T000000Z")
     older.mkdir()
     kept = Path(rewind(rewinder)["diverged_wal"])
-    assert asked["checkpoints"] == 1
+    assert primary["checkpoints"] == 1
     assert sorted(one.name for one in kept.iterdir()) == ["000000010000000000000003", "000000010000000000000004"]
     assert not older.exists()
 
 
-def test_afterwards_it_is_a_standby_and_no_mark_is_left(rewinder: Rewinder, asked: dict[str, Any]) -> None:
+def test_a_rewind_leaves_a_standby_and_no_journal(rewinder: Rewinder, primary: dict[str, Any]) -> None:
     (rewinder.data / "backup_manifest").touch()
     rewind(rewinder)
-    assert asked["checkpoints"] == 1
+    assert primary["checkpoints"] == 1
     assert (rewinder.data / "standby.signal").exists()
     assert not (rewinder.data / "backup_manifest").exists()
     assert not pgdata.half_rewound(rewinder.data)
 
 
 @pytest.mark.parametrize("failing", ["recovery", "the primary", "the copy"])
-def test_what_fails_before_pg_rewind_leaves_data_that_can_still_be_rewound(
-    rewinder: Rewinder, tools: Tools, asked: dict[str, Any], monkeypatch: pytest.MonkeyPatch, failing: str
+def test_a_failure_before_pg_rewind_leaves_data_that_can_be_rewound(
+    rewinder: Rewinder, tools: Tools, primary: dict[str, Any], monkeypatch: pytest.MonkeyPatch, failing: str
 ) -> None:
     def fail(*_: object) -> None:
         raise OSError(28, "No space left on device")
@@ -243,26 +243,26 @@ def test_what_fails_before_pg_rewind_leaves_data_that_can_still_be_rewound(
             patch.setattr("shutil.copyfile", fail)
         rewind(rewinder)
     assert not pgdata.half_rewound(rewinder.data)
-    assert list(rewinder.data.parent.glob("*.pgha-diverged-*")) == [older], "the disk may be full of the new one"
-    assert signal.exists(), "without it, who starts it by hand gets a second primary"
+    assert list(rewinder.data.parent.glob("*.pgha-diverged-*")) == [older], "the partial copy may fill the disk"
+    assert signal.exists(), "without it a manual start would create a second primary"
     tools.recovery = Completed(0, "", "")
     assert rewind(rewinder)["copied_bytes"]
-    assert asked["checkpoints"]
+    assert primary["checkpoints"]
 
 
-@pytest.mark.parametrize("failing", ["no fork", "rewind", "WAL missing"])
-def test_a_rewind_that_fails_leaves_its_mark(rewinder: Rewinder, asked: dict[str, Any], failing: str) -> None:
-    if failing == "no fork":
+@pytest.mark.parametrize("failing", ["no divergence", "rewind", "WAL missing"])
+def test_a_failed_rewind_leaves_its_journal(rewinder: Rewinder, primary: dict[str, Any], failing: str) -> None:
+    if failing == "no divergence":
         script(rewinder.binaries, 0, "rewind-not-required.txt")
     elif failing == "rewind":
         script(rewinder.binaries, 1)
     else:
-        # The primary has removed the file with the fork meanwhile. The server's own of that place is no substitute.
+        # The primary has since removed the segment with the divergence point. The local segment is no substitute.
         script(rewinder.binaries, 0, copied="000000020000000000000004")
     with pytest.raises(PghaError):
         rewind(rewinder)
-    assert asked["checkpoints"] == 1
+    assert primary["checkpoints"] == 1
     assert pgdata.half_rewound(rewinder.data)
     rewinder.data.rename(rewinder.data.with_name("old"))
     rewinder.data.mkdir()
-    assert not pgdata.half_rewound(rewinder.data), "it is about that directory and not about its name"
+    assert not pgdata.half_rewound(rewinder.data), "the journal refers to the inode, not the name"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's own sessions work under any setting of the server, the database or the role; none opens elsewhere."""
+"""The cluster's own sessions work under any server, database or role setting, and all use the pinned options."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
-UNWELCOME = {
+HOSTILE = {
     "statement_timeout": "200ms",
     "lock_timeout": "1ms",
     "idle_in_transaction_session_timeout": "200ms",
@@ -48,7 +48,7 @@ UNWELCOME = {
     "default_tablespace": "pg_default",
     "session_preload_libraries": "absent",
 }
-UNWELCOME_SINCE_17 = {"transaction_timeout": "200ms"}
+HOSTILE_SINCE_17 = {"transaction_timeout": "200ms"}
 SLOW = "SELECT current_user, pg_is_in_recovery() FROM pg_sleep(0.4)"
 
 
@@ -56,7 +56,7 @@ SLOW = "SELECT current_user, pg_is_in_recovery() FROM pg_sleep(0.4)"
 def _standby() -> Iterator[LocalPostgres]:
     """A standby on which the superuser has all of the settings above."""
     with local_postgres() as primary:
-        settings = UNWELCOME | (UNWELCOME_SINCE_17 if primary.version >= 17 else {})
+        settings = HOSTILE | (HOSTILE_SINCE_17 if primary.version >= 17 else {})
         primary.sql("CREATE ROLE app", *(f"ALTER ROLE postgres SET {name} = '{to}'" for name, to in settings.items()))
         yield primary.standby()
 
@@ -68,7 +68,7 @@ def test_python_sessions_have_the_pinned_settings(standby: LocalPostgres) -> Non
             assert opened.ask("SELECT replace(current_setting(%s), ', ', ',')", (name,)) == [(value,)], name
 
 
-def test_psql_with_the_filter_s_options_answers_and_without_them_does_not(standby: LocalPostgres) -> None:
+def test_psql_works_only_with_the_session_options(standby: LocalPostgres) -> None:
     assert standby.must("psql", "-XAtc", SLOW, PGOPTIONS=session_options(standby.version)) == "postgres|t"
     with pytest.raises(AssertionError, match="absent"):
         standby.must("psql", "-XAtc", SLOW)
@@ -103,11 +103,11 @@ def test_a_clone_survives_a_stall_that_is_longer_than_wal_sender_timeout() -> No
         wait_until(lambda: "pg_receivewal" not in primary.sql(streams), 30, "the plain one has timed out")
         primary.sql("SELECT pg_sleep(1)")
         send(signal.SIGCONT)
-        said = ours.communicate(timeout=60)[1]
-        assert ours.returncode == 0, said
+        errors = ours.communicate(timeout=60)[1]
+        assert ours.returncode == 0, errors
 
 
-# No session is opened elsewhere
+# Every session uses the pinned options
 
 CLIENTS = r"psql|pg_basebackup|pg_receivewal|pg_rewind"
 PYTHON = {
@@ -118,7 +118,7 @@ PYTHON = {
         "common/deploy_record.py",
     ),
 }
-"""What opens a session, and the files that may."""
+"""Patterns that open a session, and the files that may contain them."""
 
 
 def product(*patterns: str) -> list[Path]:
@@ -141,7 +141,7 @@ def tasks_of(tasks: Any) -> Iterator[dict[str, Any]]:
         yield from (inner for listed in nested for inner in tasks_of(listed)) if nested else [task]
 
 
-def test_every_task_that_connects_has_the_filter_s_options() -> None:
+def test_every_task_that_connects_has_the_session_options() -> None:
     connecting = [
         task
         for path in product("roles/*/tasks/*.yml", "roles/*/handlers/*.yml", "playbooks/**/*.yml")
@@ -154,14 +154,14 @@ def test_every_task_that_connects_has_the_filter_s_options() -> None:
         assert "pgha.cluster.session_options" in task.get("environment", {}).get("PGOPTIONS", ""), task["name"]
 
 
-def test_every_script_that_calls_a_client_has_the_filter_s_options() -> None:
+def test_every_script_that_calls_a_client_has_the_session_options() -> None:
     call = re.compile(rf'(?<![-\w]psql=")(bin_directory }}}}/|/bin/|^\s*|-- |\$\()({CLIENTS})"? |"\$psql" ')
     calls = 0
     for path in product("roles/*/templates/*", "roles/*/files/*", "roles/*/vars/*"):
         text = path.read_text("utf-8").replace("\\\n", " ")
         exported = re.search(r"^export PGOPTIONS='{{ __postgresql_\w*session }}'$", text, re.MULTILINE)
         for line in text.splitlines():
-            # The resource agent is only told the path of psql; files/pgsql or a wrapper takes its place.
+            # The resource agent is only given the path of psql, which is files/pgsql or a wrapper.
             if call.search(line) and not line.lstrip().startswith(("#", "primitive ")):
                 calls += 1
                 assert exported or "PGOPTIONS=" in line, f"{path}: {line}"

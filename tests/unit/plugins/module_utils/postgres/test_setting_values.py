@@ -38,5 +38,5 @@ def test_an_integer(server: LocalPostgres, value: str) -> None:
 
 
 @pytest.mark.parametrize("value", ["", "soon", "5 apples", "1e999"])
-def test_what_is_no_number(value: str) -> None:
+def test_an_invalid_number_is_none(value: str) -> None:
     assert integer(value, "s") is None

@@ -1,7 +1,8 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds a fast shutdown up, against a real PostgreSQL: it ends soon and cleanly, and the standby has all of it."""
+"""Clients that delay a fast shutdown of a real PostgreSQL: it ends promptly and cleanly, and the standby has all
+WAL."""
 
 from __future__ import annotations
 
@@ -27,7 +28,7 @@ from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalP
 SETTINGS = ("wal_level = logical", "wal_sender_timeout = 0", "max_prepared_transactions = 2", "archive_mode = on")
 BULK = "CREATE TABLE bulk AS SELECT repeat('x', 500) FROM generate_series(1, 20000)"
 SOON = 10.0
-"""On a busy machine. Without the helper each of these clients holds the shutdown up for a minute, or for ever."""
+"""Allows for a busy machine. Without the helper each of these clients delays the shutdown by a minute or forever."""
 Client = Callable[[LocalPostgres, contextlib.ExitStack], None]
 
 
@@ -36,7 +37,7 @@ def wait_for(server: LocalPostgres, condition: str) -> None:
 
 
 def logical_client_that_never_confirms(server: LocalPostgres, undo: contextlib.ExitStack) -> None:
-    # The gateway has set one for the whole process.
+    # The gateway has set a wait callback for the entire process.
     psycopg2.extensions.set_wait_callback(None)
     factory = psycopg2.extras.LogicalReplicationConnection
     opened = psycopg2.connect(**server.login, dbname="postgres", connection_factory=factory)
@@ -86,7 +87,7 @@ def _pair() -> Iterator[tuple[LocalPostgres, LocalPostgres]]:
 
 
 def helper(server: LocalPostgres, *more: str) -> list[str]:
-    """Return the call of the program as the servers have it."""
+    """Return the command that runs the helper as a stand-alone script, as on the nodes."""
     program = str(shutil.copy(shutdown.__file__, server.directory))
     with contextlib.closing(Session(**server.login)) as session:
         spared, first = senders(session, "n2")
@@ -116,7 +117,7 @@ def must_be_complete(primary: LocalPostgres, standby: LocalPostgres) -> None:
         hanging_archive_command,
     ],
 )
-def test_no_client_holds_the_shutdown_up(pair: tuple[LocalPostgres, LocalPostgres], client: Client) -> None:
+def test_no_client_delays_the_shutdown(pair: tuple[LocalPostgres, LocalPostgres], client: Client) -> None:
     primary, standby = pair
     with contextlib.ExitStack() as undo:
         client(primary, undo)
@@ -127,7 +128,7 @@ def test_no_client_holds_the_shutdown_up(pair: tuple[LocalPostgres, LocalPostgre
     must_be_complete(primary, standby)
 
 
-def test_nor_one_that_connects_meanwhile_and_says_nothing(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
+def test_a_new_connection_without_a_startup_packet_does_not_delay_it(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
     primary, standby = pair
     with contextlib.ExitStack() as undo, socket.socket(socket.AF_UNIX) as silent:
         logical_client_that_never_confirms(primary, undo)
@@ -140,14 +141,14 @@ def test_nor_one_that_connects_meanwhile_and_says_nothing(pair: tuple[LocalPostg
     must_be_complete(primary, standby)
 
 
-def test_a_switchover_under_pacemaker_ends_them_itself(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
+def test_a_pacemaker_switchover_terminates_such_clients_itself(pair: tuple[LocalPostgres, LocalPostgres]) -> None:
     primary, standby = pair
     with contextlib.ExitStack() as undo:
         logical_client_that_never_confirms(primary, undo)
         local, peer = (undo.enter_context(contextlib.closing(Session(**one.login))) for one in pair)
-        giver = OldPrimary(local, peer, "n2", "async", primary.data)
-        giver.stop()
-        wait_until(giver.has_stopped, SOON, "PostgreSQL has stopped")
+        old_primary = OldPrimary(local, peer, "n2", "async", primary.data)
+        old_primary.stop()
+        wait_until(old_primary.has_stopped, SOON, "PostgreSQL has stopped")
     must_be_complete(primary, standby)
 
 
@@ -177,11 +178,11 @@ def test_a_slow_archive_gets_its_last_files_after_the_shutdown() -> None:
         primary.must("/bin/mkdir", "archive")
         last = primary.sql("CREATE TABLE one ()", "SELECT pg_walfile_name(pg_current_wal_lsn())")
         archived = Path(primary.directory, "archive", last)
-        attending = primary.spawn(*helper(primary, "--archiver-seconds=1", "--archive-rest", "--begins-within=30"))
-        wait_until(lambda: " S " in Path(f"/proc/{attending.pid}/stat").read_text(), 10, "it waits for the shutdown")
+        supervisor = primary.spawn(*helper(primary, "--archiver-seconds=1", "--archive-rest", "--begins-within=30"))
+        wait_until(lambda: " S " in Path(f"/proc/{supervisor.pid}/stat").read_text(), 10, "it waits for the shutdown")
         began = time.monotonic()
         primary.stop()
         assert not archived.exists(), f"the shutdown waited for the archive, {time.monotonic() - began:.1f} s"
-        assert attending.communicate(timeout=60) == ("", "")
+        assert supervisor.communicate(timeout=60) == ("", "")
         assert archived.read_bytes() == (primary.data / "pg_wal" / last).read_bytes()
         assert not list(primary.data.glob("pg_wal/archive_status/*.ready"))

@@ -1,30 +1,35 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Look, decide, act, look again: what one run does in which order, and what a second one does not."""
+"""The order of the steps in one run of pg_basebackup or pg_standby, and that a second run changes nothing."""
 
 from __future__ import annotations
 
+import hashlib
 import json
+import os
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, pgdata_swap, standby
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata, pgdata_swap, standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.standby import check_options
 from ansible_collections.pgha.cluster.tests.support.fake_primary import (
+    FIXTURES,
+    PRINTED,
     Primary,
     arguments,
-    asked_instead,
     old_data,
+    patch_gateway,
     work,
 )
 
 
 @pytest.fixture(name="primary")
 def _primary(monkeypatch: pytest.MonkeyPatch) -> Primary:
-    return asked_instead(monkeypatch)
+    return patch_gateway(monkeypatch)
 
 
 @pytest.fixture(name="given")
@@ -32,49 +37,49 @@ def _given(tmp_path: Path) -> dict[str, Any]:
     return arguments(tmp_path)
 
 
-def test_check_mode_says_what_would_happen_and_touches_nothing(
+def test_check_mode_reports_the_plan_and_changes_nothing(
     primary: Primary, given: dict[str, Any], tmp_path: Path
 ) -> None:
     old_data(given)
     result = work(given, check_mode=True, catalog_user="pgha_rewind")
     assert primary.logins == [("pgha_replication", "pgha_rewind")]
     assert (result["changed"], result["decision"], result["size_bytes"]) == (True, "clone", 4711)
-    assert "did not stop in order" in result["diff"]["before"]
+    assert "did not shut down cleanly" in result["diff"]["before"]
     assert sorted(one.name for one in tmp_path.iterdir()) == ["bin", "main"]
-    assert primary.asked == []
+    assert primary.requests == []
 
 
-def test_a_run_clones_and_a_second_changes_nothing_and_says_why(primary: Primary, given: dict[str, Any]) -> None:
+def test_a_run_clones_and_a_second_changes_nothing(primary: Primary, given: dict[str, Any]) -> None:
     data = old_data(given)
     first = work(given)
     assert (first["changed"], first["decision"]) == (True, "clone")
     assert (data / "global" / "pg_control").read_text() == "new\n"
     assert (Path(first["moved_aside"]) / "global" / "pg_control").read_text() == "old\n"
-    assert primary.asked == ["slot pgha_n2"]
+    assert primary.requests == ["slot pgha_n2"]
     assert first["progress_file"] in first["log"][0]
     second = work(given)
     assert (second["changed"], second["decision"]) == (False, "keep")
-    assert "is in the primary's past" in second["reason"]
+    assert "is in the primary's history" in second["reason"]
     assert second["diff"] == {"before": "", "after": ""}
 
 
-def test_what_check_mode_announces_is_what_a_run_reports(primary: Primary, given: dict[str, Any]) -> None:
+def test_check_mode_and_a_real_run_report_the_same(primary: Primary, given: dict[str, Any]) -> None:
     old_data(given)
     announced, done = work(given, check_mode=True), work(given)
     assert primary.slot_ready
     assert {key: done[key] for key in announced if key != "log"} == {k: v for k, v in announced.items() if k != "log"}
 
 
-def test_a_slot_that_went_missing_is_made_without_a_clone(primary: Primary, given: dict[str, Any]) -> None:
+def test_a_missing_slot_is_created_without_a_clone(primary: Primary, given: dict[str, Any]) -> None:
     work(given)
     primary.slot_ready = False
     result = work(given)
     assert (result["changed"], result["decision"]) == (True, "prepare")
-    assert primary.asked == ["slot pgha_n2", "slot pgha_n2"]
+    assert primary.requests == ["slot pgha_n2", "slot pgha_n2"]
     assert work(given)["changed"] is False
 
 
-def test_data_without_their_signal_get_it(primary: Primary, given: dict[str, Any]) -> None:
+def test_a_missing_standby_signal_is_created(primary: Primary, given: dict[str, Any]) -> None:
     work(given)
     assert primary.slot_ready
     signal = Path(given["data_directory"]) / "standby.signal"
@@ -83,17 +88,15 @@ def test_data_without_their_signal_get_it(primary: Primary, given: dict[str, Any
     assert signal.exists()
 
 
-def test_what_a_base_backup_made_by_hand_says_of_its_primary_is_taken_out(
-    primary: Primary, given: dict[str, Any]
-) -> None:
+def test_the_connection_settings_of_a_manual_base_backup_are_removed(primary: Primary, given: dict[str, Any]) -> None:
     work(given)
     assert primary.slot_ready
     written = Path(given["data_directory"]) / "postgresql.auto.conf"
     written.write_text("work_mem = '4MB'\nprimary_conninfo = 'host=10.0.1.11'\n")
-    assert work(given)["changed"] is False, "where nothing else says it, that is its place"
+    assert work(given)["changed"] is False, "without connection_elsewhere the setting belongs in this file"
     result = work(given, connection_elsewhere=True)
     assert (result["decision"], written.read_text()) == ("prepare", "work_mem = '4MB'\n")
-    assert "has a primary_conninfo of its own" in result["reason"]
+    assert "postgresql.auto.conf sets primary_conninfo" in result["reason"]
     assert work(given, connection_elsewhere=True)["changed"] is False
 
 
@@ -110,7 +113,7 @@ def test_a_running_server_gets_its_slot_and_keeps_its_file(
     assert written.read_text() == "primary_conninfo = 'host=10.0.1.11'\n", "the server itself writes it"
 
 
-def test_what_a_copy_brings_along_is_taken_out(primary: Primary, given: dict[str, Any]) -> None:
+def test_recovery_settings_copied_from_the_primary_are_removed(primary: Primary, given: dict[str, Any]) -> None:
     tool = Path(given["bin_directory"]) / "pg_basebackup"
     brings = 'echo "recovery_target_lsn = \'0/5\'" > "$place/postgresql.auto.conf"\n'
     tool.write_text(tool.read_text() + brings)
@@ -124,7 +127,7 @@ def test_an_interrupted_run_is_completed_without_a_second_copy(primary: Primary,
     data = old_data(given)
     first = work(given)
     assert primary.slot_ready
-    # As it stands right after the exchange.
+    # The state right after the swap.
     Path(first["moved_aside"]).rename(pgdata.beside(data, "checked"))
     journal = pgdata.beside(data, "clone.json")
     journal.write_text(json.dumps({**pgdata.record(data), "in_place": False}))
@@ -134,17 +137,17 @@ def test_an_interrupted_run_is_completed_without_a_second_copy(primary: Primary,
     assert work(given)["changed"] is False
 
 
-def test_half_a_copy_goes_with_the_next_run_whatever_that_one_does(primary: Primary, given: dict[str, Any]) -> None:
+def test_any_run_removes_a_partial_clone(primary: Primary, given: dict[str, Any]) -> None:
     data = old_data(given)
     work(given)
-    half = pgdata.beside(data, "clone")
-    half.mkdir()
+    partial = pgdata.beside(data, "clone")
+    partial.mkdir()
     announced = work(given, check_mode=True)
-    assert half.exists()
+    assert partial.exists()
     result = work(given)
-    assert not half.exists()
+    assert not partial.exists()
     assert {(one["changed"], one["decision"]) for one in (announced, result)} == {(True, "keep")}
-    assert result["diff"]["after"].endswith("without the half copy beside it\n")
+    assert result["diff"]["after"].endswith("the partial clone next to it is removed\n")
     assert work(given)["changed"] is False
 
 
@@ -154,16 +157,16 @@ def test_data_for_which_the_primary_has_no_wal_are_replaced(primary: Primary, gi
     assert work(given, check_mode=True)["decision"] == "clone"
 
 
-def test_a_clone_that_cannot_follow_is_no_success(primary: Primary, given: dict[str, Any]) -> None:
+def test_a_clone_that_cannot_stream_is_an_error(primary: Primary, given: dict[str, Any]) -> None:
     primary.history = History(2, (TimelineSwitch(1, Lsn(1)),))
-    with pytest.raises(PghaError, match="still could not follow"):
+    with pytest.raises(PghaError, match="still cannot stream"):
         work(given)
 
 
-def test_forcing_it_does_so_once(primary: Primary, given: dict[str, Any]) -> None:
+def test_force_clones_once(primary: Primary, given: dict[str, Any]) -> None:
     work(given)
     result = work(given, force=True)
-    assert (result["changed"], result["reason"]) == (True, "a new clone was asked for")
+    assert (result["changed"], result["reason"]) == (True, "a new clone was requested")
     assert primary.slot_ready
 
 
@@ -179,32 +182,32 @@ def test_a_linked_data_directory_is_replaced_and_not_its_link(
     assert (tmp_path / "disk" / "main" / "standby.signal").exists()
 
 
-def test_a_file_operation_that_is_refused_says_what_to_do(
+def test_a_failed_file_operation_is_reported(
     primary: Primary, given: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def full(*given: object) -> None:
         raise OSError(28, "No space left on device")
 
     monkeypatch.setattr(standby, "put_in_place", full)
-    with pytest.raises(PghaError, match="refused a file operation") as failure:
+    with pytest.raises(PghaError, match="A file operation failed") as failure:
         work(given)
     assert "No space left" in str(failure.value.said)
     assert primary.slot_ready
 
 
-@pytest.mark.parametrize("there", [True, False])
-def test_the_slot_of_a_copy_that_fails_goes_and_one_that_was_there_stays(
-    primary: Primary, given: dict[str, Any], there: bool
+@pytest.mark.parametrize("existed", [True, False])
+def test_a_failed_clone_drops_only_the_slot_that_it_created(
+    primary: Primary, given: dict[str, Any], existed: bool
 ) -> None:
-    """It would keep the primary's WAL for nobody, until the disk there is full."""
-    primary.slot_ready = there
+    """The unused slot would retain WAL until the primary's disk is full."""
+    primary.slot_ready = existed
     (Path(given["bin_directory"]) / "pg_basebackup").write_text("#!/bin/sh\nexit 1\n")
     with pytest.raises(PghaError):
         work(given)
-    assert primary.asked == ["slot pgha_n2"] + ["no slot pgha_n2"] * (not there)
+    assert primary.requests == ["slot pgha_n2"] + ["no slot pgha_n2"] * (not existed)
 
 
-def test_a_mapping_counts_with_a_slash_at_its_end_and_is_refused_for_no_tablespace(
+def test_a_mapping_may_end_in_a_slash_and_must_match_a_tablespace(
     primary: Primary, given: dict[str, Any], tmp_path: Path
 ) -> None:
     primary.tablespaces = ("/srv/ts",)
@@ -218,16 +221,184 @@ def test_a_mapping_counts_with_a_slash_at_its_end_and_is_refused_for_no_tablespa
     assert f"--tablespace-mapping=/srv/ts={here}/" in Path(f"{tool}.called").read_text()
 
 
-def test_a_server_that_was_started_meanwhile_keeps_its_data(
+def test_a_server_that_was_started_during_the_clone_keeps_its_data(
     primary: Primary, given: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """By a reboot, for example: it would go on in the directory that is moved aside."""
+    """After a reboot, for example. It would keep running in the moved-aside directory."""
     data = old_data(given)
     with monkeypatch.context() as patch:
         patch.setattr(pgdata_swap, "in_use", lambda _data: True)
         with pytest.raises(PghaError, match="was started in"):
             work(given)
     assert (data / "global" / "pg_control").read_text() == "old\n"
-    assert primary.slot_ready, "the checked copy waits for its WAL"
+    assert primary.slot_ready, "the verified clone still needs its WAL"
     work(given)
     assert (data / "global" / "pg_control").read_text() == "new\n"
+
+
+# Rewinding
+
+
+REWIND = f"""#!/bin/sh
+for word in "$@"; do case "$word" in --target-pgdata=*) data="${{word#--target-pgdata=}}";; esac; done
+case "$*" in
+*--dry-run*) cat "{FIXTURES}/rewind-dry-run.txt" >&2;;
+*) echo half > "$data/global/pg_control"; test ! -e "$data/broken" || exit 1
+   cat "{FIXTURES}/rewind-dry-run.txt" >&2
+   cp "{FIXTURES}/backup_label-rewound.txt" "$data/backup_label"; echo rewound > "$data/situation";;
+esac
+"""
+SINGLE = """#!/bin/sh
+while [ "$1" != -D ]; do shift; done
+echo stopped-primary > "$2/situation"
+"""
+
+
+def situations(timeline: int) -> dict[str, str]:
+    """Return the output of pg_controldata for the old primary (crashed, stopped, rewound) and for a clone."""
+    crashed = PRINTED["crashed-primary"]
+    return {
+        "crashed-primary": crashed,
+        "stopped-primary": crashed.replace("in production", "shut down"),
+        "clone-not-started": PRINTED["clone-not-started"],
+        "rewound": crashed.replace("in production", "in archive recovery")
+        .replace(f"TimeLineID:       {timeline}", f"TimeLineID:       {timeline + 1}")
+        .replace("ending location:     0/0", "ending location:     0/5000100")
+        .replace("loc's timeline:     0", f"loc's timeline:     {timeline + 1}"),
+    }
+
+
+@pytest.fixture(name="diverged")
+def _diverged(given: dict[str, Any], primary: Primary, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
+    """A crashed old primary, and a new primary whose WAL proves that it is the successor."""
+    binaries, data = Path(given["bin_directory"]), old_data(given)
+    # The new primary left this timeline before the old primary's last checkpoint.
+    control = parse.control(PRINTED["crashed-primary"])
+    divergence = Lsn(control.checkpoint_lsn.value - 100)
+    primary.history = History(control.timeline + 1, (TimelineSwitch(control.timeline, divergence),))
+    for name, text in situations(control.timeline).items():
+        (binaries / f"{name}.txt").write_text(text)
+    scripts = {
+        "pg_controldata": f'#!/bin/sh\ncat "{binaries}/$(cat "$2/situation").txt"\n',
+        "pg_rewind": REWIND,
+        "pg_waldump": "#!/bin/sh\n",
+        "postgres": SINGLE,
+    }
+    for name, script in scripts.items():
+        (binaries / name).write_text(script)
+        (binaries / name).chmod(0o755)
+    wal = data / "pg_wal"
+    wal.mkdir()
+    place = divergence.segment_start(control.segment_bytes)
+    # From the last common checkpoint, which the label names, to beyond the divergence point.
+    for number in range(-2, 2):
+        name = Lsn(place.value + number * control.segment_bytes).file_name(control.segment_bytes)
+        (wal / f"{control.timeline:08X}{name}").write_bytes(b"x" * 64)
+    (wal / f"{control.timeline + 1:08X}{place.file_name(control.segment_bytes)}").touch()
+    own = wal / f"{control.timeline:08X}{place.file_name(control.segment_bytes)}"
+    digest = hashlib.sha256(own.read_bytes()).hexdigest()
+    monkeypatch.setattr(gateway, "digests", lambda login, names, length: [digest])
+    monkeypatch.setattr(gateway, "checkpoint", lambda login: primary.requests.append("checkpoint"))
+    return {**given, "rewind": True, "catalog_user": "pgha_rewind"}
+
+
+def test_an_old_primary_is_rewound_and_a_second_run_changes_nothing(diverged: dict[str, Any], primary: Primary) -> None:
+    result = work(diverged)
+    assert result["decision"] == "rewind", result["reason"]
+    assert primary.requests == ["slot pgha_n2", "checkpoint"]
+    assert Path(result["diverged_wal"]).is_dir()
+    data = Path(diverged["data_directory"])
+    assert (data / "standby.signal").exists()
+    second = work(diverged)
+    assert (second["changed"], second["decision"]) == (False, "keep"), second["reason"]
+
+
+def test_check_mode_reports_the_size_of_a_rewind_and_changes_nothing(
+    diverged: dict[str, Any], primary: Primary
+) -> None:
+    data = Path(diverged["data_directory"])
+    assert "MB to copy" not in work(diverged, check_mode=True)["reason"], "unknown before crash recovery"
+    (data / "situation").write_text("stopped-primary\n")
+    result = work(diverged, check_mode=True)
+    assert (result["changed"], result["decision"]) == (True, "rewind")
+    assert result["reason"].endswith("53 MB to copy")
+    assert "undone" in result["diff"]["after"]
+    assert primary.requests == []
+    assert (data / "global" / "pg_control").read_text() == "old\n"
+
+
+def test_a_rewind_that_fails_is_followed_by_a_clone(diverged: dict[str, Any], primary: Primary) -> None:
+    data = Path(diverged["data_directory"])
+    (data / "broken").touch()
+    result = work(diverged)
+    assert primary.slot_ready
+    assert result["decision"] == "clone"
+    assert result["reason"].startswith("a rewind failed (")
+    assert "pg_rewind" in result["rewind_failed"] or "copy failed" in result["rewind_failed"]
+    assert (data / "global" / "pg_control").read_text() == "new\n"
+    assert (Path(result["moved_aside"]) / "broken").exists()
+    assert not pgdata.beside(data, "rewind.json").exists()
+
+
+def test_a_failure_before_pg_rewind_ends_the_run_and_the_next_run_rewinds(
+    diverged: dict[str, Any], primary: Primary, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(*_: object) -> None:
+        raise OSError(28, "No space left on device")
+
+    with monkeypatch.context() as patch:
+        patch.setattr("shutil.copyfile", full)
+        with pytest.raises(PghaError) as failure:
+            work(diverged)
+    assert "No space left" in str(failure.value.said)
+    assert (Path(diverged["data_directory"]) / "global" / "pg_control").read_text() == "old\n"
+    assert work(diverged)["decision"] == "rewind"
+    assert primary.slot_ready
+
+
+def test_the_next_run_clones_after_an_interrupted_rewind(
+    diverged: dict[str, Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def interrupted(*_: object, **__: object) -> None:
+        raise KeyboardInterrupt
+
+    with monkeypatch.context() as patch:
+        patch.setattr("ansible_collections.pgha.cluster.plugins.module_utils.postgres.rewind.run_copy", interrupted)
+        with pytest.raises(KeyboardInterrupt):
+            work(diverged)
+    assert work(diverged, check_mode=True)["decision"] == "clone"
+
+
+def test_without_a_catalog_user_nothing_is_rewound(diverged: dict[str, Any]) -> None:
+    assert work(diverged, check_mode=True, catalog_user="")["decision"] == "clone"
+    assert work(diverged, check_mode=True, rewind=False)["decision"] == "clone"
+
+
+# Option checks
+
+
+VALID: dict[str, Any] = {"slot": "pgha_n2", "max_rate": 0}
+
+
+@pytest.mark.parametrize("slot", ["Upper", 'a"b', "a b", "x" * 64])
+def test_an_invalid_slot_name_is_refused(tmp_path: Path, slot: str) -> None:
+    check_options(VALID, tmp_path)
+    with pytest.raises(PghaError, match="not a valid replication slot name"):
+        check_options(VALID | {"slot": slot}, tmp_path)
+
+
+@pytest.mark.parametrize("rate", [10, 2000000])
+def test_a_rate_out_of_range_is_refused(tmp_path: Path, rate: int) -> None:
+    check_options(VALID | {"max_rate": 32}, tmp_path)
+    with pytest.raises(PghaError, match="max_rate"):
+        check_options(VALID | {"max_rate": rate}, tmp_path)
+
+
+def test_root_is_refused_if_another_user_owns_the_data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The clone would be owned by root, and PostgreSQL would not start."""
+    monkeypatch.setattr("os.geteuid", lambda: 0)
+    os.chown(tmp_path, 1, 1)
+    for data in (tmp_path, tmp_path / "main"):
+        with pytest.raises(PghaError, match="runs as root") as refused:
+            check_options(VALID, data)
+        assert refused.value.next_step == f"add 'become_user: {tmp_path.owner()}' to the task"

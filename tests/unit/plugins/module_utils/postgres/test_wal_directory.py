@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A clone of a real server keeps the WAL on its own disk, however that is attached and wherever it is interrupted."""
+"""A clone of a real server keeps its WAL on the separate disk, in every layout and wherever it is interrupted."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def _primary() -> Iterator[LocalPostgres]:
 
 @contextlib.contextmanager
 def laid_out(primary: LocalPostgres, layout: str) -> Iterator[tuple[LocalPostgres, Path]]:
-    """Yield an old standby and the directory that its WAL is in, or is to be in."""
+    """Yield an old standby and its current or future WAL directory."""
     old = primary.beside("old")
     primary.must("pg_basebackup", "-D", old.data, "-c", "fast", "--no-sync")
     (old.data / "marker").touch()
@@ -42,7 +42,7 @@ def laid_out(primary: LocalPostgres, layout: str) -> Iterator[tuple[LocalPostgre
             moved = (old.data / "pg_wal").rename(primary.directory / "old-moved")
             wal.mkdir()
             if subprocess.run(["mount", "-t", "tmpfs", "tmpfs", wal], check=False).returncode != 0:
-                pytest.skip("NOT RUN: this machine lets nothing be mounted")
+                pytest.skip("NOT RUN: this machine does not allow mounts")
             undo.callback(lambda: subprocess.run(["umount", "--lazy", wal], check=True))
             shutil.copytree(moved, wal, dirs_exist_ok=True)
             (wal / "lost+found").mkdir()
@@ -54,12 +54,12 @@ def laid_out(primary: LocalPostgres, layout: str) -> Iterator[tuple[LocalPostgre
 def copy(primary: LocalPostgres, data: Path, wanted: Path | None) -> None:
     wal = wal_directory.for_clone(data, str(wanted) if wanted else None)
     options = clone.CloneOptions(primary.login, "", "fast", 0, {}, 120, wal_directory=wal)
-    with clone.claimed(data) as progress:
+    with clone.locked(data) as progress:
         clone.clone(data, primary.bin, options, {"stamp": "1"}, progress)
 
 
 class PowerCutError(Exception):
-    """Ends a run in the middle."""
+    """Interrupts a run."""
 
 
 def put_in_place_with_cuts(data: Path, monkeypatch: pytest.MonkeyPatch) -> str:
@@ -102,7 +102,7 @@ def test_the_wal_stays_on_its_disk(
         assert os.path.ismount(wal) is (layout != "variable")
         assert not {"00000009.history", wal_directory.STAGING} & {one.name for one in wal.iterdir()}
         assert not (standby.data / "marker").exists()
-        # S4: the old data is whole, with its own WAL.
+        # S4: the old data is complete, with its own WAL.
         assert (aside / "marker").exists()
         assert (aside / "pg_wal" / "00000009.history").exists()
         assert not (aside / "pg_wal").is_symlink()
@@ -124,5 +124,5 @@ def test_a_wal_disk_that_is_missing_is_not_replaced_by_the_data_disk(tmp_path: P
 
 def test_the_wal_of_another_database_is_not_touched(primary: LocalPostgres, tmp_path: Path) -> None:
     (tmp_path / "000000010000000000000001").touch()
-    with pytest.raises(PghaError, match="holds WAL that is not that of"):
+    with pytest.raises(PghaError, match="holds WAL that does not belong to"):
         wal_directory.for_clone(primary.data, str(tmp_path))

@@ -89,7 +89,7 @@ def test_a_restarted_standby_is_not_at_the_start_of_its_segment(pair: Pair) -> N
     assert found["lag_bytes"] == 0
 
 
-def test_more_wal_on_a_timeline_that_was_left_is_not_newer(pair: Pair) -> None:
+def test_more_wal_on_an_abandoned_timeline_is_not_newer(pair: Pair) -> None:
     n1, n2 = pair
     n1.kill()
     promote(n2)
