@@ -1,30 +1,30 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Makes a cluster of the servers in the inventory, or completes or changes it. Run again, it changes nothing; interrupted
-# anywhere, it completes when it is run again. Data that a server holds is never removed. A change for which the cluster
-# manager would restart PostgreSQL, or another service on its disk, is refused unless that is accepted.
+# Creates, completes or changes the cluster that the inventory describes. A second run changes nothing, and an interrupted
+# run can be repeated. Existing data is moved aside, not deleted. A change that makes the cluster manager restart PostgreSQL,
+# or another service on the cluster's disk, is refused without pgha_accept=restart.
 #
-# Where nothing has changed since the last one, it ends there; pgha_thorough has it look at everything all the same.
+# If nothing has changed since the last deploy, it ends early; pgha_thorough=true runs every task regardless.
 #
 #   ansible-playbook -i <inventory> playbooks/deploy.yml [--check --diff] [-e pgha_accept=restart] [-e pgha_thorough=true]
-- name: (1/5) Refuse
+- name: Validate the inventory
   ansible.builtin.import_playbook: refuse.yml
 
-- name: (2/5) Discover what is there
+- name: Inspect the hosts
   hosts: pgha_database:pgha_vote
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: See all of them
+    - name: Require all hosts
       ansible.builtin.import_tasks: tasks/all_servers.yml
 
-    - name: Leave out a server that is being removed
+    - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
       when: inventory_hostname == pgha_leaving | default('')
 
-    - name: Read addresses and platform
+    - name: Gather network and platform facts
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", distribution, network, virtual]
 
@@ -32,28 +32,28 @@
       ansible.builtin.include_role:
         name: pgha.cluster.common
 
-    - name: Refuse an address that the server does not have
+    - name: Check that the node has its configured addresses
       ansible.builtin.assert:
         that: ansible_facts | pgha.cluster.interface_of(item) | length > 0
         quiet: true
       loop: "{{ __pgha_addresses.values() | list }}"
-      # A minimal server has no program yet that tells them.
+      # A minimal installation has no iproute2 yet, and so reports no interfaces.
       when: inventory_hostname in groups['pgha_database'] and ansible_facts.interfaces | default([]) | length > 0
 
-    - name: Look at the database servers
+    - name: Read the state of the database nodes
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
       when: inventory_hostname in groups['pgha_database']
 
-    # Worked out once: it needs every server's variables.
-    - name: Keep what the inventory says of the servers
+    # Computed once, because it reads the variables of every host.
+    - name: Cache the topology
       ansible.builtin.set_fact:
         pgha_topology: "{{ pgha_topology }}"
-      # With the passwords of the fence devices.
+      # It contains the passwords of the fence devices.
       no_log: true
 
-- name: (3/5) Decide whose data the cluster goes on with
+- name: Plan the data directories
   hosts: localhost
   become: false
   any_errors_fatal: true
@@ -68,11 +68,11 @@
         servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, __pgha_stack) }}"
       register: pgha_data_plan
 
-    - name: Show what happens to the data
+    - name: Show the plan for the data
       ansible.builtin.debug:
         msg: "{{ pgha_data_plan.lines }}"
 
-    - name: Make the secrets of a new cluster, or read them
+    - name: Generate or read the cluster secrets
       ansible.builtin.include_role:
         name: pgha.cluster.secrets
       vars:
@@ -80,8 +80,8 @@
         secrets_new_cluster: "{{ pgha_data_plan.first | length > 0 }}"
         secrets_cluster_name: "{{ __pgha_cluster_name }}"
 
-- name: (4/5) Set up
+- name: Set up the hosts
   ansible.builtin.import_playbook: set_up.yml
 
-- name: (5/5) Show what is true now
+- name: Show the status
   ansible.builtin.import_playbook: status.yml

@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What each server is now. Imported by the playbooks that judge it before they change something; `pgha_play` is the title of
-# this play among theirs.
-- name: "{{ pgha_play | default('Discover') }}"
+# Reads the state of each database node. Imported by the playbooks that check preconditions before they change anything.
+# `pgha_play` overrides the name of the play.
+- name: "{{ pgha_play | default('Read the cluster state') }}"
   hosts: pgha_database
   gather_facts: true
   gather_subset: ["!all", "!min", distribution]
@@ -10,12 +10,12 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: See all of them
+    - name: Require all hosts
       ansible.builtin.import_tasks: tasks/all_servers.yml
 
-    - name: Look at the database servers
+    - name: Read the state of the database nodes
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
-      # A server that cannot be reached says nothing, and that is no failure of this run.
+      # An unreachable node reports nothing, which does not fail this run.
       when: ansible_facts['distribution'] is defined

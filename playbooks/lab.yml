@@ -1,14 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Makes or removes a lab on this machine: the servers of an inventory as containers, each with a management controller.
+# Creates or removes a lab on this machine: the hosts of an inventory as containers, each with a simulated BMC.
 #
 #   ansible-playbook -i inventories/lab_pacemaker playbooks/lab.yml
 #   ansible-playbook -i inventories/lab_pacemaker playbooks/lab.yml -e lab_state=absent
 #
-# A second lab of the same inventory beside the first, on Debian 13; give the same two to every other playbook:
+# For a second lab of the same inventory, on Debian 13 (pass the same name and prefix to every other playbook):
 #
 #   … -e lab_name=second -e lab_prefix=10.79 -e lab_release=trixie
-- name: Lab
+- name: Create or remove the lab
   hosts: localhost
   connection: local
   gather_facts: false
@@ -16,7 +16,7 @@
     - role: pgha.cluster.lab
       vars:
         lab_networks: "{{ pgha_networks | pgha.cluster.normalise('networks') }}"
-        # Besides the cluster's own, what stands around it, such as a SAN.
+        # The cluster's hosts, and infrastructure such as a SAN.
         lab_servers: >-
           {{ hostvars | pgha.cluster.lab_servers(groups['pgha_database'] + groups['pgha_vote'] | default([])
           + groups['lab_storage'] | default([])) }}

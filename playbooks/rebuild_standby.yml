@@ -1,22 +1,20 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Makes a server a standby of the current primary again: after a failover the old primary, after a long absence any
-# standby; without a name all that need it, one after the other. What only it has is kept beside its data.
+# Makes a node a standby of the current primary again: the old primary after a failover, or any standby after a long outage.
+# Without pgha_target it rebuilds every node that needs it, one at a time. Diverged data is kept next to the data directory.
 #
 #   ansible-playbook -i <inventory> playbooks/rebuild_standby.yml [-e pgha_target=n1] [-e pgha_rebuild=clone]
-- name: (1/4) Discover
+- name: Read the cluster state
   ansible.builtin.import_playbook: discover.yml
-  vars:
-    pgha_play: (1/4) Discover
 
-- name: (2/4) Refuse
+- name: Check that the standby can be rebuilt
   hosts: localhost
   become: false
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   tasks:
-    - name: Judge whether the server may be rebuilt
+    - name: Check the preconditions
       pgha.cluster.cluster_rebuild_check:
         target: "{{ __pgha_target }}"
         how: "{{ __pgha_rebuild }}"
@@ -24,11 +22,11 @@
         servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_rebuild_order
 
-    - name: Show what will happen
+    - name: Show the plan
       ansible.builtin.debug:
         msg: "{{ pgha_rebuild_order.lines }}"
 
-- name: (3/4) Rebuild
+- name: Rebuild the standby
   hosts: pgha_database
   serial: 1
   any_errors_fatal: true
@@ -36,14 +34,14 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Leave the other servers alone
+    - name: Skip the other nodes
       ansible.builtin.meta: end_host
       when: inventory_hostname not in hostvars['localhost']['pgha_rebuild_order']['targets']
 
-    - name: Rebuild
+    - name: Rebuild the standby
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: rebuild_standby
 
-- name: (4/4) Show what is true now
+- name: Show the status
   ansible.builtin.import_playbook: status.yml

@@ -1,15 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Restarts PostgreSQL where a setting waits for it, one server after the other: standbys first, then a switchover, then
-# the old primary. Clients see the pause of one switchover. With `updates` also where PostgreSQL's packages have an update
-# of the same major version, which is installed while PostgreSQL is down there. With `corosync` for its settings that it reads
-# only when it starts.
+# Restarts PostgreSQL on the nodes with a pending restart, one at a time: the standbys, then a switchover, then the old primary.
+# Clients see the pause of one switchover. `updates` also restarts nodes with a minor PostgreSQL update, and installs it while
+# PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup.
 #
 #   ansible-playbook -i <inventory> playbooks/rolling_restart.yml [-e pgha_restart=updates|all|corosync]
-- name: (1/6) Refuse what cannot work
+- name: Validate the inventory
   ansible.builtin.import_playbook: refuse.yml
 
-- name: (2/6) Discover
+- name: Read the cluster state
   hosts: pgha_database
   gather_facts: true
   gather_subset: ["!all", "!min", distribution]
@@ -17,30 +16,30 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: See all of them
+    - name: Require all hosts
       ansible.builtin.import_tasks: tasks/all_servers.yml
 
-    - name: Look at the database servers
+    - name: Read the state of the database nodes
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: discover
-      # A server that cannot be reached says nothing, and that is no failure of this run.
+      # An unreachable node reports nothing, which does not fail this run.
       when: ansible_facts['distribution'] is defined
 
-    - name: Look for updates of its packages
+    - name: Check for PostgreSQL package updates
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: updates
       when: ansible_facts['distribution'] is defined and __pgha_restart == 'updates'
 
-- name: (3/6) Refuse
+- name: Plan the rolling restart
   hosts: localhost
   become: false
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   tasks:
-    - name: Work out who restarts, and whether that may be
+    - name: Select the nodes and check the preconditions
       pgha.cluster.cluster_restart_check:
         which: "{{ __pgha_restart }}"
         target: "{{ __pgha_target }}"
@@ -49,11 +48,11 @@
         servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
       register: pgha_restart_order
 
-    - name: Show what will happen
+    - name: Show the plan
       ansible.builtin.debug:
         msg: "{{ pgha_restart_order.lines }}"
 
-- name: (4/6) Restart the standbys, one after the other
+- name: Restart the standbys one at a time
   hosts: pgha_database
   serial: 1
   any_errors_fatal: true
@@ -61,31 +60,31 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Restart
+    - name: Restart the standby
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: restart_standby
       when: inventory_hostname in hostvars['localhost']['pgha_restart_order']['standbys']
 
-- name: (5/6) Exchange the roles
+- name: Switch over
   ansible.builtin.import_playbook: switchover.yml
   vars:
-    # Chosen anew: of three servers another one may be the synchronous standby by now.
+    # Select the target again: with three nodes, the synchronous standby may have changed.
     pgha_target: ""
   when: hostvars['localhost']['pgha_restart_order']['primary'] | length > 0
 
-- name: (6/6) Restart the old primary, which is a standby now
+- name: Restart the old primary
   hosts: pgha_database
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Restart
+    - name: Restart the old primary, now a standby
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: restart_standby
       when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
 
-- name: (6/6) Show what is true now
+- name: Show the status
   ansible.builtin.import_playbook: status.yml

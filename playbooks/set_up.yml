@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The part of deploy.yml that changes the servers. Nothing to run by itself: it does what the plays before it have decided.
-- name: (4/5) Prepare all servers
+# The part of deploy.yml that changes the hosts. Do not run it alone: it depends on the results of the earlier plays.
+- name: Prepare the hosts
   hosts: pgha_database:pgha_vote
   any_errors_fatal: true
   gather_facts: false
@@ -10,14 +10,14 @@
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
   tasks:
-    - name: Leave out a server that is being removed
+    - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
       when: inventory_hostname == pgha_leaving | default('')
 
-    - name: Compare with what the last deploy left
+    - name: Compare the host with its deploy record
       pgha.cluster.deploy_record:
         state: compared
-        # A vote host may serve several clusters.
+        # A witness may serve several clusters.
         path: "/var/lib/pgha-deploy-{{ __pgha_cluster_name }}.json"
         port: "{{ postgresql_port | default(5432) }}"
       register: pgha_since
@@ -31,37 +31,37 @@
       register: pgha_due
       run_once: true
 
-    - name: Show why, or why not
+    - name: Show the reason
       ansible.builtin.debug:
         msg: "{{ pgha_due.lines }}"
       run_once: true
 
-    - name: End here where there is nothing
+    - name: Stop if nothing has changed
       ansible.builtin.meta: end_play
       when: not pgha_due.due
 
-    - name: Prepare
+    - name: Prepare the host
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: prepare
 
-- name: (4/5) Set up the vote host
+- name: Set up the witness
   hosts: pgha_vote
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: End here where there is nothing to do
+    - name: Stop if nothing has changed
       ansible.builtin.meta: end_play
       when: not pgha_due.due
 
-    - name: Deploy
+    - name: Install and configure the witness
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: deploy_vote
 
-- name: (4/5) Set up the database servers
+- name: Set up the database nodes
   hosts: pgha_database
   any_errors_fatal: true
   gather_facts: false
@@ -69,57 +69,57 @@
   environment: "{{ pgha_module_environment }}"
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
-    # What a deploy begins with may have brought files of its own, of a database that is taken over or was moved out of the way.
+    # An adopted or moved-aside database may have left configuration files of its own.
     postgresql_taken_over: "{{ pgha_data_plan.actions[inventory_hostname] != 'keep' }}"
   tasks:
-    - name: End here where there is nothing to do
+    - name: Stop if nothing has changed
       ansible.builtin.meta: end_play
       when: not pgha_due.due
 
-    - name: Leave out a server that is being removed
+    - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
       when: inventory_hostname == pgha_leaving | default('')
 
-    - name: Deploy
+    - name: Install and configure the node
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: deploy
 
-    # The primary has to admit a new server before that one copies its data.
-    - name: Load what was placed
+    # The primary must load its new pg_hba.conf before a new node can clone it.
+    - name: Run pending reloads
       ansible.builtin.meta: flush_handlers
 
-    - name: Start
+    - name: Start the cluster
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: start
-      # A check run before the first deploy has no cluster to compare with.
+      # In check mode before the first deploy, there is no cluster to compare with.
       when: not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ __pgha_stack ~ '_discovered'].crm.cluster_running
 
-    - name: Forget a server that is being removed
+    - name: Delete the removed node from the cluster configuration
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: forget
       when: pgha_leaving is defined
 
-- name: (4/5) Record that all is done
+- name: Record the deploy
   hosts: pgha_database:pgha_vote
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: End here where nothing was
+    - name: Stop if nothing has changed
       ansible.builtin.meta: end_play
       when: not pgha_due.due
 
-    - name: Leave out a server that is being removed
+    - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
       when: inventory_hostname == pgha_leaving | default('')
 
-    - name: Record what was left
+    - name: Write the deploy record
       pgha.cluster.deploy_record:
         state: recorded
-        # A vote host may serve several clusters.
+        # A witness may serve several clusters.
         path: "/var/lib/pgha-deploy-{{ __pgha_cluster_name }}.json"
         port: "{{ postgresql_port | default(5432) }}"

@@ -15,7 +15,7 @@ description:
   - Emits a warning, which every stdout callback shows, and lets the play continue.
   - Runs on the controller and does not connect to the host.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
+  - pgha.cluster.attributes.info
 options:
   msg:
     description: The text of the warning. Ansible shows identical warnings only once, so include the host name.

@@ -1,48 +1,50 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One database server. Leaves the service installed and not started, the disk prepared and not promoted, and the cluster
-# manager running, on a new cluster without resources.
+# Installs one database node. On a new cluster, the service is left stopped, the disk prepared but not promoted, and Pacemaker runs
+# without resources.
 #
-# The manager comes last. A running cluster looks for its disk on a server as soon as that is a member, and where nothing can
-# answer it never starts the disk: a new machine under the name of a lost one would look healthy and never take over.
-- name: Refuse to put the data of a running cluster on another disk
+# Pacemaker starts last. A running cluster probes the disk on a node as soon as it joins, and never starts it there if the probe
+# cannot run: a replacement node would look healthy and never take over.
+- name: Check that the storage type is unchanged
   ansible.builtin.assert:
     that: not (__stack_drbd_configured | bool) or (__stack_drbd_replicated | bool) != (__stack_drbd_shared | bool)
     fail_msg: >-
-      This cluster runs on a {{ 'replicated' if __stack_drbd_replicated | bool else 'shared' }} disk, and pgha_storage says
-      otherwise. Its data would not move with it: make a new cluster, and restore the data there.
+      This cluster runs on a {{ 'replicated' if __stack_drbd_replicated | bool else 'shared' }} disk, which does not match
+      pgha_storage. A deploy cannot move the data. Create a new cluster and restore the data there.
     quiet: true
 
-- name: Refuse to put another service in the place of the one that runs
+- name: Check that the service type is unchanged
   ansible.builtin.assert:
     that: not (__stack_drbd_configured | bool) or (__stack_drbd_runs_unit | bool) == (__stack_drbd_unit | bool)
     fail_msg: >-
-      This cluster runs {{ 'a unit of systemd' if __stack_drbd_runs_unit | bool else 'PostgreSQL' }}, and pgha_service says
-      otherwise. Make a new cluster for another service.
+      This cluster runs {{ 'a systemd unit' if __stack_drbd_runs_unit | bool else 'PostgreSQL' }}, which does not match
+      pgha_service. Create a new cluster for a different service.
     quiet: true
 
-- name: Know the packages of the cluster manager
+- name: Load the package list of Pacemaker
   ansible.builtin.include_role:
     name: pgha.cluster.pacemaker
     tasks_from: preflight
 
-# Between the start of corosync and its own nothing is installed: the cluster would wait for a member that says nothing.
-- name: Install the cluster manager
+# Nothing may be installed between the starts of Corosync and Pacemaker, because the cluster would wait for the unresponsive member.
+- name: Install Pacemaker
   ansible.builtin.include_role:
     name: pgha.cluster.pacemaker
     tasks_from: install
 
-- name: Give the server what the cluster runs there
-  ansible.builtin.include_tasks: equip.yml
+- name: Install the cluster resources
+  ansible.builtin.include_tasks: install_resources.yml
 
-- name: Compare the disks of both servers
-  ansible.builtin.include_tasks: compare.yml
+- name: Compare the disks of both nodes
+  ansible.builtin.include_tasks: compare_disks.yml
   when: not (__stack_drbd_shared | bool or ansible_check_mode)
 
-- name: Join the servers
-  ansible.builtin.include_tasks: corosync.yml
+- name: Set up Corosync
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: corosync
 
-- name: Start the cluster manager
+- name: Set up Pacemaker
   ansible.builtin.include_role:
     name: pgha.cluster.pacemaker
   vars:

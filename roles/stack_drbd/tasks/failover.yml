@@ -1,43 +1,43 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One server, judged before. A replicated disk came back alone and cannot know that no other one went on without it; that
-# none has is what was proven, or accepted. A shared one has every commit.
-- name: Know where PostgreSQL's files stand on this platform
+# Runs on the target, after the preconditions. A DRBD disk that comes up without its peer cannot know whether the peer has newer data.
+# The preconditions have ruled that out, or the operator has accepted the loss. A shared disk always has every commit.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
 
-- name: Go on with this server's disk
+- name: Make this node's disk the authoritative one
   when: not (__stack_drbd_shared | bool)
   block:
-    # The cluster would promote a disk as soon as somebody has vouched for it. Broken off right there, the service would run,
-    # and a lost server that comes back would take it away from all that was written since.
-    - name: Keep the lost server's disk as the one that counts until this one's is claimed
+    # Pacemaker would promote the disk as soon as it is marked UpToDate. After an interruption at that point the service would run, and
+    # the returning peer would take it over, losing everything written since.
+    - name: Block promotion until the disk is claimed
       pgha.cluster.drbd_claim: &claim
         resource: "{{ __stack_drbd_resource }}"
         clone: disk-clone
         node: "{{ inventory_hostname }}"
 
-    - name: Vouch for the disk
+    - name: Mark the disk as UpToDate
       pgha.cluster.drbd_resource:
         resource: "{{ __stack_drbd_resource }}"
         state: vouched
         wait: "{{ stack_drbd_wait_seconds }}"
-      register: __stack_drbd_vouched
+      register: __stack_drbd_marked_up_to_date
 
-    # It comes back with a configuration of its own, in which it may be the only one that is promoted.
-    - name: Let no lost server take the service back
+    # It returns with its own CIB, in which it may be the only node that can be promoted.
+    - name: Prevent the lost node from taking the service back
       pgha.cluster.drbd_claim: *claim
-      when: not (ansible_check_mode and __stack_drbd_vouched is changed)
+      when: not (ansible_check_mode and __stack_drbd_marked_up_to_date is changed)
 
-- name: Let the cluster try again
+- name: Clear the resource failures
   pgha.cluster.crm_resource:
     name: service
     node: "{{ inventory_hostname }}"
     state: cleaned
     wait: "{{ stack_drbd_wait_seconds }}"
 
-- name: See the service run
-  ansible.builtin.include_tasks: answers.yml
+- name: Wait for the service
+  ansible.builtin.include_tasks: wait_for_service.yml
   when: not ansible_check_mode

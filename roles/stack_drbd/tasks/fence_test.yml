@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Power the standby off and see it come back
+- name: Fence the standby and wait until it rejoins
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_pacemaker
+    name: pgha.cluster.common_pacemaker
     tasks_from: fence_test
   vars:
-    stack_pacemaker_wait_seconds: "{{ stack_drbd_wait_seconds }}"
+    __common_pacemaker_wait_seconds: "{{ stack_drbd_wait_seconds }}"

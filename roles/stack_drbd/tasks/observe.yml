@@ -1,14 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What one database server says for the status, the fence devices of the other one included. Reads only.
-- name: Know where PostgreSQL's files stand on this platform
+# Reads the status of one database node, including the fence devices of its peer. Read-only.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
   when: not (__stack_drbd_unit | bool)
 
-- name: Know the fence devices
+- name: Load the fence devices
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
     tasks_from: devices
@@ -16,7 +16,7 @@
   vars:
     fencing_devices: "{{ pgha_topology.fence_devices }}"
 
-- name: Look at the service, the cluster, the disk and the fence devices of the other server
+- name: Read the status of the service, Pacemaker, the disk and the peer's fence devices
   pgha.cluster.server_info:
     name: "{{ inventory_hostname }}"
     manager: pacemaker

@@ -1,5 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Refuse to add or remove a server
+- name: Refuse to add or remove a node
   ansible.builtin.fail:
-    msg: "The stack {{ __stack_drbd_input_stack }} has exactly two servers: none can be added or removed."
+    msg: "The {{ __stack_drbd_input_stack }} stack has exactly two nodes, so none can be added or removed."

@@ -1,9 +1,13 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One database server, judged before.
-- name: Load what has changed
+# Runs on each database node, after the preconditions. Needs the facts of `discover`.
+- name: Write the PostgreSQL configuration
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_pacemaker
-    tasks_from: reload
-  vars:
-    stack_pacemaker_discovered: "{{ stack_drbd_discovered }}"
+    name: pgha.cluster.common_pacemaker
+    tasks_from: configure_postgresql
+
+- name: Reload settings that an interrupted run left pending
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: reload_postgresql
+  when: __stack_drbd_reload_pending | bool

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Both servers of a split brain, judged before. Interrupted, it can be run again: the copy of a first run stays.
-- name: Make a place for the copy of what is given up
+# Runs on both nodes, after the preconditions. An interrupted run can be repeated; the image from the first run is kept.
+- name: Create the directory for the disk image
   ansible.builtin.file:
     path: "{{ stack_drbd_copies_directory }}"
     state: directory
@@ -10,7 +10,7 @@
     mode: "0700"
   when: inventory_hostname == pgha_split_brain.victim
 
-- name: Give up what only this server has
+- name: Discard the victim's changes
   pgha.cluster.drbd_resource:
     resource: "{{ __stack_drbd_resource }}"
     state: discarding
@@ -21,18 +21,18 @@
   when: inventory_hostname == pgha_split_brain.victim
   register: __stack_drbd_discarded
 
-- name: Let the other one take it back
+- name: Reconnect the surviving node
   pgha.cluster.drbd_resource:
     resource: "{{ __stack_drbd_resource }}"
     state: connected
     wait: "{{ stack_drbd_wait_seconds }}"
   when: inventory_hostname != pgha_split_brain.victim
 
-- name: Wait until both disks have every commit
-  ansible.builtin.include_tasks: followed.yml
+- name: Wait for the resynchronization
+  ansible.builtin.include_tasks: wait_for_sync.yml
 
-- name: Say where the copy is
+- name: Show where the disk image is
   ansible.builtin.debug:
-    msg: >-
-      What {{ pgha_split_brain.victim }} had is kept on it, below {{ stack_drbd_copies_directory }}, as an image of its disk.
+    msg:
+      - "An image of the discarded disk is kept on {{ pgha_split_brain.victim }}, in {{ stack_drbd_copies_directory }}."
   when: inventory_hostname == pgha_split_brain.victim and __stack_drbd_discarded.copied_bytes | default(0) > 0

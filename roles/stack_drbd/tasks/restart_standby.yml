@@ -1,40 +1,42 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One server without the service, judged before: PostgreSQL does not run on it, so that only its packages can be new.
-- name: Know where PostgreSQL's files stand on this platform
+# Runs on the passive node, after the preconditions. PostgreSQL does not run there, so it only needs its packages updated.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
 
-- name: Update PostgreSQL's packages, if that is wanted
+- name: Update the PostgreSQL packages, if requested
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: update
   when: __stack_drbd_input_restart == 'updates'
 
-- name: Restart corosync with its new settings, or fail and leave the server in service
+- name: Restart Corosync, and return the node to service even after a failure
   when: __stack_drbd_input_restart == 'corosync'
   block:
-    - name: Stop the disk in order
+    - name: Put the node in standby mode, which stops DRBD
       pgha.cluster.crm_node:
         name: "{{ inventory_hostname }}"
         state: standby
         lifetime: reboot
         wait: "{{ stack_drbd_wait_seconds }}"
 
-    - name: Restart corosync
-      ansible.builtin.include_tasks: corosync.yml
+    - name: Restart Corosync
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_pacemaker
+        tasks_from: corosync
       vars:
-        __stack_drbd_corosync: restart
+        __common_pacemaker_corosync: restart
   always:
-    - name: Start the disk again
+    - name: Bring the node back online
       pgha.cluster.crm_node:
         name: "{{ inventory_hostname }}"
         state: online
         lifetime: reboot
         wait: "{{ stack_drbd_wait_seconds }}"
 
-    - name: See it follow the other one again
-      ansible.builtin.include_tasks: followed.yml
+    - name: Wait for the resynchronization
+      ansible.builtin.include_tasks: wait_for_sync.yml
       when: not (__stack_drbd_shared | bool)

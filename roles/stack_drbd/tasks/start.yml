@@ -1,50 +1,50 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Both database servers at once, after deploy.
-- name: Make the first data
-  ansible.builtin.include_tasks: "{{ 'first_shared.yml' if __stack_drbd_shared | bool else 'first.yml' }}"
+# Runs on both database nodes, after `deploy`.
+- name: Bootstrap the disk
+  ansible.builtin.include_tasks: "{{ 'bootstrap_shared.yml' if __stack_drbd_shared | bool else 'bootstrap_drbd.yml' }}"
   when: not (__stack_drbd_configured | bool) and not ansible_check_mode
 
 - name: Configure the cluster
   pgha.cluster.crm_config:
     name: pgha
     config: "{{ lookup('ansible.builtin.template', 'cluster.crm.j2') }}"
-    # The agents ask for these each time: a newer release calls another program, or takes the address in another way.
+    # The resource agents read these on every call. They change with a new release of this collection.
     without_restart: {disk: [unfence_if_all_uptodate], postgresql: [pgctl, psql, logfile], write-address: [preferred_lft]}
-    # The last of the group: it also stops for whatever stops below it.
+    # The last member of the group, which also stops when any earlier member does.
     keep_running: "{{ [] if 'restart' in __stack_drbd_input_accept else [__stack_drbd_service] }}"
     wait: "{{ stack_drbd_wait_seconds }}"
-  register: __stack_drbd_foretold
+  register: __stack_drbd_cib
   run_once: true
   when: not (ansible_check_mode and __fencing_installed is changed)
 
-- name: Show what the cluster would do
+- name: Show the actions that Pacemaker would take
   ansible.builtin.debug:
-    msg: "{{ __stack_drbd_foretold.lines | default('A check installs no fence agent, and without it the cluster cannot be asked.') }}"
+    msg: "{{ __stack_drbd_cib.lines | default(['Check mode does not install the fence agents, so the CIB changes cannot be simulated.']) }}"
   run_once: true
-  when: ansible_check_mode and __stack_drbd_foretold.lines | default('unknown') | length > 0
+  when: ansible_check_mode and __stack_drbd_cib.lines | default('unknown') | length > 0
 
-# The ping agent hands its dampening to pacemaker-attrd only when it starts.
-- name: Put the dampening of the connectivity attribute in effect
-  ansible.builtin.command:
-    argv: [attrd_updater, --name, connectivity, --update-delay, --delay, "{{ stack_drbd_timeouts.pacemaker.ping_dampen_seconds }}s"]
-  changed_when: __stack_drbd_foretold is changed
-  run_once: true
-  when: __stack_drbd_input_ping_targets | length > 0 and not pgha_data_plan.first and not ansible_check_mode
+- name: Apply the ping dampening
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: ping_dampening
+  vars:
+    __common_pacemaker_dampen_seconds: "{{ stack_drbd_timeouts.pacemaker.ping_dampen_seconds }}"
+    __common_pacemaker_cib: "{{ __stack_drbd_cib }}"
 
-- name: Forget the fence devices that it has no more
+- name: Remove the credentials of unused fence devices
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
     tasks_from: forget
 
-- name: Record what the cluster has to know of the servers
-  ansible.builtin.include_tasks: record.yml
+- name: Set the node attributes
+  ansible.builtin.include_tasks: node_attributes.yml
 
-- name: See the service run on one server
-  ansible.builtin.include_tasks: answers.yml
+- name: Wait for the service
+  ansible.builtin.include_tasks: wait_for_service.yml
   when: not ansible_check_mode
 
-- name: Make the roles of the cluster
+- name: Create the cluster's database roles
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: users.yml
@@ -52,10 +52,8 @@
     - not (__stack_drbd_unit | bool)
     - (__stack_drbd_postgres.postgres | default(stack_drbd_discovered.postgres)).role | default('') == 'primary'
 
-- name: Load the settings that an interrupted run has left behind
+- name: Reload settings that an interrupted run left pending
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_pacemaker
-    tasks_from: load
-  vars:
-    stack_pacemaker_discovered: "{{ stack_drbd_discovered }}"
-  when: __stack_drbd_active | bool and not (__stack_drbd_unit | bool)
+    name: pgha.cluster.common_pacemaker
+    tasks_from: reload_postgresql
+  when: __stack_drbd_active | bool and not (__stack_drbd_unit | bool) and __stack_drbd_reload_pending | bool

@@ -1,19 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The two servers of a switchover, judged before. The cluster does it by itself once it is told to: this controller may be
-# lost in the middle.
-- name: Prepare PostgreSQL for its stop
+# Runs on both nodes, after the preconditions. Pacemaker performs the move, so it completes even if the controller is lost.
+- name: Prepare PostgreSQL for the shutdown
   when: not (__stack_drbd_unit | bool)
   block:
-    - name: Know where PostgreSQL's files stand on this platform
+    - name: Load the PostgreSQL paths of this platform
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
         tasks_from: platform
         public: true
 
-    # What is not written yet makes PostgreSQL's stop slow, and clients wait for that. The first time may take minutes, and leaves what is
-    # written meanwhile to the second one.
-    - name: Write what is in memory
+    # Dirty buffers slow down the shutdown, while clients wait. The first checkpoint may take minutes; the second writes what changed
+    # during the first.
+    - name: Run two checkpoints
       ansible.builtin.command:
         argv: [psql, --no-psqlrc, --quiet, --port, "{{ postgresql_port }}", --dbname, postgres, --command, CHECKPOINT, --command, CHECKPOINT]
       become: true
@@ -31,6 +30,6 @@
     wait: "{{ stack_drbd_wait_seconds }}"
   when: inventory_hostname == pgha_switchover.primary
 
-- name: See the disks follow each other again
-  ansible.builtin.include_tasks: followed.yml
+- name: Wait for the resynchronization
+  ansible.builtin.include_tasks: wait_for_sync.yml
   when: not (__stack_drbd_shared | bool)

@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: PostgreSQL under the failover agent, with addresses moved by keepalived
+    short_description: PostgreSQL managed by pgha-agent, with VIPs moved by keepalived
     description:
-      - Joins the base roles into a cluster of two servers. Playbooks include it with C(tasks_from) set to a verb and give it the
-        cluster's own variables (C(pgha_*), see the README).
+      - Combines the base roles into a two-node cluster. Playbooks include it with C(tasks_from) set to an operation. It reads
+        the C(pgha_*) variables of the inventory.
     options:
       stack_keepalived_router_id:
         type: int
         default: 51
-        description: The first of four numbers that no other VRRP router of the clients' network uses.
+        description: The first of four consecutive VRRP router IDs. No other router on the client network may use them.
       stack_keepalived_agent_port:
         type: int
         default: 5480
-        description: UDP port on which the agents hear each other.
+        description: UDP port on which the two agents exchange heartbeats.
       stack_keepalived_wait_seconds:
         type: int
         default: 180
@@ -23,7 +23,7 @@ argument_specs:
         type: list
         elements: raw
         default: []
-        description: Address and port of a vote host's relay, for the stack that has one instead of VRRP.
+        description: Address and port of the relay on the witness. Only the C(vote) stack has one.
       stack_keepalived_timeouts:
-        description: What P(pgha.cluster.timeouts#filter) derives. The playbooks set it from C(pgha_failure_tolerance_seconds).
+        description: The result of P(pgha.cluster.timeouts#filter). The playbooks set it from C(pgha_failure_tolerance_seconds).
         type: dict

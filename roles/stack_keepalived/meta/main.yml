@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: PostgreSQL under the failover agent, with addresses moved by keepalived
+  description: PostgreSQL managed by pgha-agent, with VIPs moved by keepalived
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One database server. No address is here before the agent says that it may be.
-- name: Install PostgreSQL and the agent
-  ansible.builtin.include_tasks: server.yml
+# Installs one database node. It holds no VIP until pgha-agent allows it.
+- name: Set up the database server
+  ansible.builtin.import_tasks: server.yml
 
-- name: Install what moves the addresses
-  ansible.builtin.include_tasks: addresses.yml
+- name: Set up keepalived
+  ansible.builtin.import_tasks: keepalived.yml

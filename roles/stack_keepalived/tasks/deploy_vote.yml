@@ -1,5 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Refuse a vote host
+- name: Refuse a witness
   ansible.builtin.fail:
-    msg: "The stack keepalived asks VRRP and pgha_ping_targets. A vote host is for the stack vote."
+    msg: "The keepalived stack uses VRRP and pgha_ping_targets, not a witness host. Remove the witness, or set pgha_stack: vote."

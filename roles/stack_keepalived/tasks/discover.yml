@@ -1,23 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What one database server says of itself and of the cluster. Reads only; a server on which nothing is installed yet,
-# or on which the agent is stopped, says so and does not fail.
-- name: Know PostgreSQL here
-  ansible.builtin.include_tasks: postgresql.yml
+- name: Read the node state
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_agent
+    tasks_from: discover
 
-- name: Look at PostgreSQL and the agent
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: agent
-    postgres: "{{ __postgresql_place }}"
-  register: __stack_keepalived_look
-
-# And not twice: what a server is known by is carried along by every later task. One that is gone since an earlier look says nothing now.
-- name: Hand on what was found
+# The source is cleared because every later task copies all host variables.
+- name: Store the node state
   ansible.builtin.set_fact:
-    stack_keepalived_discovered: >-
-      {{ {} if __stack_keepalived_look.server is not defined else __stack_keepalived_look.server
-      | combine({'settings': __postgresql_wanted, 'version': __postgresql_release}) }}
-    __stack_keepalived_look: {}
-  vars:
-    postgresql_settings: "{{ __stack_keepalived_settings }}"
+    stack_keepalived_discovered: "{{ __common_agent_info }}"
+    __common_agent_info: {}  # noqa: var-naming[no-role-prefix]

@@ -1,4 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Refuse to remove a server
-  ansible.builtin.include_tasks: release.yml
+- name: Refuse to remove a node
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_agent
+    tasks_from: refuse_removal

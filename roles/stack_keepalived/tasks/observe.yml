@@ -1,28 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What one database server says for the status, the fence devices of the other one included. Reads only.
-- name: Know where PostgreSQL's files stand on this platform
+- name: Read the node status
   ansible.builtin.include_role:
-    name: pgha.cluster.postgresql
-    tasks_from: platform
-    public: true
+    name: pgha.cluster.common_agent
+    tasks_from: observe
 
-- name: Know the fence devices
-  ansible.builtin.include_role:
-    name: pgha.cluster.fencing
-    tasks_from: devices
-    public: true
-  vars:
-    fencing_devices: "{{ pgha_topology.fence_devices }}"
-
-- name: Look at PostgreSQL, the agent and the fence devices of the other server
-  pgha.cluster.server_info:
-    name: "{{ inventory_hostname }}"
-    manager: agent
-    postgres: "{{ __postgresql_place }}"
-    fence_devices: "{{ fencing_primitives }}"
-    drift:
-      stack: keepalived
-      record: "/var/lib/pgha-deploy-{{ __stack_keepalived_input_cluster_name }}.json"
-      config_directory: "{{ postgresql_config_directory }}"
-  register: stack_keepalived_observed
+- name: Store the node status
+  ansible.builtin.set_fact:
+    stack_keepalived_observed: "{{ __common_agent_observed }}"

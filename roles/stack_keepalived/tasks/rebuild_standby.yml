@@ -1,8 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One server, judged before. Its data is copied anew or kept, as its control data and the primary's history decide.
-- name: Know PostgreSQL here
-  ansible.builtin.include_tasks: postgresql.yml
-
-- name: Make it a copy of the primary
-  ansible.builtin.include_tasks: clone.yml
+- name: Rebuild the standby
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_agent
+    tasks_from: rebuild_standby

@@ -1,5 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Refuse to remove a server
-  ansible.builtin.fail:
-    msg: "The stack {{ __stack_keepalived_input_stack }} has exactly two servers: none can be removed. To replace one, see the runbook add_standby."
+- name: Refuse to remove a node
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_agent
+    tasks_from: refuse_removal

@@ -1,22 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One database server, judged before. PostgreSQL reads the settings before they take their place, and each file is placed
-# only where it differs; nothing is restarted. Needs what `discover` found.
-- name: Know PostgreSQL here
-  ansible.builtin.include_tasks: postgresql.yml
-
-- name: Place the settings and who may connect
+- name: Write the configuration and reload
   ansible.builtin.include_role:
-    name: pgha.cluster.postgresql
-    tasks_from: configure
-  vars:
-    # The verdict has seen its data.
-    __postgresql_deployed: true
-    postgresql_settings: "{{ __stack_keepalived_settings }}"
-    postgresql_socket_users: "{{ failover_agent_socket_users }}"
-
-- name: Load what this run has placed
-  ansible.builtin.meta: flush_handlers
-
-- name: Load what an earlier run has placed
-  ansible.builtin.include_tasks: load.yml
+    name: pgha.cluster.common_agent
+    tasks_from: reload

@@ -1,12 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One server becomes a copy of the primary: what it wrote apart from it is undone, or all is copied. The attribute goes
-# first and comes last: interrupted anywhere in between, the server does not start PostgreSQL, and the next run does all
-# of it again (S2, S4).
-- name: Leave a primary alone
-  ansible.builtin.include_tasks: no_primary.yml
+# Makes this node a standby by rewinding or cloning it. `pgha-data` is removed first and set last, so after an interruption
+# PostgreSQL is not started and the next run repeats every step (S2, S4).
+- name: Check that the node is not the primary
+  ansible.builtin.include_tasks: assert_not_primary.yml
 
-- name: Keep PostgreSQL down on the server
+- name: Stop PostgreSQL and keep it stopped
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
     attributes:
@@ -34,14 +33,15 @@
   become_user: postgres
   register: __stack_pacemaker_clone
 
-- name: Show what was decided
+- name: Show how the standby was built
   ansible.builtin.debug:
-    msg: "{{ __stack_pacemaker_clone.decision }}: {{ __stack_pacemaker_clone.reason }}"
+    msg:
+      - "{{ __stack_pacemaker_clone.decision }}: {{ __stack_pacemaker_clone.reason }}"
 
-- name: Lift what the old data have left behind
-  ansible.builtin.include_tasks: lift.yml
+- name: Clear the lock, ban and failures of the old data
+  ansible.builtin.include_tasks: clear_lock_and_ban.yml
 
-- name: Record that the data is proven
+- name: Mark the data directory as verified
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
     attributes:
@@ -49,8 +49,8 @@
       pgha-leaving:
     wait: "{{ stack_pacemaker_wait_seconds }}"
 
-# After a copy that took hours, all that was written in these hours. The cluster does not wait for that.
-- name: Let it replay what the copy has brought
+# A clone that took hours has hours of WAL to replay. Pacemaker does not wait for that.
+- name: Wait until the standby has replayed the WAL of the clone
   pgha.cluster.postgres_info:
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"
@@ -64,5 +64,5 @@
   delay: 5
   when: not ansible_check_mode
 
-- name: See it follow the primary
+- name: Wait for the standby
   ansible.builtin.include_tasks: joined.yml

@@ -1,13 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One database server. Leaves PostgreSQL installed and not started, and the cluster manager running without resources.
+# Installs one database node. On a new cluster, PostgreSQL is left stopped and Pacemaker runs without resources.
 #
-# The manager comes first: servers that see each other for the first time take 20 seconds to agree on who leads, and
-# PostgreSQL is configured in the meantime. A running cluster looks for its resources on a server as soon as that is a member, and
-# fences one on which nothing can answer: a server that joins gets what they need before.
+# Pacemaker starts first: new nodes take 20 seconds to elect a DC, and PostgreSQL is configured meanwhile. A running cluster, however,
+# probes its resources on a node as soon as it joins, and fences it if the probes cannot run. So a joining node gets its resources first.
 #
-# A new machine may have the name of a lost one, whose data the cluster knows: it would start PostgreSQL there without any.
-- name: Forget the data of a server whose place another one takes
+# A replacement node may have the name of a lost one whose data is marked as ready. Pacemaker would start PostgreSQL there without data.
+- name: Clear the pgha-data attribute of a replaced node
   pgha.cluster.crm_node:
     name: "{{ __stack_pacemaker_joining }}"
     attributes:
@@ -20,27 +19,29 @@
     - stack_pacemaker_discovered.crm.dc == inventory_hostname
     - stack_pacemaker_discovered.crm.node_attributes[__stack_pacemaker_joining]['pgha-data'] is defined
 
-- name: Give a server that joins what the cluster looks for there
-  ansible.builtin.include_tasks: join.yml
+- name: Prepare a joining node for the resource probes
+  ansible.builtin.include_tasks: prepare_joining_node.yml
   when: inventory_hostname in pgha_data_plan.joining
 
-- name: Lengthen the timeouts of replication before those of Corosync
-  ansible.builtin.include_tasks: lengthen.yml
+- name: Raise the replication timeouts before those of Corosync
+  ansible.builtin.include_tasks: raise_replication_timeouts.yml
   when: stack_pacemaker_discovered.crm.cluster_running | default(false)
 
-- name: Join the servers
-  ansible.builtin.include_tasks: corosync.yml
+- name: Set up Corosync
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: corosync
 
-- name: Start the cluster manager
+- name: Set up Pacemaker
   ansible.builtin.include_role:
     name: pgha.cluster.pacemaker
   vars:
     pacemaker_upholds: "{{ ['corosync-qdevice.service'] if __stack_pacemaker_topology.vote else [] }}"
     pacemaker_before_stop: "{{ __stack_pacemaker_before_stop }}"
 
-- name: Give the other servers what the cluster runs there
-  ansible.builtin.include_tasks: equip.yml
+- name: Install the cluster resources on the other nodes
+  ansible.builtin.include_tasks: install_resources.yml
   when: inventory_hostname not in pgha_data_plan.joining
 
-- name: Set the timeouts of replication
-  ansible.builtin.import_tasks: conninfo.yml
+- name: Set the replication timeouts
+  ansible.builtin.import_tasks: replication_timeouts.yml

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The vote host. It runs before the database servers, which ask it for its certificate.
-- name: Install the tie-breaker
+# Runs on the witness, before the database nodes, which request their certificates from it.
+- name: Install corosync-qnetd
   ansible.builtin.include_role:
     name: pgha.cluster.vote_host

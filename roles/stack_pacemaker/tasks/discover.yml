@@ -1,24 +1,24 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What one database server says of itself and of the cluster. Reads only; a server on which nothing is installed yet,
-# or on which the cluster manager is stopped, says so and does not fail.
-- name: Know where PostgreSQL's files stand on this platform
+# Reads the state of one database node and its view of the cluster. Read-only. Does not fail on a node where nothing is
+# installed yet or Pacemaker is stopped.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: preflight
     public: true
 
-- name: Look at PostgreSQL and the cluster
+- name: Read the state of PostgreSQL and Pacemaker
   pgha.cluster.server_info:
     name: "{{ inventory_hostname }}"
     manager: pacemaker
     postgres: "{{ __postgresql_place }}"
-  register: __stack_pacemaker_look
+  register: __stack_pacemaker_info
 
-# And not twice: what a server is known by is carried along by every later task. One that is gone since an earlier look says nothing now.
-- name: Hand on what was found
+# The registered result is cleared because every later task copies all host variables. An unreachable node gets an empty state.
+- name: Store the node state
   ansible.builtin.set_fact:
     stack_pacemaker_discovered: >-
-      {{ {} if __stack_pacemaker_look.server is not defined else __stack_pacemaker_look.server
+      {{ {} if __stack_pacemaker_info.server is not defined else __stack_pacemaker_info.server
       | combine({'settings': __postgresql_wanted, 'version': __postgresql_release}) }}
-    __stack_pacemaker_look: {}
+    __stack_pacemaker_info: {}

@@ -1,27 +1,26 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One server, judged before. The agent keeps a primary that did not stop in order from starting, because another one may
-# have gone on in the meantime; that no other has is what was proven.
+# Runs on the target, after the preconditions. The resource agent does not start a primary that was not shut down cleanly, because
+# another node may have been promoted since. The preconditions have ruled that out.
 #
-# The check was a while ago, and a standby that has every commit may have been promoted since: what it has acknowledged must not
-# be given up.
-- name: Look whether anybody is primary by now
+# A standby with all commits may have been promoted after that check, and the commits that it has acknowledged must not be lost.
+- name: Read the current primary
   pgha.cluster.crm_info:
-  register: __stack_pacemaker_now
+  register: __stack_pacemaker_current
 
-- name: Refuse to take over from a server that is
+- name: Check that there is still no primary
   ansible.builtin.assert:
-    that: __stack_pacemaker_now.promoted | length == 0
-    fail_msg: "{{ __stack_pacemaker_now.promoted | join(', ') }} has become primary meanwhile: there is nothing to fail over from."
+    that: __stack_pacemaker_current.promoted | length == 0
+    fail_msg: "{{ __stack_pacemaker_current.promoted | join(', ') }} has been promoted in the meantime, so no failover is needed."
 
-# From here on nobody else is promoted.
-- name: Record that the server has the data to go on with, whatever a lost one may remember
+# From here on, no other node can be promoted.
+- name: Mark the node's data as the latest, overriding the CIB of any lost node
   pgha.cluster.crm_claim:
     node: "{{ inventory_hostname }}"
 
-# No other server can contradict that now. pgha-guard cannot know it, and where commits wait for nobody it never vouches for a
-# server that is alone: the cluster would promote nobody.
-- name: Vouch for what is recorded of it
+# No other node can contradict that now. pgha-guard cannot know this, and in async mode it never sets pgha-current on a node without
+# peers, so Pacemaker would promote no node.
+- name: Mark the node's CIB as current
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
     attributes:
@@ -29,26 +28,26 @@
     lifetime: reboot
     wait: 0
 
-- name: Let PostgreSQL end its recovery
+- name: Complete crash recovery
   ansible.builtin.include_tasks: recover.yml
   when: stack_pacemaker_discovered.postgres.role in ['stopped', 'not answering']
 
-- name: Let the cluster start PostgreSQL there
+- name: Allow Pacemaker to start PostgreSQL
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
     attributes:
       pgha-data: ready
     wait: 0
 
-- name: Let it try again where it had given up
+- name: Clear the resource failures
   pgha.cluster.crm_resource:
     name: postgresql
     node: "{{ inventory_hostname }}"
     state: cleaned
     wait: "{{ stack_pacemaker_wait_seconds }}"
 
-# Its agent looks four times before that, and at intervals of three seconds if left alone.
-- name: Wait until it is promoted
+# The resource agent needs four monitor runs first, which are three seconds apart unless triggered.
+- name: Wait until the node is promoted
   pgha.cluster.crm_resource:
     name: postgresql
     state: promoted

@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The servers that stay, when no configuration names `pgha_leaving` any more. That the cluster knows it comes last: until
-# then a run that was interrupted can be run again.
-- name: Drop the slot that keeps log for the server
+# Runs on the remaining nodes, once no configuration names `pgha_leaving`. The node is deleted from the CIB last, so that an
+# interrupted run can be repeated.
+- name: Drop the replication slot of the removed node
   community.postgresql.postgresql_slot:
     name: "{{ pgha_leaving_slot }}"
     state: absent
@@ -15,16 +15,16 @@
     PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
   when: stack_pacemaker_discovered.postgres.running | default(false)
 
-- name: Forget the server
+- name: Delete the node from the CIB
   pgha.cluster.crm_node:
     name: "{{ pgha_leaving }}"
     state: absent
     wait: "{{ stack_pacemaker_wait_seconds }}"
   run_once: true
 
-- name: Say where its data is, and what is left to do
+- name: Show the next step
   ansible.builtin.debug:
     msg:
-      - "{{ pgha_leaving }} has left the cluster. Its data stays on it, in {{ postgresql_data_directory }}."
-      - "Next: take {{ pgha_leaving }} out of the inventory."
+      - "{{ pgha_leaving }} has left the cluster. Its data is kept on it, in {{ postgresql_data_directory }}."
+      - "Next: remove {{ pgha_leaving }} from the inventory."
   run_once: true

@@ -1,21 +1,20 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The server that leaves, after `release`. In this order: the manager leaves in order while corosync still carries it, and
-# so nobody fences the server.
-- name: Know where PostgreSQL's files stand on this platform
+# Runs on the node being removed, after `release`. Pacemaker shuts down cleanly while Corosync still runs, so the node is not fenced.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
 
-- name: Stop the cluster here, now and at boot
+- name: Stop and disable the cluster services
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: stopped
     enabled: false
   loop: "{{ ['pgha-watch', 'pgha-guard', 'pgha-recall', 'pacemaker'] + (['corosync-qdevice'] if __stack_pacemaker_topology.vote else []) + ['corosync'] }}"
 
-- name: See that PostgreSQL has stopped
+- name: Wait until PostgreSQL has stopped
   pgha.cluster.postgres_info:
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"

@@ -1,13 +1,13 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What one database server says for the status, the fence devices of the others included. Reads only.
-- name: Know where PostgreSQL's files stand on this platform
+# Reads the status of one database node, including the fence devices of its peers. Read-only.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
 
-- name: Know the fence devices
+- name: Load the fence devices
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
     tasks_from: devices
@@ -15,7 +15,7 @@
   vars:
     fencing_devices: "{{ pgha_topology.fence_devices }}"
 
-- name: Look at PostgreSQL, the cluster and the fence devices of the other servers
+- name: Read the status of PostgreSQL, Pacemaker and the peers' fence devices
   pgha.cluster.server_info:
     name: "{{ inventory_hostname }}"
     manager: pacemaker

@@ -1,17 +1,17 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What every server of the cluster gets, the vote host too.
-- name: Know the packages of a server that is new
-  ansible.builtin.include_tasks: packages.yml
+# Runs on every host, including the witness.
+- name: Collect the packages of a new node
+  ansible.builtin.include_tasks: collect_packages.yml
   when: pgha_data_plan.actions[inventory_hostname] | default('keep') != 'keep'
 
-- name: Know those of the vote host
+- name: Load the package list of the witness
   ansible.builtin.include_role:
     name: pgha.cluster.vote_host
     tasks_from: preflight
   when: inventory_hostname == __stack_pacemaker_topology.vote
 
-- name: Prepare the server
+- name: Prepare the host
   ansible.builtin.include_role:
     name: pgha.cluster.host
     public: true

@@ -1,29 +1,28 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The agent starts every server as a standby, and that one may never answer: where a transaction with more than 64 savepoints
-# was open when its log ends, it waits for the primary's word that this is over (PostgreSQL's documentation, Hot Standby,
-# Administrator's Overview). That primary is lost. A recovery that has ended leaves nothing open.
-- name: Know where PostgreSQL's files stand on this platform
+# The resource agent starts every node as a standby, which may never accept connections: if a transaction with more than 64
+# subtransactions is open at the end of its WAL, it waits for the lost primary to end it (PostgreSQL manual, Hot Standby,
+# Administrator's Overview). A completed recovery leaves no transaction open.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
 
-- name: Keep PostgreSQL down on the server
+- name: Stop PostgreSQL and keep it stopped
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
     attributes:
       pgha-data:
     wait: "{{ stack_pacemaker_wait_seconds }}"
 
-- name: Let it look for no primary
+- name: Remove standby.signal
   ansible.builtin.file:
     path: "{{ postgresql_data_directory }}/standby.signal"
     state: absent
 
-# With this it goes on with a timeline of its own, as after a promotion: a primary that comes back may have written more on the
-# old one.
-- name: Let it recover by what it has
+# Archive recovery ends on a new timeline, like a promotion. That matters because a returning primary may have more WAL on the old one.
+- name: Create recovery.signal
   ansible.builtin.copy:
     dest: "{{ postgresql_data_directory }}/recovery.signal"
     content: ""
@@ -31,14 +30,14 @@
     group: postgres
     mode: "0600"
 
-# A cluster that an earlier release deployed has none.
-- name: Look for the program that permits a start
+# A cluster that an earlier release deployed does not have it.
+- name: Check for pgha-start-permit
   ansible.builtin.stat:
     path: /usr/local/sbin/pgha-start-permit
     get_checksum: false
   register: __stack_pacemaker_permit
 
-- name: Replay all of that, with nobody connected, and stop in order
+- name: Replay the WAL in single-user mode and shut down cleanly
   ansible.builtin.command:
     argv: "{{ (['/usr/local/sbin/pgha-start-permit', 'run'] if __stack_pacemaker_permit.stat.exists else []) + __stack_pacemaker_single }}"
     stdin: ""
@@ -57,6 +56,6 @@
   become_user: postgres
   changed_when: true
 
-- name: Lift what keeps this server's data from being used
-  ansible.builtin.include_tasks: lift.yml
+- name: Clear the lock, ban and failures of the node
+  ansible.builtin.include_tasks: clear_lock_and_ban.yml
   when: not ansible_check_mode

@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The primary, before `pgha_target` leaves. Its data is no longer proven from here on: whatever happens next, no server
-# starts PostgreSQL there as a part of this cluster (S2), and the status tells what was begun.
-- name: Take PostgreSQL on the server out of the cluster
+# Runs on the primary, before `pgha_target` is removed. Without pgha-data, Pacemaker never starts PostgreSQL on that node again (S2).
+# pgha-leaving lets the status report an unfinished removal.
+- name: Stop PostgreSQL on the node and mark it as being removed
   pgha.cluster.crm_node:
     name: "{{ __stack_pacemaker_input_target }}"
     attributes:

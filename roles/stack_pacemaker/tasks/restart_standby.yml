@@ -1,42 +1,44 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One standby, judged before. Interrupted in between, the status says that the server is in standby and how to undo that.
-- name: Leave a primary alone
-  ansible.builtin.include_tasks: no_primary.yml
+# Runs on one standby, after the preconditions. After an interruption the status reports standby mode and the command that ends it.
+- name: Check that the node is not the primary
+  ansible.builtin.include_tasks: assert_not_primary.yml
 
-- name: Lengthen the timeouts of replication before those of Corosync
-  ansible.builtin.include_tasks: lengthen.yml
+- name: Raise the replication timeouts before those of Corosync
+  ansible.builtin.include_tasks: raise_replication_timeouts.yml
   when: __stack_pacemaker_input_restart == 'corosync'
 
-- name: Restart it, or fail and leave it in service
+- name: Restart the standby, and return it to service even after a failure
   block:
-    - name: Stop PostgreSQL in order
+    - name: Put the node in standby mode, which shuts down PostgreSQL
       pgha.cluster.crm_node:
         name: "{{ inventory_hostname }}"
         state: standby
         lifetime: reboot
         wait: "{{ stack_pacemaker_wait_seconds }}"
 
-    - name: Update PostgreSQL's packages, if that is wanted
+    - name: Update the PostgreSQL packages, if requested
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
         tasks_from: update
       when: __stack_pacemaker_input_restart == 'updates'
 
-    - name: Restart corosync with its new settings, if that is wanted
-      ansible.builtin.include_tasks: corosync.yml
+    - name: Restart Corosync with its new settings, if requested
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_pacemaker
+        tasks_from: corosync
       vars:
-        __stack_pacemaker_corosync: restart
+        __common_pacemaker_corosync: restart
       when: __stack_pacemaker_input_restart == 'corosync'
   always:
-    - name: Start it again
+    - name: Bring the node back online
       pgha.cluster.crm_node:
         name: "{{ inventory_hostname }}"
         state: online
         lifetime: reboot
         wait: "{{ stack_pacemaker_wait_seconds }}"
 
-- name: See it follow the primary again
-  ansible.builtin.include_tasks: followed.yml
+- name: Wait for the standby
+  ansible.builtin.include_tasks: wait_for_standby.yml
   vars:
-    __stack_pacemaker_follower: "{{ inventory_hostname }}"
+    __stack_pacemaker_standby: "{{ inventory_hostname }}"

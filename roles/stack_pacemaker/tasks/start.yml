@@ -1,25 +1,25 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# All database servers at once, after deploy. `pgha_data_plan` says what each data directory needs.
-- name: Stop what the distribution runs there
+# Runs on all database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory.
+- name: Stop the PostgreSQL instance that the distribution started
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: hand_over
   when: pgha_data_plan.actions[inventory_hostname] != 'keep' and stack_pacemaker_discovered.postgres.running | default(false)
 
-- name: Make the first data
+- name: Initialize the data directory
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: bootstrap.yml
   when: pgha_data_plan.actions[inventory_hostname] == 'initialise'
 
-- name: Give the other servers a bare data directory
+- name: Create an empty data directory on the other nodes
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: bare.yml
   when: stack_pacemaker_discovered.postgres.role | default('none') == 'none'
 
-- name: Let only the cluster start PostgreSQL
+- name: Allow only Pacemaker to start PostgreSQL
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: start_guard
@@ -28,58 +28,58 @@
   pgha.cluster.crm_config:
     name: pgha
     config: "{{ lookup('ansible.builtin.template', 'cluster.crm.j2') }}"
-    # The agent asks for these each time, and a restart would stop all servers: one comes or goes, commits wait from now on, or
-    # a newer release of this collection calls another program or connects standbys in another way.
+    # The resource agent reads these on every call, and a restart would stop all nodes. They change when a node is added or removed,
+    # when the replication mode changes, and with a new release of this collection.
     without_restart: {postgresql: [node_list, rep_mode, pgctl, psql, pgdb, logfile, primary_conninfo_opt]}
-    # Anything else would let the standby take over, and leave the old primary to be rebuilt.
+    # Any other change would cause a failover and leave the old primary to be rebuilt.
     keep_running: "{{ [] if 'restart' in __stack_pacemaker_input_accept else ['postgresql'] }}"
-    # A new cluster has nothing to come to rest from, and may begin with PostgreSQL as soon as it is told below that the data is there.
+    # A new cluster has no transition to wait for. It starts PostgreSQL as soon as pgha-data is set below.
     wait: "{{ 0 if pgha_data_plan.first else stack_pacemaker_wait_seconds }}"
-  register: __stack_pacemaker_configured
+  register: __stack_pacemaker_cib
   run_once: true
   when: not (ansible_check_mode and __fencing_installed is changed)
 
-- name: Show what the cluster would do
+- name: Show the actions that Pacemaker would take
   ansible.builtin.debug:
-    msg: "{{ __stack_pacemaker_configured.lines | default('A check installs no fence agent, and without it the cluster cannot be asked.') }}"
+    msg: "{{ __stack_pacemaker_cib.lines | default(['Check mode does not install the fence agents, so the CIB changes cannot be simulated.']) }}"
   run_once: true
-  when: ansible_check_mode and __stack_pacemaker_configured.lines | default('unknown') | length > 0
+  when: ansible_check_mode and __stack_pacemaker_cib.lines | default('unknown') | length > 0
 
-# The ping agent hands its dampening to pacemaker-attrd only when it starts.
-- name: Put the dampening of the connectivity attribute in effect
-  ansible.builtin.command:
-    argv: [attrd_updater, --name, connectivity, --update-delay, --delay, "{{ stack_pacemaker_timeouts.pacemaker.ping_dampen_seconds }}s"]
-  changed_when: __stack_pacemaker_configured is changed
-  run_once: true
-  when: __stack_pacemaker_input_ping_targets | length > 0 and not pgha_data_plan.first and not ansible_check_mode
+- name: Apply the ping dampening
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: ping_dampening
+  vars:
+    __common_pacemaker_dampen_seconds: "{{ stack_pacemaker_timeouts.pacemaker.ping_dampen_seconds }}"
+    __common_pacemaker_cib: "{{ __stack_pacemaker_cib }}"
 
-- name: Forget the fence devices that it has no more
+- name: Remove the credentials of unused fence devices
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
     tasks_from: forget
 
-# The identity of the hardware is for a fencing check, which compares it with what the management controller says of itself, also while the
-# server is down. That its data is ready lets the cluster start PostgreSQL on the server that it begins with.
-- name: Record what the cluster has to know of the server
+# The fencing check compares pgha-hardware with the identity that the BMC reports, even while the node is down.
+# pgha-data=ready lets Pacemaker start PostgreSQL on the first primary.
+- name: Set the node attributes
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
-    attributes: "{{ __stack_pacemaker_news }}"
+    attributes: "{{ __stack_pacemaker_changed_attributes }}"
     wait: 0
-  when: __stack_pacemaker_news | length > 0
+  when: __stack_pacemaker_changed_attributes | length > 0
 
-- name: See one server promoted
-  ansible.builtin.include_tasks: promoted.yml
-  when: not ansible_check_mode and (__stack_pacemaker_configured is changed or stack_pacemaker_discovered.crm.promoted | length != 1)
+- name: Wait for the primary
+  ansible.builtin.include_tasks: wait_for_primary.yml
+  when: not ansible_check_mode and (__stack_pacemaker_cib is changed or stack_pacemaker_discovered.crm.promoted | length != 1)
 
-- name: Make the roles of the cluster on the primary
+- name: Create the cluster's database roles on the primary
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: users.yml
   when: inventory_hostname in (__stack_pacemaker_crm.promoted | default(stack_pacemaker_discovered.crm.promoted))
 
-- name: Load what an earlier run has placed
-  ansible.builtin.include_tasks: load.yml
+- name: Reload pending settings
+  ansible.builtin.include_tasks: reload_pending.yml
 
-- name: Clone what the cluster does not know yet
+- name: Clone the new standbys
   ansible.builtin.include_tasks: clone.yml
   when: pgha_data_plan.actions[inventory_hostname] == 'clone'

@@ -1,14 +1,14 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The two servers of a switchover, judged before, at the same time.
-- name: Know where PostgreSQL's files stand on this platform
+# Runs on the old primary and the candidate at the same time, after the preconditions.
+- name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
 
-# Detached: both halves finish when this controller or the way to it is lost.
-- name: Hand over
+# Asynchronous, so that both sides finish even if the controller is lost.
+- name: Switch over
   pgha.cluster.crm_switchover:
     side: "{{ 'give' if inventory_hostname == pgha_switchover.primary else 'take' }}"
     primary: "{{ pgha_switchover.primary }}"
@@ -22,7 +22,7 @@
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"
     state_directory: "{{ __stack_pacemaker_state }}"
-    addresses: "{{ __stack_pacemaker_moving }}"
+    addresses: "{{ __stack_pacemaker_primary_vips }}"
     poolers: "{{ __stack_pacemaker_input_poolers }}"
     slots: "{{ __stack_pacemaker_topology.slots | dict2items | rejectattr('key', 'eq', pgha_switchover.target) | map(attribute='value') }}"
   vars:
@@ -31,11 +31,12 @@
   poll: 3
   register: __stack_pacemaker_switched
 
-- name: Show what the pause consisted of, in milliseconds
+- name: Show the duration of each phase
   ansible.builtin.debug:
-    msg: "{{ __stack_pacemaker_switched.phases }}"
+    msg: "{{ __stack_pacemaker_switched.phases.items() | map('join', ': ') | map('regex_replace', '$', ' ms') | list }}"
+  when: not ansible_check_mode
 
-- name: See the old primary follow the new one
-  ansible.builtin.include_tasks: followed.yml
+- name: Wait until the old primary streams from the new one
+  ansible.builtin.include_tasks: wait_for_standby.yml
   vars:
-    __stack_pacemaker_follower: "{{ pgha_switchover.primary }}"
+    __stack_pacemaker_standby: "{{ pgha_switchover.primary }}"

@@ -1,11 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# After `discover`: adds to what was found whether PostgreSQL's packages have an update.
-- name: Look for updates
+# Runs after `discover`, and adds to the node state whether a PostgreSQL update is available.
+- name: Check for PostgreSQL package updates
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: updates
 
-- name: Hand on what was found
+- name: Store the node state
   ansible.builtin.set_fact:
     stack_pacemaker_discovered: "{{ stack_pacemaker_discovered | combine({'updates': postgresql_updates.stdout | default('') | length > 0}) }}"

@@ -1,12 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# For another stack: what tells pacemaker at once when PostgreSQL dies, and what its agent runs commands with. After PostgreSQL's own
-# files are known.
-- name: Place the watch of PostgreSQL
-  pgha.cluster.place:
-    files: "{{ __stack_pacemaker_library_files + __stack_pacemaker_program_files.watch }}"
-
-- name: Watch PostgreSQL
-  ansible.builtin.include_tasks: program.yml
+# Public entry point: installs only pgha-watch and the libraries of the resource agent. Needs the PostgreSQL paths.
+- name: Install pgha-watch
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
   vars:
-    __stack_pacemaker_program: watch
+    __common_pacemaker_disk_hang_file: "{{ __stack_pacemaker_disk_hang_file }}"

@@ -3,12 +3,15 @@
 __stack_pacemaker_topology: "{{ pgha_topology }}"
 __stack_pacemaker_virtual: "{{ __stack_pacemaker_topology.virtual.values() | map(attribute='address') }}"
 
-# Where pacemaker looks for agents of the provider pgha.
+# Where Pacemaker looks for resource agents of the provider pgha.
 __stack_pacemaker_agents: /usr/lib/ocf/resource.d/pgha
-__stack_pacemaker_watch: /usr/local/sbin/pgha-watch
 __stack_pacemaker_guard: /usr/local/sbin/pgha-guard
-# With the directory of its own files.
+# The resource agent, its helpers and its state directory.
 __stack_pacemaker_agent_files:
+  # The path that files/pgsql calls.
+  - path: /usr/local/sbin/pgha-is-superseded
+    mode: "0755"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-is-superseded.j2') }}"
   - {path: "{{ __stack_pacemaker_state }}", state: directory, owner: postgres, group: postgres, mode: "0700"}
   - {path: "{{ __stack_pacemaker_agents }}", state: directory, mode: "0755"}
   - path: "{{ __stack_pacemaker_agents }}/pgsql"
@@ -20,64 +23,46 @@ __stack_pacemaker_agent_files:
   - path: "{{ __stack_pacemaker_psql }}"
     mode: "0755"
     content: "{{ lookup('ansible.builtin.template', 'pgha-psql.j2') }}"
-  # As files/pgsql calls it.
+  # The path that files/pgsql calls.
   - path: /usr/local/sbin/pgha-is-followed
     mode: "0755"
     content: "{{ lookup('ansible.builtin.template', 'pgha-is-followed.j2') }}"
-  # Read at the next boot, which is what it is for.
+  # Only needed at boot, so it needs no reload.
   - {path: /etc/systemd/system/pacemaker.service.d, state: directory, mode: "0755"}
   - path: /etc/systemd/system/pacemaker.service.d/pgha-data.conf
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-data.conf.j2') }}"
-# Placed before the agent that reads it: a running cluster asks that one each second, and takes an error for the death of PostgreSQL.
-__stack_pacemaker_library_files:
-  - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
-  - path: /usr/local/lib/pgha/ocf-shellfuncs
+# A single-file program that needs only Python's standard library, and its unit.
+__stack_pacemaker_guard_files:
+  - path: "{{ __stack_pacemaker_guard }}"
+    mode: "0755"
+    content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/promotion_guard.py', rstrip=false) }}"
+  - path: /etc/systemd/system/pgha-guard.service
     mode: "0644"
-    content: "{{ lookup('ansible.builtin.file', 'ocf-shellfuncs', rstrip=false) }}"
-  # As the pg_ctl of both Pacemaker stacks calls it.
-  - path: /usr/local/lib/pgha/shutdown.py
-    mode: "0644"
-    content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/../postgres/shutdown.py', rstrip=false) }}"
-# Programs that need nothing but Python's standard library, so that a file is all of each. And their units.
-__stack_pacemaker_program_files:
-  watch:
-    - path: "{{ __stack_pacemaker_watch }}"
-      mode: "0755"
-      content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/postmaster_watch.py', rstrip=false) }}"
-    - path: /etc/systemd/system/pgha-watch.service
-      mode: "0644"
-      content: "{{ lookup('ansible.builtin.template', 'pgha-watch.service.j2') }}"
-  guard:
-    - path: "{{ __stack_pacemaker_guard }}"
-      mode: "0755"
-      content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/promotion_guard.py', rstrip=false) }}"
-    - path: /etc/systemd/system/pgha-guard.service
-      mode: "0644"
-      content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
 __stack_pacemaker_sources: "{{ role_path }}/../../plugins/module_utils/daemons"
-# As files/pgsql reads it. Not for a replicated disk, which may stand still until a lost server is proven off.
-__stack_pacemaker_pulse: "{{ '/run/resource-agents/pgha-disk-hangs' if __stack_pacemaker_input_stack == 'pacemaker' else '' }}"
+# The path that files/pgsql checks. Not for DRBD, which may suspend I/O until a lost node is fenced.
+__stack_pacemaker_disk_hang_file: "{{ '/run/resource-agents/pgha-disk-hangs' if __stack_pacemaker_input_stack == 'pacemaker' else '' }}"
 __stack_pacemaker_guard_socket: /run/pgha-guard/ask
-# The resource agent's own files. No option: it adds a line to PostgreSQL's configuration for each place that it ever had, and
-# an old one that says that commits wait for nobody would count again one day.
+# The resource agent's state directory. Not configurable: the agent adds an include to postgresql.conf for every directory that it has
+# ever used, and a stale file that disables synchronous replication could take effect again.
 __stack_pacemaker_state: /var/lib/pgha
-# For whom commits wait, as pg_ctl has put it into force last.
-__stack_pacemaker_mode_in_force: "{{ __stack_pacemaker_state }}/rep_mode.in_force"
-# And how that file, like the agent's own, says that they wait for nobody.
-__stack_pacemaker_nobody: "synchronous_standby_names = ''"
-# Whether the standby that commits wait for has those of before, too.
-__stack_pacemaker_complete: "{{ __stack_pacemaker_state }}/complete"
-# For scripts that have the pinned settings in $session. Not exported there: PostgreSQL would hand them on to its own connections.
-__stack_pacemaker_ask: >-
+# The synchronous_standby_names that pgha-pg-ctl last put into effect.
+__stack_pacemaker_mode_in_effect: "{{ __stack_pacemaker_state }}/rep_mode.in_force"
+# The content of that file, and of rep_mode.conf, when there is no synchronous standby.
+__stack_pacemaker_no_sync_standby: "synchronous_standby_names = ''"
+# Records whether the synchronous standby also has all earlier commits.
+__stack_pacemaker_caught_up_file: "{{ __stack_pacemaker_state }}/complete"
+# For scripts that have the pinned settings in $session. Not exported there: PostgreSQL would pass them on to its own connections.
+__stack_pacemaker_query: >-
   PGOPTIONS="$session" {{ postgresql_bin_directory }}/psql -XAtq -h /var/run/postgresql -p {{ postgresql_port }} -d postgres -c
-# What a stop would have to write, while clients go on. Where that takes minutes, the agent would end PostgreSQL as if it had crashed. Twice:
-# the first time leaves what is written meanwhile.
+# Flushes dirty buffers before a stop, while clients still work. If the shutdown checkpoint took minutes, the resource agent would
+# escalate to an immediate shutdown. The second checkpoint writes what changed during the first.
 __stack_pacemaker_before_stop: >-
   /usr/sbin/runuser -u postgres -- {{ __stack_pacemaker_psql }} -q -h /var/run/postgresql -p {{ postgresql_port | default(5432) }} -d postgres
   -c CHECKPOINT -c CHECKPOINT
-# Ends the readers that keep a standby from replaying the rest of the log, as in plugins/module_utils/postgres/switchover.py.
-__stack_pacemaker_way: >-
+# Terminates the queries that block WAL replay on a standby, as in plugins/module_utils/postgres/switchover.py.
+__stack_pacemaker_cancel_conflicts_sql: >-
   SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
   WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()
   AND NOT starts_with(application_name, 'pgha') AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
@@ -85,25 +70,25 @@ __stack_pacemaker_way: >-
 __stack_pacemaker_standby_names: "{{ __stack_pacemaker_topology.database | join(' ') }}"
 __stack_pacemaker_pg_ctl: /usr/local/sbin/pgha-pg-ctl
 __stack_pacemaker_psql: /usr/local/sbin/pgha-psql
-# How long a server whose places are all taken has not failed. Less than its monitor's time.
+# How long to retry while PostgreSQL is out of connections. Less than the monitor timeout.
 __stack_pacemaker_connect_seconds: 10
-# More than the 90 after which files/pgsql lets a recovery go on beside the cluster; and a week, as that only takes its time.
+# The start timeout exceeds the 90 seconds after which files/pgsql moves a recovery to the background. The recovery itself gets a week.
 __stack_pacemaker_start_seconds: 120
 __stack_pacemaker_recovery_seconds: 604800
-# A promotion ends when all of the log is replayed. Commits wait until the standby has written them, not until it has replayed them,
-# and after a bulk load that is minutes away: a limit would end the replay, to begin it anew.
+# A promotion ends when all WAL is replayed. Commits wait for the standby's flush, not its replay, which can be minutes behind after
+# a bulk load. A timeout would abort the replay and start it again.
 __stack_pacemaker_promote_seconds: 14400
 
 # The password comes from the password file; no part of a connection string is a secret. files/pgsql adds the timeouts.
 __stack_pacemaker_standby_conninfo: >-
   {{ ['passfile=' ~ postgresql_password_file, 'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt',
   'connect_timeout=3'] | join(' ') }}
-# For our scripts' questions to the primary, which give up after five seconds.
+# For the queries of our scripts to the primary, which time out after five seconds.
 __stack_pacemaker_conninfo: >-
   {{ __stack_pacemaker_standby_conninfo }} tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 keepalives_count=3
 
-# The addresses that follow the primary.
-__stack_pacemaker_moving:
+# The VIPs that move with the primary.
+__stack_pacemaker_primary_vips:
   - resource: write-address
     ip: "{{ __stack_pacemaker_topology.virtual.write.address }}"
     prefix: "{{ __stack_pacemaker_topology.virtual.write.prefix }}"
@@ -111,14 +96,14 @@ __stack_pacemaker_moving:
     ip: "{{ __stack_pacemaker_topology.virtual.replication.address }}"
     prefix: "{{ __stack_pacemaker_topology.virtual.replication.prefix }}"
 
-# What the agent calls a server that streams from the primary.
-__stack_pacemaker_following: ['HS:sync', 'HS:async', 'HS:potential']
+# The resource agent's states for a streaming standby.
+__stack_pacemaker_streaming_states: ['HS:sync', 'HS:async', 'HS:potential']
 
-# What the agent calls a standby that has nothing left to reach. Of several standbys one is synchronous, and any one may be.
-__stack_pacemaker_waited_for: "{{ __stack_pacemaker_input_replication_mode == 'sync' and __stack_pacemaker_topology.database | length == 2 }}"
-__stack_pacemaker_settled: "{{ ['HS:sync', 'HS:potential'] if __stack_pacemaker_waited_for | bool else __stack_pacemaker_following }}"
+# The final states of a standby. With several standbys only one is synchronous, and it can be any of them.
+__stack_pacemaker_must_be_synchronous: "{{ __stack_pacemaker_input_replication_mode == 'sync' and __stack_pacemaker_topology.database | length == 2 }}"
+__stack_pacemaker_settled_states: "{{ ['HS:sync', 'HS:potential'] if __stack_pacemaker_must_be_synchronous | bool else __stack_pacemaker_streaming_states }}"
 
-# Who reaches which port when pgha_firewall is on. Corosync's port is one higher on each further link.
+# Allowed sources per port when pgha_firewall is on. Corosync uses one port per link.
 __stack_pacemaker_ports:
   - name: corosync
     protocol: udp
@@ -133,30 +118,28 @@ __stack_pacemaker_ports:
     ports: ["{{ postgresql_port | default(5432) }}"]
     sources: "{{ __stack_pacemaker_topology.all_addresses + __stack_pacemaker_input_client_networks }}"
 
-# Files have changed under a running PostgreSQL, by an earlier run or by the resource agent.
-__stack_pacemaker_to_load: >-
+# An earlier run or the resource agent has changed files that the running PostgreSQL has not loaded.
+__stack_pacemaker_reload_pending: >-
   {{ not ansible_check_mode and stack_pacemaker_discovered.postgres.running | default(false)
-  and (stack_pacemaker_discovered.postgres.reload_pending or __stack_pacemaker_configured.adopted | default([]) | length > 0) }}
+  and (stack_pacemaker_discovered.postgres.reload_pending or __stack_pacemaker_cib.adopted | default([]) | length > 0) }}
 
 __stack_pacemaker_hardware: "{{ stack_pacemaker_discovered.crm.hardware | default('') }}"
 __stack_pacemaker_attributes: "{{ stack_pacemaker_discovered.crm.node_attributes[inventory_hostname] | default({}) }}"
-__stack_pacemaker_starts: "{{ pgha_data_plan.actions[inventory_hostname] in ['initialise', 'adopt'] }}"
-__stack_pacemaker_news: >-
+__stack_pacemaker_first_primary: "{{ pgha_data_plan.actions[inventory_hostname] in ['initialise', 'adopt'] }}"
+__stack_pacemaker_changed_attributes: >-
   {{ ({} if __stack_pacemaker_hardware in ['', __stack_pacemaker_attributes['pgha-hardware'] | default('')]
-  else {'pgha-hardware': __stack_pacemaker_hardware}) | combine({'pgha-data': 'ready'} if __stack_pacemaker_starts else {}) }}
+  else {'pgha-hardware': __stack_pacemaker_hardware}) | combine({'pgha-data': 'ready'} if __stack_pacemaker_first_primary else {}) }}
 
-# The user's variables in canonical form. Read them only here: a task cannot rewrite a value that -e has set.
-__stack_pacemaker_input_accept: "{{ pgha_accept | default(none) | pgha.cluster.normalise('accept') }}"
-__stack_pacemaker_input_client_networks: "{{ pgha_client_networks | default(none) | pgha.cluster.normalise('client_networks') }}"
-__stack_pacemaker_input_clone_max_rate: "{{ pgha_clone_max_rate | default(none) | pgha.cluster.normalise('clone_max_rate') }}"
+# Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
+__stack_pacemaker_input_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
+__stack_pacemaker_input_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
+__stack_pacemaker_input_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
 __stack_pacemaker_input_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
-__stack_pacemaker_input_fence_test: "{{ pgha_fence_test | default(none) | pgha.cluster.normalise('fence_test') }}"
-__stack_pacemaker_input_fence_test_unproven: "{{ pgha_fence_test_unproven | default(none) | pgha.cluster.normalise('fence_test_unproven') }}"
-__stack_pacemaker_input_firewall: "{{ pgha_firewall | default(none) | pgha.cluster.normalise('firewall') }}"
-__stack_pacemaker_input_ping_targets: "{{ pgha_ping_targets | default(none) | pgha.cluster.normalise('ping_targets') }}"
-__stack_pacemaker_input_poolers: "{{ pgha_poolers | default(none) | pgha.cluster.normalise('poolers') }}"
-__stack_pacemaker_input_rebuild: "{{ pgha_rebuild | default(none) | pgha.cluster.normalise('rebuild') }}"
-__stack_pacemaker_input_replication_mode: "{{ pgha_replication_mode | default(none) | pgha.cluster.normalise('replication_mode') }}"
-__stack_pacemaker_input_restart: "{{ pgha_restart | default(none) | pgha.cluster.normalise('restart') }}"
+__stack_pacemaker_input_firewall: "{{ pgha_firewall | pgha.cluster.normalise('firewall') }}"
+__stack_pacemaker_input_ping_targets: "{{ pgha_ping_targets | pgha.cluster.normalise('ping_targets') }}"
+__stack_pacemaker_input_poolers: "{{ pgha_poolers | pgha.cluster.normalise('poolers') }}"
+__stack_pacemaker_input_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
+__stack_pacemaker_input_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
+__stack_pacemaker_input_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
 __stack_pacemaker_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
-__stack_pacemaker_input_target: "{{ pgha_target | default(none) | pgha.cluster.normalise('target') }}"
+__stack_pacemaker_input_target: "{{ pgha_target | pgha.cluster.normalise('target') }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: PostgreSQL under the failover agent, with a vote host
+  description: PostgreSQL managed by pgha-agent, with a witness host
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

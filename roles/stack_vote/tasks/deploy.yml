@@ -1,9 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One database server. The agent asks the vote host, and takes the addresses itself.
-- name: Install PostgreSQL and the agent
+# Installs one database node. pgha-agent uses the witness and moves the VIPs itself.
+- name: Install PostgreSQL and pgha-agent
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_keepalived
-    tasks_from: server
+    name: pgha.cluster.common_agent
   vars:
     stack_keepalived_relay: "{{ __stack_vote_relay }}"

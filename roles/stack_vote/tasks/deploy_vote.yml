@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The vote host.
+# Runs on the witness.
 - name: Install the relay to the primary
   ansible.builtin.include_role:
     name: pgha.cluster.vote_relay
@@ -9,6 +9,6 @@
     vote_relay_listen: ["{{ __stack_vote_topology.vote_address }}"]
     vote_relay_port: "{{ __stack_vote_relay_port }}"
     vote_relay_target: "{{ __stack_vote_topology.virtual.write.address }}"
-    # As the database servers have it: the port may be set for their group alone.
+    # Read from a database node, because the port may be set only for that group.
     vote_relay_target_port: "{{ hostvars[__stack_vote_topology.database | first].postgresql_port | default(5432) }}"
     vote_relay_sources: "{{ __stack_vote_topology.database_addresses }}"

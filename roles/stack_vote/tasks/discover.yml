@@ -1,11 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What one database server says of itself and of the cluster. Reads only.
-- name: Look at PostgreSQL and the agent
+- name: Read the node state
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_keepalived
+    name: pgha.cluster.common_agent
     tasks_from: discover
 
-- name: Hand on what was found
+# The source is cleared because every later task copies all host variables.
+- name: Store the node state
   ansible.builtin.set_fact:
-    stack_vote_discovered: "{{ stack_keepalived_discovered }}"
+    stack_vote_discovered: "{{ __common_agent_info }}"
+    __common_agent_info: {}  # noqa: var-naming[no-role-prefix]

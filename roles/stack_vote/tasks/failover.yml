@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make it primary
+- name: Promote the node
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_keepalived
+    name: pgha.cluster.common_agent
     tasks_from: failover

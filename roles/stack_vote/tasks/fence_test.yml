@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Power the standby off and see it come back
+- name: Fence the standby and wait until it rejoins
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_keepalived
+    name: pgha.cluster.common_agent
     tasks_from: fence_test

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Refuse to remove a server
+- name: Refuse to remove a node
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_keepalived
-    tasks_from: forget
+    name: pgha.cluster.common_agent
+    tasks_from: refuse_removal

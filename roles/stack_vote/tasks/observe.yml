@@ -1,11 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What one database server says for the status, fencing included. Reads only.
-- name: Look at PostgreSQL, the agent and the fence devices
+- name: Read the node status
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_keepalived
+    name: pgha.cluster.common_agent
     tasks_from: observe
 
-- name: Hand on what was seen
+- name: Store the node status
   ansible.builtin.set_fact:
-    stack_vote_observed: "{{ stack_keepalived_observed }}"
+    stack_vote_observed: "{{ __common_agent_observed }}"

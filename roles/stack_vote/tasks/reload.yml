@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Load what has changed
+- name: Write the configuration and reload
   ansible.builtin.include_role:
-    name: pgha.cluster.stack_keepalived
+    name: pgha.cluster.common_agent
     tasks_from: reload

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Roles of one anatomy: what a role documents is what it does, keys and defaults alike."""
+"""All roles have the same structure, and their documented variables and defaults match the real ones."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def _entry_points(role: str) -> dict[str, dict[str, Any]]:
 
 def test_defaults_and_documentation_name_the_same_variables(role: str) -> None:
     options = _entry_points(role)["main"]
-    # The documentation can show a template as the default of a text only.
+    # An argument spec can show a template as the default only for a string.
     computed = {name for name, value in _defaults(role).items() if str(value).startswith("{{")} & set(options)
     optional = {name for name, option in options.items() if "default" in option} | computed
     assert optional == set(_defaults(role)), "an option with a default in one place only"
@@ -62,12 +62,12 @@ def test_other_entry_points_add_no_variable(role: str) -> None:
         assert (_role(role) / "tasks" / f"{entry}.yml").exists(), f"no task file for {entry}"
 
 
-def test_variables_carry_the_role_s_name(role: str) -> None:
+def test_variables_have_the_role_prefix(role: str) -> None:
     foreign = [name for name in _defaults(role) if not name.startswith(f"{role}_")]
     assert not foreign
 
 
-def test_the_readme_names_no_variable_that_is_gone(role: str) -> None:
+def test_the_readme_names_only_existing_variables(role: str) -> None:
     path = _role(role) / "README.md"
     assert path.exists(), f"{house.name_of(path)} is missing"
     known = set(_defaults(role)) | set(_entry_points(role)["main"])
@@ -75,14 +75,14 @@ def test_the_readme_names_no_variable_that_is_gone(role: str) -> None:
     assert named <= known
 
 
-def test_it_is_described_to_ansible(role: str) -> None:
+def test_the_role_has_galaxy_metadata(role: str) -> None:
     info = house.load(_role(role) / "meta" / "main.yml")["galaxy_info"]
     assert info["description"]
     assert info["license"] == "GPL-3.0-or-later"
 
 
-def test_it_names_no_inventory_group_and_no_lab(role: str) -> None:
-    # Only playbooks know groups; and what knows that it runs in the lab proves nothing about real servers.
+def test_the_role_names_no_inventory_group_and_no_lab_variable(role: str) -> None:
+    # Only playbooks know groups. A role that can detect the lab would prove nothing about real servers.
     for path in house.files(f"roles/{role}/tasks", f"roles/{role}/templates", f"roles/{role}/handlers"):
         text = path.read_text(encoding="utf-8")
         assert not re.search(r"groups\[|pgha_database|pgha_vote\b", text), house.name_of(path)

@@ -1,11 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every stack offers the verbs of the playbooks, also those that a check refuses before a server is touched."""
+"""Every stack role offers all entry points that the playbooks call, and depends on no other stack role."""
 
 from __future__ import annotations
 
 import re
+from typing import Any
 
 import pytest
 
@@ -18,6 +19,7 @@ VERBS = {
     if isinstance(include := mapping.get("ansible.builtin.include_role"), dict) and "stack_{{" in str(include["name"])
 }
 STACKS = [role for role in house.ROLES if role.startswith("stack_")]
+SHARED = [role for role in house.ROLES if role.startswith("common_")]
 
 
 def test_the_playbooks_have_verbs() -> None:
@@ -30,56 +32,66 @@ def test_a_stack_offers_the_verbs_of_the_playbooks(stack: str) -> None:
     assert offered >= VERBS
 
 
+def _tasks(role: str, name: str = "*") -> list[dict[str, Any]]:
+    paths = house.files(f"roles/{role}/tasks/{name}.yml")
+    return [task for path in paths for task in house.mappings(house.load(path))]
+
+
+def _included_roles(tasks: list[dict[str, Any]]) -> list[tuple[str, str]]:
+    """Return the role and the entry point of each include."""
+    includes = [task.get(f"ansible.builtin.{action}_role") for task in tasks for action in ("include", "import")]
+    return [
+        (one["name"].removeprefix("pgha.cluster."), one.get("tasks_from", "main").removesuffix(".yml"))
+        for one in includes
+        if one
+    ]
+
+
+@pytest.mark.parametrize("role", house.ROLES)
+def test_no_role_includes_a_stack(role: str) -> None:
+    tasks = _tasks(role)
+    assert not [name for name, _entry in _included_roles(tasks) if name.startswith("stack_")]
+    files = [task.get(f"ansible.builtin.{action}_tasks") for task in tasks for action in ("include", "import")]
+    assert not [file for file in files if "/stack_" in str(file)]
+
+
+@pytest.mark.parametrize("role", STACKS + SHARED)
+def test_every_included_file_exists(role: str) -> None:
+    """A dynamic include fails only when an operation reaches it."""
+    tasks = _tasks(role)
+    wanted = [f"{name}/tasks/{entry}.yml" for name, entry in _included_roles(tasks) if "{{" not in entry]
+    for task in tasks:
+        included = str(task.get("ansible.builtin.include_tasks", ""))
+        wanted += [f"{role}/tasks/{file}" for file in re.findall(r"\w+\.yml", included)]
+    assert wanted
+    assert not [file for file in wanted if not (house.ROOT / "roles" / file).exists()]
+
+
+@pytest.mark.parametrize("role", STACKS + SHARED)
+def test_a_role_reads_no_internal_variable_of_another_stack(role: str) -> None:
+    for path in house.files(f"roles/{role}/*.yml", f"roles/{role}/*.j2"):
+        owners = set(re.findall(rf"\b__({'|'.join(STACKS)})_", path.read_text(encoding="utf-8")))
+        assert owners <= {role}, house.name_of(path)
+
+
+def test_both_agent_stacks_have_the_same_defaults() -> None:
+    defaults = house.load(house.ROOT / "roles/stack_keepalived/defaults/main.yml")
+    shared = (house.ROOT / "roles/common_agent/vars/main.yml").read_text(encoding="utf-8")
+    for name in set(defaults) - {"stack_keepalived_router_id"}:
+        assert f"{name} | default({str(defaults[name]).strip('{ }')})" in shared
+
+
 @pytest.mark.parametrize("stack", STACKS)
-def test_what_a_stack_includes_of_another_one_is_there(stack: str) -> None:
-    for path in house.files(f"roles/{stack}/tasks/*.yml"):
-        for task in house.mappings(house.load(path)):
-            include = task.get("ansible.builtin.include_role") or {}
-            name = str(include.get("name", ""))
-            if name.startswith("pgha.cluster.stack_"):
-                other = house.ROOT / "roles" / name.removeprefix("pgha.cluster.")
-                assert (other / "tasks" / f"{include['tasks_from']}.yml").exists(), house.name_of(path)
-
-
-def _all_of(role: str, name: str) -> str:
-    """Return a task file of a role with the files that it includes, and the variables of the role that they name."""
-    text = (house.ROOT / "roles" / role / "tasks" / name).read_text(encoding="utf-8")
-    text += "".join(_all_of(role, one) for one in re.findall(r"include_tasks: (\w+\.yml)", text))
-    variables = house.load(house.ROOT / "roles" / role / "vars" / "main.yml")
-    return text + "".join(str(value) for key, value in variables.items() if key in text)
-
-
-@pytest.mark.parametrize("stack", STACKS)
-def test_what_a_stack_includes_of_another_one_is_told_what_was_found(stack: str) -> None:
-    """Without it nothing fails: whatever depends on it is left out."""
-    tasks = [task for path in house.files(f"roles/{stack}/tasks/*.yml") for task in house.mappings(house.load(path))]
-    included = [(task, task.get("ansible.builtin.include_role") or {}) for task in tasks]
-    others = [(task, one) for task, one in included if str(one.get("name", "")).startswith("pgha.cluster.stack_")]
-    discovering = {one["name"] for _task, one in others if one["tasks_from"] == "discover"}
-    for task, one in others:
-        role = one["name"].removeprefix("pgha.cluster.")
-        fact = f"{role}_discovered"
-        if one["name"] not in discovering and fact in _all_of(role, f"{one['tasks_from']}.yml"):
-            assert fact in task.get("vars", {}), task["name"]
-
-
-@pytest.mark.parametrize("stack", STACKS)
-def test_a_stack_hands_on_what_the_modules_that_decide_take(stack: str) -> None:
-    for verb, fact, look in (
-        ("discover", "discovered", f"__{stack}_look"),
-        ("observe", "observed", f"{stack}_observed"),
-    ):
-        tasks = list(house.mappings(house.load(house.ROOT / "roles" / stack / "tasks" / f"{verb}.yml")))
-        handed = [str(one[f"{stack}_{fact}"]) for one in tasks if f"{stack}_{fact}" in one]
-        asked = [one for one in tasks if "pgha.cluster.server_info" in one]
-        if not asked:
-            assert {*handed} <= {f"{{{{ {other}_{fact} }}}}" for other in STACKS if other != stack}
-            assert handed
-            continue
-        arguments = asked[0]["pgha.cluster.server_info"]
-        assert asked[0]["register"] == look
-        assert set(arguments) >= {"name", "manager", "postgres"}
-        assert ("fence_devices" in arguments, "settings" in str(handed)) == (verb == "observe", verb == "discover")
+@pytest.mark.parametrize(("verb", "fact"), [("discover", "discovered"), ("observe", "observed")])
+def test_a_stack_stores_the_facts_that_the_playbooks_read(stack: str, verb: str, fact: str) -> None:
+    own = _tasks(stack, verb)
+    tasks = [task for role, entry in _included_roles(own) if role in SHARED for task in _tasks(role, entry)] + own
+    [reader] = [task for task in tasks if "pgha.cluster.server_info" in task]
+    stored = [task[f"{stack}_{fact}"] for task in own if f"{stack}_{fact}" in task]
+    assert reader["register"] == f"{stack}_{fact}" or reader["register"] in str(stored)
+    arguments = reader["pgha.cluster.server_info"]
+    assert set(arguments) >= {"name", "manager", "postgres"}
+    assert ("fence_devices" in arguments, "'settings'" in str(tasks)) == (verb == "observe", verb == "discover")
 
 
 @pytest.mark.parametrize("stack", [stack.removeprefix("stack_") for stack in STACKS])

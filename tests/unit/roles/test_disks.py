@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The order in which the stack drbd lays hands on a disk."""
+"""The order in which the drbd stack checks and uses a disk."""
 
 from __future__ import annotations
 
@@ -27,29 +27,29 @@ def _included(name: str) -> list[str]:
     return [one for one in found if one]
 
 
-def test_a_running_cluster_finds_all_that_it_looks_for_on_a_server_that_joins() -> None:
-    """Where it finds no disk that it could start, it never tries again, and nothing that runs would show it."""
+def test_a_joining_node_has_its_resources_before_pacemaker_probes_them() -> None:
+    """If the probe of the disk cannot run, Pacemaker never retries it, and the node looks healthy."""
     assert _included("deploy") == [
         "preflight",
         "install",
-        "equip.yml",
-        "compare.yml",
-        "corosync.yml",
+        "install_resources.yml",
+        "compare_disks.yml",
+        "corosync",
         "pgha.cluster.pacemaker",
     ]
-    equipped = _included("equip")
-    assert {"pgha.cluster.postgresql", "pgha.cluster.fencing", "pgha.cluster.drbd", "bare.yml"} < set(equipped)
+    installed = _included("install_resources")
+    assert {"pgha.cluster.postgresql", "pgha.cluster.fencing", "pgha.cluster.drbd", "bare.yml"} < set(installed)
 
 
-def test_the_disks_are_compared_before_any_is_taken() -> None:
-    """A disk that is attached cannot be named anew, and no cluster manager is there yet that could let go of it."""
-    [compared] = [task for task in _tasks("deploy") if task.get("ansible.builtin.include_tasks") == "compare.yml"]
-    assert "configured" not in str(compared["when"]), "the disk of a replaced server is compared, too"
-    assert not [task for task in _tasks("compare") if "pgha.cluster.drbd_resource" in task]
+def test_the_disks_are_compared_before_either_is_attached() -> None:
+    """An attached backing device cannot be changed, and there is no Pacemaker yet to detach it."""
+    [compared] = [task for task in _tasks("deploy") if task.get("ansible.builtin.include_tasks") == "compare_disks.yml"]
+    assert "configured" not in str(compared["when"]), "the disk of a replaced node is compared too"
+    assert not [task for task in _tasks("compare_disks") if "pgha.cluster.drbd_resource" in task]
 
 
 @pytest.mark.parametrize(
-    ("attached", "minor", "said"),
+    ("attached", "minor", "message"),
     [
         ("/dev/a", 0, ""),
         ("", None, ""),
@@ -57,8 +57,8 @@ def test_the_disks_are_compared_before_any_is_taken() -> None:
         ("/dev/a", 1, "runs as /dev/drbd1 here, and drbd_minor is 0"),
     ],
 )
-def test_a_device_that_runs_keeps_its_disk_and_its_number(
-    tmp_path: Path, attached: str, minor: int | None, said: str
+def test_an_active_device_keeps_its_backing_disk_and_minor(
+    tmp_path: Path, attached: str, minor: int | None, message: str
 ) -> None:
     resource = None if minor is None else {"minor": minor}
     play = {
@@ -73,5 +73,5 @@ def test_a_device_that_runs_keeps_its_disk_and_its_number(
         },
     }
     done = play_here(tmp_path, play)
-    assert (done.returncode == 0) is (not said), done.stdout
-    assert said in " ".join(done.stdout.split())
+    assert (done.returncode == 0) is (not message), done.stdout
+    assert message in " ".join(done.stdout.split())

@@ -60,7 +60,7 @@ def rendered(server: LocalPostgres, stack: str, tmp_path: Path) -> tuple[str, st
 
 
 @pytest.mark.parametrize("stack", ["pacemaker", "drbd"])
-def test_the_monitor_has_its_own_settings_and_a_frozen_client_does_not_hold_up_the_stop(
+def test_the_monitor_pins_its_settings_and_a_frozen_client_does_not_block_the_stop(
     server: LocalPostgres, stack: str, tmp_path: Path
 ) -> None:
     psql, pg_ctl = rendered(server, stack, tmp_path)
@@ -68,13 +68,13 @@ def test_the_monitor_has_its_own_settings_and_a_frozen_client_does_not_hold_up_t
     server.must("/bin/mkdir", "received")
     client = server.spawn("pg_receivewal", "-D", "received")
     streams = "SELECT state FROM pg_stat_replication"
-    wait_until(lambda: server.sql(streams) == "streaming", 30, "it streams")
+    wait_until(lambda: server.sql(streams) == "streaming", 30, "the client is streaming")
     client.send_signal(signal.SIGSTOP)
     server.must(pg_ctl, "-W", "-D", server.data, "stop", "-m", "fast")
     wait_until(lambda: pgdata.postmaster_pid(server.data) is None, 10, "PostgreSQL has stopped")
 
 
-def test_the_user_s_restore_command_counts_and_our_settings_stay_out_of_the_server(
+def test_the_configured_restore_command_applies_and_pinned_settings_do_not_reach_the_server(
     server: LocalPostgres, tmp_path: Path
 ) -> None:
     _psql, pg_ctl = rendered(server, "pacemaker", tmp_path)

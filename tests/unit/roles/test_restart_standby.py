@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A standby that is taken out of service for its restart comes back, also when something fails in between."""
+"""A standby that is taken out of service for a restart is put back, even if a step in between fails."""
 
 from __future__ import annotations
 
@@ -9,20 +9,20 @@ import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
-OUT_AND_BACK = {"pacemaker": ("'state': 'standby'", "'state': 'online'"), "keepalived": ("'pause'", "'resume'")}
+OUT_AND_BACK = {"stack_pacemaker": ("'state': 'standby'", "'state': 'online'"), "common_agent": ("'pause'", "'resume'")}
 
 
-@pytest.mark.parametrize("stack", OUT_AND_BACK)
-def test_whatever_fails_the_server_is_put_back_into_service(stack: str) -> None:
-    out, back = OUT_AND_BACK[stack]
-    path = PROJECT / f"roles/stack_{stack}/tasks/restart_standby.yml"
+@pytest.mark.parametrize("role", OUT_AND_BACK)
+def test_the_node_returns_to_service_after_any_failure(role: str) -> None:
+    out, back = OUT_AND_BACK[role]
+    path = PROJECT / f"roles/{role}/tasks/restart_standby.yml"
     tasks = yaml.safe_load(path.read_text(encoding="utf-8"))
     guarded = [task for task in tasks if out in str(task.get("block"))]
     assert [back in str(task.get("always")) for task in guarded] == [True]
 
 
-def test_corosync_refuses_before_its_file_is_placed() -> None:
-    """The file would stay, and keep the server out of the cluster after its next boot."""
+def test_corosync_is_checked_before_its_configuration_is_written() -> None:
+    """A rejected file would remain, and keep the node out of the cluster after its next boot."""
     tasks = yaml.safe_load((PROJECT / "roles/corosync/tasks/restart.yml").read_text(encoding="utf-8"))
-    looks = [("pgha.cluster.corosync_apply" in task, bool(task.get("check_mode"))) for task in tasks]
-    assert looks == [(True, True), (False, False), (True, False)]
+    steps = [("pgha.cluster.corosync_apply" in task, bool(task.get("check_mode"))) for task in tasks]
+    assert steps == [(True, True), (False, False), (True, False)]

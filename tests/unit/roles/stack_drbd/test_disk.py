@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A wrong disk is refused in check mode and before anything is installed, and one that is in service is left alone."""
+"""An unusable disk is refused before anything is installed, also in check mode. A disk in use is not touched."""
 
 from __future__ import annotations
 
@@ -14,27 +14,32 @@ import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
 
 NEW: dict[str, Any] = {"generations": None, "configured": False}
-RUNS: dict[str, Any] = {"generations": {"current": "B5"}, "configured": True}
-# It was /dev/sdb before the last boot, and the inventory knows by now.
+IN_USE: dict[str, Any] = {"generations": {"current": "B5"}, "configured": True}
+# It was /dev/sdb before the last boot, and the inventory has the new path.
 MOVED: dict[str, Any] = {"generations": None, "configured": True}
 
 
-def test_a_server_is_prepared_after_its_disk_was_looked_at() -> None:
+def test_the_disk_is_checked_before_the_host_is_prepared() -> None:
     tasks = yaml.safe_load((PROJECT / "roles/stack_drbd/tasks/prepare.yml").read_text(encoding="utf-8"))
-    # The user of PostgreSQL next: a package that comes before may take its number.
-    assert [task.get("ansible.builtin.include_tasks") for task in tasks] == ["disk.yml", "owner.yml", None]
+    # The postgres user comes next, before a package can take its UID.
+    assert [task.get("ansible.builtin.include_tasks") for task in tasks] == [
+        "check_disk.yml",
+        "postgres_user.yml",
+        None,
+    ]
 
 
-def test_both_looks_at_a_disk_ask_whose_data_it_has() -> None:
-    texts = [(PROJECT / f"roles/stack_drbd/tasks/{name}.yml").read_text(encoding="utf-8") for name in ("disk", "equip")]
+def test_both_disk_checks_pass_the_cluster_name() -> None:
+    names = ("check_disk", "install_resources")
+    texts = [(PROJECT / f"roles/stack_drbd/tasks/{name}.yml").read_text(encoding="utf-8") for name in names]
     assert all('cluster: "{{ __stack_drbd_new_cluster }}"' in text for text in texts)
 
 
-def looked_at(tmp_path: Path, found: dict[str, Any], **more: Any) -> subprocess.CompletedProcess[str]:
+def check_disk(tmp_path: Path, found: dict[str, Any], **more: Any) -> subprocess.CompletedProcess[str]:
     play = {
         "hosts": "localhost",
         "gather_facts": False,
-        "tasks": [{"ansible.builtin.include_role": {"name": "pgha.cluster.stack_drbd", "tasks_from": "disk"}}],
+        "tasks": [{"ansible.builtin.include_role": {"name": "pgha.cluster.stack_drbd", "tasks_from": "check_disk"}}],
         "vars": {
             "pgha_disk": "/nonexistent",
             "pgha_cluster_name": "orders",
@@ -48,34 +53,34 @@ def looked_at(tmp_path: Path, found: dict[str, Any], **more: Any) -> subprocess.
 
 
 @pytest.mark.parametrize(
-    ("storage", "found", "said"),
+    ("storage", "found", "message"),
     [
         ("replicated", NEW, "No metadata is written: /nonexistent does not exist"),
         ("shared", NEW, "No file system is made: /nonexistent does not exist"),
-        ("replicated", RUNS, ""),
+        ("replicated", IN_USE, ""),
         ("replicated", MOVED, ""),
-        ("shared", RUNS, ""),
+        ("shared", IN_USE, ""),
     ],
 )
-def test_a_disk_that_is_not_there_is_refused(tmp_path: Path, storage: str, found: dict[str, Any], said: str) -> None:
-    done = looked_at(tmp_path, found, pgha_storage=storage)
-    assert (done.returncode == 0) is (not said), done.stdout + done.stderr
-    assert said in done.stdout
+def test_a_missing_disk_is_refused(tmp_path: Path, storage: str, found: dict[str, Any], message: str) -> None:
+    done = check_disk(tmp_path, found, pgha_storage=storage)
+    assert (done.returncode == 0) is (not message), done.stdout + done.stderr
+    assert message in done.stdout
 
 
 @pytest.mark.parametrize(
-    ("given", "found", "said"),
+    ("given", "found", "message"),
     [
-        ({"ansible_facts": {"nodename": "db1.example.com"}}, RUNS, "hostnamectl set-hostname localhost"),
-        ({"postgresql_tablespace_directories": ["/srv/fast"]}, RUNS, "only the disk moves"),
-        ({}, {**NEW, "others": ["r0"]}, "has r0 already"),
+        ({"ansible_facts": {"nodename": "db1.example.com"}}, IN_USE, "hostnamectl set-hostname localhost"),
+        ({"postgresql_tablespace_directories": ["/srv/fast"]}, IN_USE, "only the disk moves"),
+        ({}, {**NEW, "others": ["r0"]}, "already has other resources: r0"),
     ],
-    ids=["it calls itself something else", "tablespaces elsewhere", "DRBD is somebody else's"],
+    ids=["wrong host name", "tablespaces on another disk", "foreign DRBD resource"],
 )
-def test_a_server_on_which_the_service_could_not_go_on_is_refused(
-    tmp_path: Path, given: dict[str, Any], found: dict[str, Any], said: str
+def test_a_node_that_could_not_run_the_service_is_refused(
+    tmp_path: Path, given: dict[str, Any], found: dict[str, Any], message: str
 ) -> None:
-    done = looked_at(tmp_path, found, **given)
+    done = check_disk(tmp_path, found, **given)
     assert done.returncode != 0
-    # It may be broken anywhere.
-    assert said in " ".join(done.stdout.split()), done.stdout + done.stderr
+    # The output may be wrapped anywhere.
+    assert message in " ".join(done.stdout.split()), done.stdout + done.stderr

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is handed on to PostgreSQL's resource agent: everything, but that for which it would change nothing."""
+"""The wrapper passes every call to the pgsql resource agent, except those that would change nothing."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
-OURS = PROJECT / "roles/stack_pacemaker/files/pgsql"
+WRAPPER = PROJECT / "roles/stack_pacemaker/files/pgsql"
 META = "OCF_RESKEY_CRM_meta_"
 
 
 class Agent:
-    """The real one's place, with an agent in it that says how it was called and ends with 7."""
+    """The wrapper, with a fake resource agent that prints its arguments and exits with 7."""
 
     def __init__(self, place: Path) -> None:
         self.data = place / "data"
@@ -32,10 +32,10 @@ class Agent:
             "OCF_RESKEY_pgdata": str(self.data),
         }  # fmt: skip
 
-    def handed_on(self, action: str, **environment: str) -> bool:
-        """Call ours; tell whether the real one was called. If not, all has to be well."""
+    def passed_on(self, action: str, **environment: str) -> bool:
+        """Run the wrapper and return whether it called the resource agent. If not, it must have succeeded."""
         done = subprocess.run(
-            ["/bin/sh", str(OURS), action],
+            ["/bin/sh", str(WRAPPER), action],
             env={**self.environment, **environment}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             text=True, timeout=30, check=False,
         )  # fmt: skip
@@ -46,7 +46,7 @@ class Agent:
         return False
 
     def notified(self, what: str, here: str, **more: str) -> bool:
-        """Send a notification in a cluster of two whose primary n1 is demoted, and n2 promoted."""
+        """Send a notification in a two-node cluster in which n1 is demoted and n2 promoted."""
         when, operation = what.split("-")
         given = {
             "type": when, "operation": operation, "demote_uname": "n1 ", "promote_uname": "n2 ", "master_uname": "n1 ",
@@ -54,7 +54,7 @@ class Agent:
         }  # fmt: skip
         environment = {f"{META}notify_{name}": value for name, value in given.items()}
         nodes = {"OCF_RESKEY_node_list": more.get("node_list", "n1 n2"), f"{META}on_node": here}
-        return self.handed_on("notify", **environment, **nodes)
+        return self.passed_on("notify", **environment, **nodes)
 
 
 @pytest.fixture(name="agent")
@@ -63,12 +63,12 @@ def _agent(tmp_path: Path) -> Agent:
 
 
 @pytest.mark.parametrize("action", ["start", "stop", "monitor", "promote", "demote", "meta-data", "validate-all"])
-def test_every_action_is_handed_on_with_its_answer(agent: Agent, action: str) -> None:
-    assert agent.handed_on(action)
+def test_every_action_is_passed_on_with_its_exit_code(agent: Agent, action: str) -> None:
+    assert agent.passed_on(action)
 
 
 @pytest.mark.parametrize(
-    ("what", "here", "more", "handed_on"),
+    ("what", "here", "more", "passed_on"),
     [
         ("pre-demote", "n1", {}, False),
         ("pre-demote", "n2", {}, False),
@@ -87,21 +87,21 @@ def test_every_action_is_handed_on_with_its_answer(agent: Agent, action: str) ->
         ("post-stop", "n2", {}, False),
         ("post-stop", "n1", {"master_uname": " ", "promoted_uname": " "}, False),
         ("post-stop", "n", {"master_uname": "n1"}, False),
-        # What nobody knows yet, and what is not said.
+        # Unknown or incomplete notifications.
         ("pre-move", "n1", {}, True),
         ("-", "n1", {}, True),
         ("pre-stop", "", {}, True),
     ],
 )
-def test_a_notification_is_handed_on_where_the_agent_acts_upon_it(
-    agent: Agent, what: str, here: str, more: dict[str, str], handed_on: bool
+def test_a_notification_is_passed_on_if_the_resource_agent_acts_on_it(
+    agent: Agent, what: str, here: str, more: dict[str, str], passed_on: bool
 ) -> None:
-    assert agent.notified(what, here, **more) is handed_on
+    assert agent.notified(what, here, **more) is passed_on
 
 
 @pytest.mark.parametrize("what", ["post-start", "post-stop"])
 @pytest.mark.parametrize("names", [{}, {"master_uname": " ", "promoted_uname": "n1 "}], ids=["2.1", "3.0"])
-def test_a_primary_that_runs_looks_at_its_standbys(agent: Agent, what: str, names: dict[str, str]) -> None:
+def test_a_running_primary_checks_its_standbys(agent: Agent, what: str, names: dict[str, str]) -> None:
     pid = agent.data / "postmaster.pid"
     assert not agent.notified(what, "n1", **names), "it is stopped"
     pid.write_text(f"{os.getpid()}\n{agent.data}\n")
@@ -111,35 +111,35 @@ def test_a_primary_that_runs_looks_at_its_standbys(agent: Agent, what: str, name
     pid.write_text(f"{gone.pid}\n{agent.data}\n")
     assert not agent.notified(what, "n1", **names), "it was killed"
     pid.write_text("")
-    assert agent.notified(what, "n1", **names), "nobody knows"
+    assert agent.notified(what, "n1", **names), "its state is unknown"
 
 
 @pytest.mark.parametrize("action", ["monitor", "stop"])
-def test_a_number_that_another_program_has_since_the_boot_is_forgotten(agent: Agent, action: str) -> None:
-    """The real agent asks whether a process has this number, and would stop it."""
+def test_a_stale_pid_file_is_removed(agent: Agent, action: str) -> None:
+    """The resource agent only checks that the PID exists, and would stop that process."""
     pid = agent.data / "postmaster.pid"
     pid.write_text(f"{os.getpid()}\n{agent.data}\n")
-    agent.handed_on("monitor", **{f"{META}interval": "3000"})
-    assert pid.exists(), "a server that runs is asked all the time, and that costs"
-    agent.handed_on(action)
+    agent.passed_on("monitor", **{f"{META}interval": "3000"})
+    assert pid.exists(), "the recurring monitor skips this check to stay cheap"
+    agent.passed_on(action)
     assert not pid.exists()
     with subprocess.Popen(["sleep", "60"], cwd=agent.data) as server:
         pid.write_text(f"{server.pid}\n{agent.data}\n")
-        agent.handed_on(action)
+        agent.passed_on(action)
         assert pid.exists()
         server.kill()
 
 
-FOLLOWED = "f|n2,4711,streaming,sync"
+STREAMING = "f|n2,4711,streaming,sync"
 
 
 class Primary:
-    """A server whose PostgreSQL says who follows it; the real agent calls it primary, and so it was a moment ago."""
+    """A node that the resource agent reports as primary, with a fake pg_stat_replication."""
 
     def __init__(self, place: Path) -> None:
-        self.note = place / "pgha-followers"
+        self.state_file = place / "pgha-followers"
         agent = place / "resource.d" / "heartbeat" / "pgsql"
-        programs = {"runuser": 'shift 3; exec "$@"', "psql": 'echo "$SAYS"; exit "$FAILS"'}
+        programs = {"runuser": 'shift 3; exec "$@"', "psql": 'echo "$RESULT"; exit "$FAILS"'}
         agent.parent.mkdir(parents=True)
         agent.write_text('#!/bin/sh\necho asked\nexit "$CODE"\n')
         agent.chmod(0o755)
@@ -149,18 +149,18 @@ class Primary:
         self.environment = {
             "PATH": f"{place}:{os.environ['PATH']}", "OCF_ROOT": str(place), "HA_RSCTMP": str(place), "CODE": "8",
             "OCF_RESKEY_pgdata": str(place), "OCF_RESKEY_psql": "psql", "OCF_RESKEY_rep_mode": "sync",
-            "SAYS": FOLLOWED, "FAILS": "0", f"{META}interval": "1000",
+            "RESULT": STREAMING, "FAILS": "0", f"{META}interval": "1000",
         }  # fmt: skip
 
-    def said(self, since: int, looked: int, answer: str = FOLLOWED) -> None:
-        """Let it have said this for so many seconds, and the agent have looked so many seconds ago."""
+    def record(self, since: int, polled: int, answer: str = STREAMING) -> None:
+        """Record a result that has been unchanged for `since` seconds and was last polled `polled` seconds ago."""
         now = int(time.monotonic())
-        self.note.write_text(f"{now - since} {now - looked} {answer}\n")
+        self.state_file.write_text(f"{now - since} {now - polled} {answer}\n")
 
-    def asks_the_agent(self, action: str = "monitor", **environment: str) -> bool:
-        """Call ours; fail unless the answer is the agent's, or the one that the agent would give."""
+    def calls_resource_agent(self, action: str = "monitor", **environment: str) -> bool:
+        """Run the wrapper, assert the resource agent's exit code, and return whether the resource agent ran."""
         done = subprocess.run(
-            ["/bin/sh", str(OURS), action],
+            ["/bin/sh", str(WRAPPER), action],
             env={**self.environment, **environment}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
             text=True, timeout=30, check=False,
         )  # fmt: skip
@@ -174,13 +174,13 @@ def _primary(tmp_path: Path) -> Primary:
     return Primary(tmp_path)
 
 
-def test_a_primary_with_the_same_standbys_is_not_looked_at_each_second(primary: Primary) -> None:
-    primary.said(60, 8)
-    assert not primary.asks_the_agent()
+def test_an_unchanged_primary_skips_the_resource_agent(primary: Primary) -> None:
+    primary.record(60, 8)
+    assert not primary.calls_resource_agent()
 
 
 @pytest.mark.parametrize(
-    ("mode", "answer", "looks"),
+    ("mode", "answer", "called"),
     [
         ("sync", "f|", True),
         ("sync", "f|n2,4711,streaming,async", True),
@@ -190,20 +190,20 @@ def test_a_primary_with_the_same_standbys_is_not_looked_at_each_second(primary: 
         ("sync", "t|n2,4711,streaming,sync", True),
     ],
 )
-def test_a_primary_that_is_not_followed_as_it_should_be_is_looked_at_each_second(
-    primary: Primary, mode: str, answer: str, looks: bool
+def test_a_primary_without_a_standby_in_its_mode_always_runs_the_resource_agent(
+    primary: Primary, mode: str, answer: str, called: bool
 ) -> None:
-    """It may wait for leave to go on alone, and the agent comes again for that."""
-    primary.said(60, 8, answer)
-    assert primary.asks_the_agent(SAYS=answer, OCF_RESKEY_rep_mode=mode) is looks
+    """The resource agent may be retrying to disable synchronous replication."""
+    primary.record(60, 8, answer)
+    assert primary.calls_resource_agent(RESULT=answer, OCF_RESKEY_rep_mode=mode) is called
 
 
 @pytest.mark.parametrize(
-    ("since", "looked", "environment"),
+    ("since", "polled", "environment"),
     [
-        (60, 8, {"SAYS": "f|"}),
-        (60, 8, {"SAYS": "f|n2,4712,streaming,sync"}),
-        (60, 8, {"SAYS": "t|n2,4711,streaming,sync"}),
+        (60, 8, {"RESULT": "f|"}),
+        (60, 8, {"RESULT": "f|n2,4712,streaming,sync"}),
+        (60, 8, {"RESULT": "t|n2,4711,streaming,sync"}),
         (60, 8, {"FAILS": "2"}),
         (60, 11, {}),
         (12, 8, {}),
@@ -213,34 +213,34 @@ def test_a_primary_that_is_not_followed_as_it_should_be_is_looked_at_each_second
     ],
     ids=["lost", "came back", "standby", "no answer", "long ago", "new", "probe", "no interval", "no disk"],
 )
-def test_where_anything_may_be_new_the_agent_looks(
-    primary: Primary, since: int, looked: int, environment: dict[str, str]
+def test_any_possible_change_runs_the_resource_agent(
+    primary: Primary, since: int, polled: int, environment: dict[str, str]
 ) -> None:
-    primary.said(since, looked)
-    assert primary.asks_the_agent(**environment)
+    primary.record(since, polled)
+    assert primary.calls_resource_agent(**environment)
 
 
-def test_a_change_is_looked_at_for_a_while(primary: Primary) -> None:
-    primary.said(60, 8, "f|")
-    for _look in range(2):
-        assert primary.asks_the_agent()
-    since, looked, answer = primary.note.read_text().split()
-    assert answer == FOLLOWED
-    assert time.monotonic() - 10 < int(since) <= int(looked) <= time.monotonic()
+def test_the_resource_agent_keeps_running_after_a_change(primary: Primary) -> None:
+    primary.record(60, 8, "f|")
+    for _poll in range(2):
+        assert primary.calls_resource_agent()
+    since, polled, answer = primary.state_file.read_text().split()
+    assert answer == STREAMING
+    assert time.monotonic() - 10 < int(since) <= int(polled) <= time.monotonic()
 
 
-def test_a_server_that_is_not_primary_is_always_asked(primary: Primary) -> None:
-    primary.said(60, 8)
-    assert primary.asks_the_agent(CODE="0", SAYS="t|")
-    assert primary.note.read_text() == ""
-    assert primary.asks_the_agent(CODE="0")
+def test_a_standby_always_runs_the_resource_agent(primary: Primary) -> None:
+    primary.record(60, 8)
+    assert primary.calls_resource_agent(CODE="0", RESULT="t|")
+    assert primary.state_file.read_text() == ""
+    assert primary.calls_resource_agent(CODE="0")
 
 
 @pytest.mark.parametrize("action", ["start", "stop", "promote", "demote", "notify"])
-def test_whatever_the_cluster_does_is_news(primary: Primary, action: str) -> None:
-    primary.said(60, 8)
-    assert primary.asks_the_agent(action)
-    assert primary.asks_the_agent()
-    primary.said(60, 8)
-    assert primary.asks_the_agent(CODE="7", SAYS="")
-    assert primary.note.read_text() == ""
+def test_every_action_invalidates_the_recorded_state(primary: Primary, action: str) -> None:
+    primary.record(60, 8)
+    assert primary.calls_resource_agent(action)
+    assert primary.calls_resource_agent()
+    primary.record(60, 8)
+    assert primary.calls_resource_agent(CODE="7", RESULT="")
+    assert primary.state_file.read_text() == ""

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the clusters are told of their resources.
+"""The resource definitions in the CIB templates.
 
-No agent has less time than it asks for: what takes longer counts as a failure, and the cluster acts on it.
+No timeout is below the resource agent's advised minimum: Pacemaker treats a timeout as a failure and acts on it.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts impor
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from jinja2 import ChainableUndefined, Environment
 
-# The actions in the agents' metadata, of resource-agents 4.12 and 4.16, and of pacemaker 2.1 and 3.0: the same in both.
+# The advised timeouts in the agents' metadata, identical in resource-agents 4.12 and 4.16 and Pacemaker 2.1 and 3.0.
 ADVISED = {
     "ocf:pacemaker:ping": {"start": 60, "stop": 20, "monitor": 60},
     "ocf:heartbeat:IPaddr2": {"start": 20, "stop": 20, "monitor": 20},
@@ -26,7 +26,7 @@ OPERATION = re.compile(r"\bop (\w+) [^\n]*?timeout=\{\{ (\d+) \+ extra \}\}s")
 
 
 @pytest.mark.parametrize("stack", ["pacemaker", "drbd"])
-def test_an_agent_has_the_time_that_it_asks_for(stack: str) -> None:
+def test_timeouts_meet_the_advised_minimum(stack: str) -> None:
     text = (PROJECT / f"roles/stack_{stack}/templates/cluster.crm.j2").read_text("utf-8")
     given = {agent: OPERATION.findall(rest) for agent, rest in PRIMITIVE.findall(text)}
     for agent, advised in ADVISED.items():
@@ -34,8 +34,8 @@ def test_an_agent_has_the_time_that_it_asks_for(stack: str) -> None:
         assert [(agent, name) for name, seconds in given[agent] if int(seconds) < advised[name]] == []
 
 
-def test_a_recovery_is_not_cut_off() -> None:
-    """It would begin anew. Where a standby replays, the start goes on beside the cluster: see test_start.py."""
+def test_recovery_does_not_time_out() -> None:
+    """It would start over. On a standby, recovery continues in the background: see test_start.py."""
     limits = {
         name: seconds
         for stack in ("pacemaker", "drbd")
@@ -47,14 +47,14 @@ def test_a_recovery_is_not_cut_off() -> None:
 
 
 def rendered(template: str, **known: object) -> str:
-    surroundings = Environment(undefined=ChainableUndefined, trim_blocks=True)
-    surroundings.filters |= {"bool": bool, "pgha.cluster.fence_topology": list, "pgha.cluster.fence_delay": len}
-    return surroundings.from_string((PROJECT / "roles" / template).read_text("utf-8")).render(known)
+    environment = Environment(undefined=ChainableUndefined, trim_blocks=True)
+    environment.filters |= {"bool": bool, "pgha.cluster.fence_topology": list, "pgha.cluster.fence_delay": len}
+    return environment.from_string((PROJECT / "roles" / template).read_text("utf-8")).render(known)
 
 
 @pytest.mark.parametrize(("address", "found"), [("10.0.0.100", 0), ("2001:db8::100", 1)])
-def test_no_server_speaks_from_an_address_that_moves(address: str, found: int) -> None:
-    """Of those of IPv6 Linux takes the newest, and the other servers admit each other's own ones only."""
+def test_a_vip_is_never_the_source_address(address: str, found: int) -> None:
+    """Linux prefers the newest IPv6 address, and the peers accept only the node's own addresses."""
     virtual = {kind: {"address": address, "prefix": 24} for kind in ("write", "read", "replication")}
     for stack, addresses in (("pacemaker", 3), ("drbd", 1)):
         topology = {f"__stack_{stack}_topology": {"virtual": virtual}, f"stack_{stack}_timeouts": derive()}

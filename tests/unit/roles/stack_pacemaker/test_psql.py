@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The psql of the resource agent: what counts as an answer, and who as a complete standby."""
+"""The psql wrapper: which results count, and when a standby is reported as synchronous."""
 
 from __future__ import annotations
 
@@ -16,60 +16,60 @@ from jinja2 import Template
 TEMPLATE = PROJECT / "roles/stack_pacemaker/templates/pgha-psql.j2"
 
 
-def asked(directory: Path, real: str, sql: str = "SELECT 'a b'", **more: str) -> subprocess.CompletedProcess[str]:
-    """Ask, with this script in psql's place."""
+def run_psql(directory: Path, real: str, sql: str = "SELECT 'a b'", **more: str) -> subprocess.CompletedProcess[str]:
+    """Run the wrapper with the given script as psql."""
     (directory / "psql").write_text(f"#!/bin/sh\n{real}\n")
     (directory / "psql").chmod(0o755)
-    places = {
+    variables = {
         "postgresql_bin_directory": directory,
         "postgresql_data_directory": directory,
-        "__stack_pacemaker_complete": directory / "complete",
+        "__stack_pacemaker_caught_up_file": directory / "complete",
         "__stack_pacemaker_connect_seconds": 2,
-        "__stack_pacemaker_ask": f"{directory}/psql -c",
+        "__stack_pacemaker_query": f"{directory}/psql -c",
         **more,
     }
-    script = Template(TEMPLATE.read_text("utf-8")).render(places)
+    script = Template(TEMPLATE.read_text("utf-8")).render(variables)
     argv = ["sh", "-c", script, "sh", "-c", sql]
     return subprocess.run(argv, capture_output=True, text=True, check=False)
 
 
-def test_words_and_answer_are_handed_on(tmp_path: Path) -> None:
+def test_arguments_and_output_are_passed_on(tmp_path: Path) -> None:
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n/d\n")
-    done = asked(tmp_path, 'printf "%s|" "$@"')
+    done = run_psql(tmp_path, 'printf "%s|" "$@"')
     assert (done.returncode, done.stdout) == (0, "-X|-c|SELECT 'a b'|")
 
 
-def test_a_slot_that_the_agent_makes_keeps_the_log_from_its_first_moment(tmp_path: Path) -> None:
-    """Not from when somebody first streams from it: the old primary may be minutes away."""
+def test_a_new_slot_reserves_wal_immediately(tmp_path: Path) -> None:
+    """Not only from its first use: the old primary may return minutes later."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
-    done = asked(tmp_path, 'printf "%s|" "$@"', "SELECT pg_create_physical_replication_slot('pgha_n1');")
+    done = run_psql(tmp_path, 'printf "%s|" "$@"', "SELECT pg_create_physical_replication_slot('pgha_n1');")
     assert done.stdout == "-X|-c|SELECT pg_create_physical_replication_slot('pgha_n1', true);|"
 
 
-def test_an_error_stays_the_same_error(tmp_path: Path) -> None:
+def test_the_exit_code_is_passed_on(tmp_path: Path) -> None:
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
-    assert asked(tmp_path, "exit 3").returncode == 3
+    assert run_psql(tmp_path, "exit 3").returncode == 3
 
 
-def test_a_server_without_a_place_for_a_moment_has_not_failed(tmp_path: Path) -> None:
+def test_a_brief_lack_of_connections_is_no_failure(tmp_path: Path) -> None:
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
-    full = f"[ -e {tmp_path}/asked ] || {{ touch {tmp_path}/asked; exit 2; }}"
-    assert asked(tmp_path, full).returncode == 0
-    assert asked(tmp_path, "exit 2").returncode == 2, "for longer it has"
+    full = f"[ -e {tmp_path}/run_psql ] || {{ touch {tmp_path}/run_psql; exit 2; }}"
+    assert run_psql(tmp_path, full).returncode == 0
+    assert run_psql(tmp_path, "exit 2").returncode == 2, "a lasting one is"
 
 
 @pytest.mark.parametrize("reaped", [True, False])
-def test_what_a_dying_postgresql_says_is_no_answer(tmp_path: Path, *, reaped: bool) -> None:
-    """Killed, it is there until its parent has taken note of it."""
+def test_a_result_from_a_dying_postgresql_is_discarded(tmp_path: Path, *, reaped: bool) -> None:
+    """A killed process exists until its parent reaps it."""
     with subprocess.Popen(["sleep", "60"]) as postmaster:
         (tmp_path / "postmaster.pid").write_text(f"{postmaster.pid}\n")
-        assert asked(tmp_path, "true").returncode == 0
+        assert run_psql(tmp_path, "true").returncode == 0
         postmaster.kill()
         os.waitid(os.P_PID, postmaster.pid, os.WEXITED | (0 if reaped else os.WNOWAIT))
-        assert asked(tmp_path, "true").returncode == 2
+        assert run_psql(tmp_path, "true").returncode == 2
 
 
-FOLLOWERS = "SELECT application_name, upper(state), upper(sync_state) FROM pg_stat_replication"
+STANDBYS = "SELECT application_name, upper(state), upper(sync_state) FROM pg_stat_replication"
 
 
 @pytest.mark.parametrize(
@@ -82,10 +82,10 @@ FOLLOWERS = "SELECT application_name, upper(state), upper(sync_state) FROM pg_st
         pytest.param(False, "0/3000060", "", False, id="gone"),
     ],
 )
-def test_a_standby_counts_as_soon_as_it_has_what_was_acknowledged_without_it(
+def test_a_standby_is_synchronous_once_it_has_all_earlier_commits(
     tmp_path: Path, *, before: bool, position: str, reached: str, counts: bool
 ) -> None:
-    """PostgreSQL calls it synchronous as soon as it is named, and the resource agent would let it take over."""
+    """PostgreSQL reports it as synchronous as soon as it is named, and the resource agent would let it take over."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
     if before:
         (tmp_path / "complete").write_text("yes\n")
@@ -94,23 +94,23 @@ def test_a_standby_counts_as_soon_as_it_has_what_was_acknowledged_without_it(
         *concat*) echo 'f|n2,47,streaming,sync' ;;
         *) printf 'n2|STREAMING|SYNC\\nn3|STREAMING|POTENTIAL\\n' ;; esac"""
     sync = "SYNC" if counts else "ASYNC"
-    assert asked(tmp_path, answers, FOLLOWERS).stdout == f"n2|STREAMING|{sync}\nn3|STREAMING|POTENTIAL\n"
-    assert asked(tmp_path, answers, f"{FOLLOWERS} concat").stdout == f"f|n2,47,streaming,{sync.lower()}\n"
+    assert run_psql(tmp_path, answers, STANDBYS).stdout == f"n2|STREAMING|{sync}\nn3|STREAMING|POTENTIAL\n"
+    assert run_psql(tmp_path, answers, f"{STANDBYS} concat").stdout == f"f|n2,47,streaming,{sync.lower()}\n"
 
 
 @pytest.mark.parametrize(("mode", "state"), [("sync", "CATCHUP"), ("async", "STREAMING")])
-def test_commits_are_not_to_wait_for_a_standby_that_is_far_behind(tmp_path: Path, mode: str, state: str) -> None:
-    """The agent names the first one that streams."""
+def test_a_lagging_standby_is_not_made_synchronous(tmp_path: Path, mode: str, state: str) -> None:
+    """The resource agent picks the first streaming standby."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
     answers = """case $* in *67108864*) echo n2 ;; *) printf 'n2|STREAMING|ASYNC\\nn22|STREAMING|ASYNC\\n' ;; esac"""
-    said = asked(tmp_path, answers, FOLLOWERS, __stack_pacemaker_input_replication_mode=mode).stdout
-    assert said == f"n2|{state}|ASYNC\nn22|STREAMING|ASYNC\n"
+    output = run_psql(tmp_path, answers, STANDBYS, __stack_pacemaker_input_replication_mode=mode).stdout
+    assert output == f"n2|{state}|ASYNC\nn22|STREAMING|ASYNC\n"
 
 
-def test_a_standby_that_is_written_to_all_the_time_becomes_complete(tmp_path: Path) -> None:
-    """What it needs stays the same, while the log goes on: a distant one is always a little behind its end."""
+def test_a_standby_catches_up_under_constant_writes(tmp_path: Path) -> None:
+    """The LSN that it must reach is fixed, because a distant standby is always slightly behind the current one."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
     (tmp_path / "complete").write_text("0/3000060\n")
     answers = """case $* in *CheckpointerMain*) echo 0/9000000 ;; *">= '0/3000060'"*) echo t ;;
         *) echo 'n2|STREAMING|SYNC' ;; esac"""
-    assert asked(tmp_path, answers, FOLLOWERS).stdout == "n2|STREAMING|SYNC\n"
+    assert run_psql(tmp_path, answers, STANDBYS).stdout == "n2|STREAMING|SYNC\n"

@@ -1,0 +1,45 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Install pgha-agent
+  ansible.builtin.include_role:
+    name: pgha.cluster.failover_agent
+  vars: &agent
+    failover_agent_stack: "{{ __common_agent_input_stack }}"
+    failover_agent_relay: "{{ __common_agent_relay }}"
+    failover_agent_name: "{{ inventory_hostname }}"
+    failover_agent_peer: "{{ __common_agent_peer }}"
+    failover_agent_listen: "{{ __common_agent_addresses[inventory_hostname] }}"
+    failover_agent_peers: "{{ __common_agent_addresses[__common_agent_peer] }}"
+    failover_agent_port: "{{ __common_agent_port }}"
+    failover_agent_secret: "{{ pgha_secrets.agent_key }}"
+    failover_agent_strict: "{{ __common_agent_input_replication_mode == 'strict' }}"
+    failover_agent_fencing: "{{ __common_agent_peer in __common_agent_fenced }}"
+    failover_agent_fence_devices: "{{ fencing_primitives | selectattr('server', 'eq', __common_agent_peer) }}"
+    failover_agent_fence_delay_seconds: "{{ fencing_primitives | pgha.cluster.fence_delay }}"
+    failover_agent_process_group: "{{ host_process_group | default('') }}"
+    failover_agent_postgresql_port: "{{ postgresql_port }}"
+    failover_agent_data_directory: "{{ postgresql_data_directory }}"
+    failover_agent_bin_directory: "{{ postgresql_bin_directory }}"
+    failover_agent_unit: "{{ __common_agent_unit }}"
+    failover_agent_ping_targets: "{{ __common_agent_input_ping_targets }}"
+    failover_agent_client_address: "{{ __common_agent_public[inventory_hostname] }}"
+    failover_agent_addresses: "{{ __common_agent_vips }}"
+    failover_agent_conninfo: "{{ __common_agent_conninfo }}"
+    failover_agent_slot: "{{ __common_agent_topology.slots[inventory_hostname] }}"
+    failover_agent_peer_slot: "{{ __common_agent_topology.slots[__common_agent_peer] }}"
+    failover_agent_hooks: "{{ __common_agent_input_hooks }}"
+
+- name: Install the privileged helper of pgha-agent
+  ansible.builtin.include_role:
+    name: pgha.cluster.failover_agent
+    tasks_from: hand
+  vars: *agent
+
+# pgha-agent writes primary_conninfo only when it starts a standby.
+- name: Apply the replication timeouts to the running standby
+  pgha.cluster.pg_conninfo:
+    data_directory: "{{ postgresql_data_directory }}"
+    port: "{{ postgresql_port }}"
+    owner: postgres
+    options: "{{ __common_agent_timeouts.conninfo }}"
+  when: __common_agent_action == 'keep' and __common_agent_discovered.postgres.role | default('') == 'standby'

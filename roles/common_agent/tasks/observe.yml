@@ -1,0 +1,28 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Reads the status of one database node, including the fence devices of its peer. Read-only.
+- name: Load the PostgreSQL paths of this platform
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: platform
+    public: true
+
+- name: Load the fence devices
+  ansible.builtin.include_role:
+    name: pgha.cluster.fencing
+    tasks_from: devices
+    public: true
+  vars:
+    fencing_devices: "{{ pgha_topology.fence_devices }}"
+
+- name: Read the status of PostgreSQL, pgha-agent and the peer's fence devices
+  pgha.cluster.server_info:
+    name: "{{ inventory_hostname }}"
+    manager: agent
+    postgres: "{{ __postgresql_place }}"
+    fence_devices: "{{ fencing_primitives }}"
+    drift:
+      stack: keepalived
+      record: "/var/lib/pgha-deploy-{{ __common_agent_input_cluster_name }}.json"
+      config_directory: "{{ postgresql_config_directory }}"
+  register: __common_agent_observed

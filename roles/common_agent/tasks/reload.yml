@@ -1,0 +1,22 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs on each database node, after the preconditions. PostgreSQL validates the settings before they are installed, only changed
+# files are written, and nothing is restarted. Needs the facts of `discover`.
+- name: Load the PostgreSQL variables
+  ansible.builtin.include_tasks: postgresql_vars.yml
+
+- name: Write the PostgreSQL settings and pg_hba.conf
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: configure
+  vars:
+    # The precondition check has found a data directory.
+    __postgresql_deployed: true
+    postgresql_settings: "{{ __common_agent_settings }}"
+    postgresql_socket_users: "{{ failover_agent_socket_users }}"
+
+- name: Reload the changed files
+  ansible.builtin.meta: flush_handlers
+
+- name: Reload pending settings
+  ansible.builtin.include_tasks: reload_pending.yml

@@ -1,0 +1,51 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs on both database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory. After an interruption,
+# the state file of pgha-agent shows the next run where to continue.
+- name: Stop the PostgreSQL instance that the distribution started
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: hand_over
+  when: __common_agent_action != 'keep' and __common_agent_discovered.postgres.running | default(false)
+
+- name: Initialize the data directory
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: bootstrap.yml
+  when: __common_agent_action == 'initialise'
+
+- name: Allow only pgha-agent to start PostgreSQL
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: start_guard
+
+# The fencing check compares it with the identity that the BMC reports, even while the node is down.
+- name: Record the hardware identity
+  pgha.cluster.agent_note:
+    name: "{{ __common_agent_server }}"
+    attributes:
+      pgha-hardware: "{{ __common_agent_hardware }}"
+  vars:
+    __common_agent_hardware: "{{ hostvars[__common_agent_server].__common_agent_discovered.crm.hardware | default('') }}"
+  loop: "{{ __common_agent_topology.database }}"
+  loop_control:
+    loop_var: __common_agent_server
+  when: __common_agent_hardware | length > 0
+
+# Refused if pgha-agent already has a term.
+- name: Begin the first term
+  ansible.builtin.command:
+    argv: [/usr/bin/pgha-agent, init]
+  changed_when: true
+  when: __common_agent_first_primary and not ansible_check_mode
+
+- name: Wait for the primary and create the database roles
+  ansible.builtin.include_tasks: wait_for_primary.yml
+  when: __common_agent_is_primary
+
+- name: Reload pending settings
+  ansible.builtin.include_tasks: reload_pending.yml
+
+- name: Clone the new standby
+  ansible.builtin.include_tasks: clone.yml
+  when: __common_agent_action == 'clone'

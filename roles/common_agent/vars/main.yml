@@ -1,0 +1,75 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The public names of these settings apply to both stacks. The fallbacks serve the vote stack, and equal the defaults of stack_keepalived.
+__common_agent_port: "{{ stack_keepalived_agent_port | default(5480) }}"
+__common_agent_wait_seconds: "{{ stack_keepalived_wait_seconds | default(180) }}"
+__common_agent_relay: "{{ stack_keepalived_relay | default([]) }}"
+__common_agent_timeouts: "{{ stack_keepalived_timeouts | default(none | pgha.cluster.timeouts(stack='keepalived')) }}"
+# The node state, as the stack role has stored it.
+__common_agent_discovered: "{{ lookup('ansible.builtin.vars', 'stack_' ~ __common_agent_input_stack ~ '_discovered', default={}) }}"
+
+__common_agent_topology: "{{ pgha_topology }}"
+__common_agent_peer: "{{ __common_agent_topology.database | difference([inventory_hostname]) | first }}"
+# The addresses of each node, in the same order on both, and its address on the client network.
+__common_agent_addresses: "{{ __common_agent_topology.nodes | items2dict(key_name='name', value_name='addresses') }}"
+__common_agent_public: "{{ __common_agent_topology.hosts | items2dict(key_name='name', value_name='address') }}"
+__common_agent_fenced: "{{ __common_agent_topology.fence_devices | map(attribute='server') | unique }}"
+__common_agent_unit: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
+__common_agent_run_directory: /run/pgha-agent
+
+# These settings override the operator's. Only pgha-agent sets synchronous_standby_names: a value here would take effect when
+# the agent lets the primary run without a synchronous standby.
+__common_agent_settings: >-
+  {{ __common_agent_input_postgresql_settings
+  | combine(failover_agent_postgresql_settings | default({}), {'synchronous_standby_names': '', 'synchronous_commit': 'on'}) }}
+
+# primary_conninfo of this node. It holds no secret: the password is in the password file. The timeouts derive from the failure tolerance.
+__common_agent_conninfo: >-
+  {{ ['host=' ~ __common_agent_topology.peers[__common_agent_peer], 'port=' ~ postgresql_port,
+  'user=' ~ postgresql_replication_user, 'application_name=' ~ inventory_hostname, 'passfile=' ~ postgresql_password_file,
+  'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt', 'connect_timeout=3',
+  __common_agent_timeouts.conninfo] | join(' ') }}
+
+# The write VIP and the read VIP.
+__common_agent_vips:
+  - {kind: write, ip: "{{ __common_agent_topology.virtual.write.address }}", prefix: "{{ __common_agent_topology.virtual.write.prefix }}"}
+  - {kind: read, ip: "{{ __common_agent_topology.virtual.read.address }}", prefix: "{{ __common_agent_topology.virtual.read.prefix }}"}
+__common_agent_vip_addresses: "{{ __common_agent_vips | map(attribute='ip') }}"
+
+# Allowed sources per port when pgha_firewall is on.
+__common_agent_ports: "{{ __common_agent_own_ports + (__common_agent_relay_ports if __common_agent_relay else []) }}"
+__common_agent_own_ports:
+  - name: failover_agent
+    protocol: udp
+    ports: ["{{ __common_agent_port }}"]
+    sources: "{{ __common_agent_topology.database_addresses }}"
+  - name: postgresql
+    protocol: tcp
+    ports: ["{{ postgresql_port | default(5432) }}"]
+    sources: "{{ __common_agent_topology.all_addresses + __common_agent_input_client_networks }}"
+__common_agent_relay_ports:
+  - name: vote_relay
+    protocol: tcp
+    ports: ["{{ __common_agent_relay | last }}"]
+    sources: "{{ __common_agent_topology.database_addresses }}"
+
+# The state that the local pgha-agent reported during `discover`.
+__common_agent_local_state: "{{ __common_agent_discovered.crm.itself[inventory_hostname] | default({}) }}"
+__common_agent_action: "{{ pgha_data_plan.actions[inventory_hostname] }}"
+__common_agent_first_primary: "{{ __common_agent_action in ['initialise', 'adopt'] }}"
+__common_agent_is_primary: "{{ __common_agent_first_primary | bool or __common_agent_local_state['pgha-role'] | default('') == 'primary' }}"
+
+# Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
+__common_agent_input_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
+__common_agent_input_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
+__common_agent_input_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
+__common_agent_input_fence_test: "{{ pgha_fence_test | pgha.cluster.normalise('fence_test') }}"
+__common_agent_input_fence_test_unproven: "{{ pgha_fence_test_unproven | pgha.cluster.normalise('fence_test_unproven') }}"
+__common_agent_input_firewall: "{{ pgha_firewall | pgha.cluster.normalise('firewall') }}"
+__common_agent_input_hooks: "{{ pgha_hooks | pgha.cluster.normalise('hooks') }}"
+__common_agent_input_ping_targets: "{{ pgha_ping_targets | pgha.cluster.normalise('ping_targets') }}"
+__common_agent_input_postgresql_settings: "{{ pgha_postgresql_settings | pgha.cluster.normalise('postgresql_settings') }}"
+__common_agent_input_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
+__common_agent_input_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
+__common_agent_input_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
+__common_agent_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"

@@ -1,0 +1,50 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Power-cycles the standby `pgha_fence_test` from this node and waits until it rejoins. Needs the facts of `observe`.
+#
+# A node that is told it was fenced leaves the cluster even if the device switched off another machine. Only a new boot time proves
+# that the device belongs to it.
+- name: Read the boot time of the standby
+  ansible.builtin.command:
+    argv: &started [systemctl, show, --property=UserspaceTimestamp, --property=UserspaceTimestampMonotonic]
+  delegate_to: "{{ __common_pacemaker_input_fence_test }}"
+  register: __common_pacemaker_started_before
+  changed_when: false
+  check_mode: false
+
+- name: Power-cycle the standby and wait until it rejoins
+  pgha.cluster.fence_check:
+    devices: "{{ fencing_primitives }}"
+    self: "{{ inventory_hostname }}"
+    test: "{{ __common_pacemaker_input_fence_test }}"
+    unproven: "{{ __common_pacemaker_input_fence_test_unproven }}"
+  register: __common_pacemaker_tested
+
+- name: Wait until the standby is reachable
+  ansible.builtin.wait_for_connection:
+    timeout: "{{ __common_pacemaker_wait_seconds }}"
+  delegate_to: "{{ __common_pacemaker_input_fence_test }}"
+
+- name: Read the boot time of the standby again
+  ansible.builtin.command:
+    argv: *started
+  delegate_to: "{{ __common_pacemaker_input_fence_test }}"
+  register: __common_pacemaker_started_after
+  changed_when: false
+  check_mode: false
+
+- name: Check that the standby was rebooted
+  ansible.builtin.assert:
+    that: __common_pacemaker_started_before.stdout != __common_pacemaker_started_after.stdout
+    success_msg: "{{ __common_pacemaker_input_fence_test }} was power-cycled by its fence device and has rejoined."
+    fail_msg: >-
+      Pacemaker reported {{ __common_pacemaker_input_fence_test }} as fenced, but the node did not reboot: the device controls another
+      machine. Correct pgha_fence_devices of {{ __common_pacemaker_input_fence_test }} now. Until then, a failover can create two primaries.
+  when: not ansible_check_mode
+
+- name: Record the tested fence device
+  pgha.cluster.crm_node:
+    name: "{{ __common_pacemaker_input_fence_test }}"
+    attributes:
+      pgha-fence-tested: "{{ __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint }}"
+  when: __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint | length > 0

@@ -1,0 +1,22 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs on a node before it joins a running cluster. Nothing may be installed between the starts of Corosync and Pacemaker, because
+# the cluster would wait for the unresponsive member.
+- name: Load the package list of Pacemaker
+  ansible.builtin.include_role:
+    name: pgha.cluster.pacemaker
+    tasks_from: preflight
+
+- name: Install Pacemaker
+  ansible.builtin.include_role:
+    name: pgha.cluster.pacemaker
+    tasks_from: install
+
+- name: Install the cluster resources
+  ansible.builtin.include_tasks: install_resources.yml
+
+- name: Create an empty data directory
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: bare.yml
+  when: not ansible_check_mode and stack_pacemaker_discovered.postgres.role | default('none') == 'none'

@@ -1,0 +1,16 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Streaming is not enough: the next step may require a synchronous standby, and the read VIP moves last.
+- name: Wait until the standby streams from the primary
+  pgha.cluster.crm_info:
+  register: __stack_pacemaker_standby_state
+  until: __stack_pacemaker_standby_state.node_attributes[__stack_pacemaker_standby]['postgresql-status'] | default('') in __stack_pacemaker_settled_states
+  retries: "{{ stack_pacemaker_wait_seconds }}"
+  delay: 1
+  when: not ansible_check_mode
+
+- name: Wait until Pacemaker is idle
+  pgha.cluster.crm_node:
+    name: "{{ __stack_pacemaker_standby }}"
+    wait: "{{ stack_pacemaker_wait_seconds }}"
+  when: not ansible_check_mode
