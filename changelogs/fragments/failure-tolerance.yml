@@ -6,6 +6,6 @@ major_changes:
 minor_changes:
   - pgha-agent - Acts without waiting for the tolerance when the fence device reports a silent peer as off.
 bugfixes:
-  - pgha-agent - A slow disk gets 30 s before the primary is given up, instead of 7.5 s.
+  - pgha-agent - A slow disk causes a failover after 30 s instead of 7.5 s.
   - stack_pacemaker, stack_drbd - One lost round of pings, or a reboot of the ping target, no longer moves the primary.
   - postgresql - Backups and logical subscribers have a C(wal_sender_timeout) of 60 s instead of the standbys' short one.

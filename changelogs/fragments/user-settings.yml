@@ -6,7 +6,7 @@ minor_changes:
 bugfixes:
   - The cluster's own sessions pin timeouts, isolation level, ``search_path`` and the like. A serializable default took the standby
     down, and a ``statement_timeout`` cancelled checkpoints.
-  - switchover - replication clients that do not confirm, silent connections and a hanging archive command no longer hold it up.
+  - switchover - replication clients that do not confirm, silent connections and a hanging archive command no longer delay it.
   - status - finds unsafe settings in every spelling, on every node, and when ``ALTER SYSTEM``, ``ALTER DATABASE`` or ``ALTER ROLE`` set them.
   - deploy - refuses limits that leave no room for a database's replication slots, origins or prepared transactions, before it is stopped.
   - deploy - refuses settings that break replication or health checks, such as ``wal_receiver_status_interval = 0`` and ``promote_trigger_file``.

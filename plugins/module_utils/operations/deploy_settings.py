@@ -56,7 +56,7 @@ def refuse_other_versions(found: Sequence[Mapping[str, Any]]) -> None:
             raise PghaError(
                 f"The data of {one['name']} is of PostgreSQL {data}, and the programs would be those of {wanted}.",
                 expected="the version that has written the data; no other one starts with it",
-                next_step=f'set postgresql_version: "{data}". The way to another one: docs/runbooks/upgrade.md. '
+                next_step=f'set postgresql_version: "{data}". The way to another one: docs/guides/upgrade.md. '
                 "Nothing was changed.",
             )
 

@@ -1,3 +1,0 @@
----
-bugfixes:
-  - fencing - the watch of a disk with reservations no longer takes a way to the disk that breaks for a moment for a lost key.

@@ -1,3 +1,0 @@
----
-bugfixes:
-  - stack_drbd - After the first deploy the service runs on the server that was named primary, and not on either.

@@ -1,3 +1,0 @@
----
-minor_changes:
-  - docs - A runbook says how a backup is restored under a cluster that runs, C(docs/runbooks/restore.md).

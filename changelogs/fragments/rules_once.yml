@@ -1,3 +1,0 @@
----
-minor_changes:
-  - host - the packet rules cost a deploy that has nothing to change no module of their own.

@@ -1,0 +1,43 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The source of docs/reference/ports-and-files.md. A port with a variable takes its number from that variable's default.
+# tests/unit/meta/test_docs.py checks that the code mentions each file.
+ports:
+  - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, `pgha_client_networks`"}
+  - {stacks: [pacemaker, drbd], port: UDP 5405-5412 (Corosync), to: nodes, from: nodes}
+  - {stacks: [pacemaker, drbd], port: TCP 5403 (qnetd), to: witness, from: nodes}
+  - {stacks: [drbd], port: TCP, role: drbd, variable: drbd_port, to: nodes, from: nodes}
+  - {stacks: [keepalived, vote], port: UDP, role: stack_keepalived, variable: stack_keepalived_agent_port, to: nodes, from: nodes}
+  - {stacks: [keepalived], port: IP protocol 112 (VRRP), to: nodes, from: nodes}
+  - {stacks: [vote], port: TCP, variable: pgha_relay_port, to: witness, from: nodes}
+  - {port: "UDP 623 (IPMI), or the fence agent's own", to: fence devices, from: nodes}
+
+files:
+  <config>/conf.d/50-pgha.conf: PostgreSQL settings, including `pgha_postgresql_settings`
+  <config>/pgha-start-guard.conf: the start guard
+  <config>/pgha-ca.crt: the cluster's CA certificate, for clients that verify the server
+  <data>.pgha-old-<time>: the data directory before the last clone; the next clone deletes it
+  <data>.pgha-diverged-<time>: the WAL that the last rewind undid; the next rewind deletes it
+  <data>.pgha-progress: the progress of a running clone
+  /etc/pgha/agent.json: the configuration and key of `pgha-agent`
+  /etc/pgha/fencing: the credentials of the other nodes' fence devices
+  /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
+  /etc/pgha/relays: the relay configurations, on the witness (`vote`)
+  /etc/pgha-rules.d: nftables rules, one file per cluster
+  /etc/corosync/authkey: the Corosync key
+  /etc/drbd.d/<resource>.res: the DRBD resource, `pgha` by default
+  /etc/sysctl.d/50-pgha.conf: kernel settings
+  /etc/apt/apt.conf.d/52pgha: excludes the cluster's packages from `unattended-upgrades`
+  /etc/needrestart/conf.d/pgha.conf: keeps `needrestart` from restarting the cluster's services
+  /etc/sudoers.d/pgha-agent: the privileged actions of `pgha-agent`
+  /usr/bin/pgha-agent: the [command](cli.md) and daemon
+  /usr/local/sbin/pgha-start-permit: permits one manual start of PostgreSQL
+  /usr/lib/ocf/resource.d/pgha: the resource agent wrapper
+  /usr/lib/pgha/releases: the collection's Python code, one directory per version
+  /usr/lib/pgha/current: a symlink to the active version
+  /var/lib/pgha/PGSQL.lock: marks a primary, or a former one that must be rebuilt (`pacemaker`)
+  /var/lib/pgha-agent/record.json: the state file of `pgha-agent`, with the current term
+  /var/lib/pgha-copies: disk images saved when a DRBD split brain was resolved
+  /var/lib/pgha-deploy-<cluster>.json: the deploy record
+  /run/pgha-agent: the control socket of `pgha-agent`
+  /var/log/postgresql: the PostgreSQL server log; everything else logs to the journal
