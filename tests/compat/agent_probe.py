@@ -36,6 +36,8 @@ class Probe:
     def __init__(self, tree: Path) -> None:
         launcher = (tree / "roles/failover_agent/templates/pgha-agent.j2").read_text(encoding="utf-8")
         self.program = re.sub(r'"/usr/lib/pgha[^"]*"', repr(str(tree / ".collections")), launcher.partition("\n")[2])
+        # On a node, module_utils is the package pgha.
+        self.program = self.program.replace("from pgha.", "from ansible_collections.pgha.cluster.plugins.module_utils.")
         self.names: dict[str, list[str]] = {}
         self.documents: dict[str, list[Any]] = {}
 

@@ -4,12 +4,9 @@
 - name: Load the agent's rights
   ansible.builtin.include_vars: rights.yml
 
-- name: Place the agent's hand, what it reads, and what the agent may do as root
+- name: Write the fence devices and sudo rules of the privileged helper
   pgha.cluster.place:
     files:
-      - path: /usr/lib/pgha/pgha-agent-hand
-        mode: "0755"
-        content: "{{ lookup('ansible.builtin.template', 'pgha-agent-hand.j2') }}"
       - {path: /etc/pgha, state: directory, mode: "0755"}
       # The fence devices of the other server. No password stands in it: a parameter names the file that does (role fencing).
       - path: /etc/pgha/fence.json

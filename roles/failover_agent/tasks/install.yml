@@ -26,12 +26,15 @@
     create_home: false
     comment: pgha.cluster failover agent
 
-- name: Place the code
-  ansible.builtin.import_tasks: code.yml
+- name: Install the code
+  pgha.cluster.node_code:
 
-- name: Place the program
+- name: Install pgha-agent and its privileged helper
   pgha.cluster.place:
     files:
       - path: "{{ __failover_agent_program }}"
         mode: "0755"
         content: "{{ lookup('ansible.builtin.template', 'pgha-agent.j2') }}"
+      - path: /usr/lib/pgha/pgha-agent-hand
+        mode: "0755"
+        content: "{{ lookup('ansible.builtin.template', 'pgha-agent-hand.j2') }}"

@@ -6,7 +6,13 @@
   pgha.cluster.daemon:
     name: pgha-agent.service
     files:
-      - "{{ __failover_agent_code }}/{{ __failover_agent_below }}"
+      - /usr/lib/pgha/current
       - "{{ __failover_agent_program }}"
       - "{{ __failover_agent_config_file }}"
       - "{{ __failover_agent_unit }}"
+
+# Only now: until its restart, the agent of that release ran from there.
+- name: Remove the unversioned code of release 0.1.0
+  ansible.builtin.file:
+    path: /usr/lib/pgha/ansible_collections
+    state: absent

@@ -2,15 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 __failover_agent_user: pgha-agent
 __failover_agent_readers: pgha-monitor
-__failover_agent_code: /usr/lib/pgha
-__failover_agent_below: ansible_collections/pgha/cluster/plugins/module_utils
 __failover_agent_program: /usr/bin/pgha-agent
 __failover_agent_config_file: /etc/pgha/agent.json
 __failover_agent_check: "{{ __failover_agent_program }} run --only-read-it --config %s"
 __failover_agent_unit: /etc/systemd/system/pgha-agent.service
-
-# The subjects that the agent's code takes from. None of them needs Ansible on the server.
-__failover_agent_subjects: [__init__.py, agent, common, fencing, postgres]
 
 # A ping has no rights of its own on Debian 13, and may lack the setting that spares it them. And where no keepalived moves the
 # addresses, the agent does.

@@ -1,12 +1,13 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A power switch ends a server. A reservation takes only its disk, and the server itself has to do the rest.
-- name: Place the disk's watch
+- name: Install the SCSI watchdog
+  pgha.cluster.node_code:
+    programs: "{{ {__fencing_watch: 'daemons.scsi_watchdog'} }}"
+
+- name: Write the unit of the SCSI watchdog
   pgha.cluster.place:
     files:
-      - path: "{{ __fencing_watch }}"
-        mode: "0755"
-        content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/daemons/scsi_watchdog.py', rstrip=false) }}"
       - path: /etc/systemd/system/pgha-disk-watch.service
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'pgha-disk-watch.service.j2') }}"
@@ -15,5 +16,6 @@
   pgha.cluster.daemon:
     name: pgha-disk-watch.service
     files:
+      - /usr/lib/pgha/current
       - "{{ __fencing_watch }}"
       - /etc/systemd/system/pgha-disk-watch.service

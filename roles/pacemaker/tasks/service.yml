@@ -21,5 +21,5 @@
 - name: Let nothing be lost, now and at boot
   pgha.cluster.daemon:
     name: "{{ __pacemaker_recall_unit | basename }}"
-    files: "{{ __pacemaker_recall_files | map(attribute='path') }}"
+    files: [/usr/lib/pgha/current, "{{ __pacemaker_recall }}", "{{ __pacemaker_recall_unit }}"]
   when: not (ansible_check_mode and __pacemaker_placed is changed)

@@ -3,9 +3,6 @@
 __pacemaker_recall: /usr/local/sbin/pgha-recall
 __pacemaker_recall_unit: /etc/systemd/system/pgha-recall.service
 __pacemaker_recall_files:
-  - path: "{{ __pacemaker_recall }}"
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/daemons/attrd_resync.py', rstrip=false) }}"
   - path: "{{ __pacemaker_recall_unit }}"
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-recall.service.j2') }}"

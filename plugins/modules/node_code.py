@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Installs the collection's Python code on a node."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: node_code
+short_description: Install this collection's Python programs on a node
+version_added: 0.2.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - Writes the code of C(pgha-agent) and the other node programs to a new directory below C(releases), compiles it, and
+    switches the symbolic link C(current) to it in one step.
+  - Keeps the previous release for the daemons that still run from it, and removes older ones.
+  - Restarts nothing. Give the link to M(pgha.cluster.daemon) for that.
+extends_documentation_fragment:
+  - pgha.cluster.attributes
+options:
+  path:
+    description: The directory that holds C(releases) and C(current).
+    type: path
+    default: /usr/lib/pgha
+  programs:
+    description: Launcher scripts to install. Each key is a path, and its value the Python module that the script runs.
+    type: dict
+    default: {}
+  sources:
+    description: The packed source files. The action plugin sets this.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Install the promotion guard
+  pgha.cluster.node_code:
+    programs:
+      /usr/local/sbin/pgha-guard: daemons.promotion_guard
+"""
+
+RETURN = r"""
+release:
+  description: The name of the current release. In check mode, the digest of the release that would be installed.
+  returned: success
+  type: str
+  sample: 3f5a0c19be72
+"""
+
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.releases import ROOT, Releases, digest, unpack
+
+
+def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
+    """Install the release, then the launchers that need it."""
+    releases, sources = Releases(Path(params["path"])), unpack(params["sources"])
+    launchers = [releases.launcher(Path(path), module, sources) for path, module in params["programs"].items()]
+    launchers = [launcher for launcher in launchers if not launcher.is_so()]
+    before, outdated = releases.current(), not releases.is_current(sources)
+    if not check_mode:
+        if outdated:
+            releases.install(sources)
+        for launcher in launchers:
+            launcher.make_so()
+    after = digest(sources) if outdated and check_mode else releases.current()
+    return {
+        "changed": outdated or bool(launchers),
+        "release": after,
+        "diff": {
+            "before": f"release {before or 'none'}\n",
+            "after": f"release {after}\n" + "".join(f"install {launcher.path}\n" for launcher in launchers),
+        },
+    }
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "path": {"type": "path", "default": str(ROOT)},
+            "programs": {"type": "dict", "default": {}},
+            # No secret, but too long for the node's log.
+            "sources": {"type": "str", "no_log": True},
+        },
+        supports_check_mode=True,
+    )
+    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+
+
+if __name__ == "__main__":
+    main()
