@@ -84,7 +84,7 @@ test-plan: venv ## List the parts, the core and the slices of the server tests
 
 .PHONY: check
 check: venv programs ## The checks that need no server
-	+@$(MAKE) --jobs=2 --output-sync=target lint types unit sanity docs
+	+@$(MAKE) --jobs=2 --output-sync=target lint types unit sanity docs galaxy
 
 # The real programs that unit tests run. Before anything runs in parallel, because apt takes a lock.
 .PHONY: programs
@@ -92,16 +92,16 @@ programs: venv
 	@tools/prerequisites tests
 
 .PHONY: lint
-lint: venv ## Style and Ansible's production profile
+lint: venv ## ruff, yamllint, shellcheck and ansible-lint (the unit tests check the rendered shell templates)
 	ruff check .
 	ruff format --check .
 	yamllint --strict .
-	shellcheck tools/clean-images tools/prerequisites tools/sanity .ci/run roles/drbd/files/cibadmin roles/stack_drbd/files/pgsql roles/stack_pacemaker/files/pgsql roles/stack_pacemaker/files/ocf-shellfuncs
+	shellcheck $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
 	ansible-lint --offline --profile production --strict
 
 .PHONY: types
-types: venv ## Types, strictly
-	MYPYPATH=$(COLLECTIONS) mypy --no-error-summary
+types: venv ## mypy, strict, on the source
+	MYPYPATH=$(COLLECTIONS):roles/lab/files mypy --no-error-summary
 
 .PHONY: unit
 unit: venv programs ## Unit tests
@@ -147,6 +147,10 @@ bench-rebuild: venv ## Measure rewinds and clones over sizes of the database (ha
 .PHONY: build
 build: venv ## Build the collection's archive into build/
 	ansible-galaxy collection build --force --output-path build .
+
+.PHONY: galaxy
+galaxy: venv ## Check the archive as Galaxy does on import
+	tools/galaxy-import
 
 .PHONY: clean
 clean: ## Remove what the targets above made here, the images of labs too (not a lab: see demo-down)

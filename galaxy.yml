@@ -5,7 +5,7 @@ version: 0.1.0
 readme: README.md
 authors:
   - pgha.cluster contributors
-description: PostgreSQL that survives the loss of a server, on plain Linux servers, with every claim a test
+description: PostgreSQL high availability on plain Linux servers, with Pacemaker, keepalived or DRBD
 license_file: LICENSE
 tags:
   - database
@@ -20,12 +20,20 @@ dependencies:
   containers.podman: ">=1.10.0"
 build_ignore:
   - .*
+  # What only developers need.
+  - ansible.cfg
   - build
+  - changelogs/fragments
   - conftest.py
-  # Somebody's own inventories, which are called neither example_ nor lab_, and secrets in any of them.
+  - Makefile
+  - molecule
+  - pyproject.toml
+  - requirements.*
+  - tests
+  - tools
+  - "*/__pycache__"
+  # The user's own inventories, which are named neither example_* nor lab_*, and secrets in any inventory.
   - inventories/[!el]*
   - inventories/e[!x]*
   - inventories/l[!a]*
   - inventories/*/secrets*
-  - requirements.in
-  - tests/output
