@@ -2,33 +2,34 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Put a corosync.conf in force with the least disturbance."""
+"""Apply corosync.conf with the least disruption."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: corosync_apply
-short_description: Puts a corosync configuration in force by reload where corosync can, by restart where it cannot
+short_description: Apply a Corosync configuration by reload if possible, otherwise by restart
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Compares the configuration file with what the running corosync holds, and not with what an earlier run did. An
-    interrupted run is therefore completed by the next one.
-  - Reloads when every difference can be reloaded. Restarts this one server's corosync, with pacemaker around it, when a
-    difference is read only at start; the module returns when the server is a member of a cluster with quorum again.
-  - Refuses such a restart while the cluster runs anything.
-  - Refuses a difference with which old and new servers could not form one cluster, such as another transport. A rolling
-    restart would cut the cluster in two halves that fence each other.
-  - Restarts C(corosync-qdevice) when it is older than a file that it reads.
-  - Does nothing while corosync is not running, as its start reads the file.
-  - Refuses in check mode, too. Run it so before the file is placed, or a server that boots reads what was refused.
-  - Run it with C(throttle=1) after the file is in place on every server, so that never two servers restart at once.
+  - Compares the configuration file with the running Corosync, not with the result of an earlier run, so the next run
+    completes an interrupted one.
+  - Reloads if every difference can be reloaded. For a setting read only at startup, restarts Corosync and Pacemaker on
+    this node, and returns when the node is a member of a quorate cluster again.
+  - Refuses such a restart while the cluster runs any resource.
+  - Refuses a change that would prevent old and new nodes from forming one cluster, such as another transport. A rolling
+    restart would split the cluster into two partitions that fence each other.
+  - Restarts C(corosync-qdevice) if a file that it reads has changed since it started.
+  - Does nothing if Corosync is not running, because it reads the file at startup.
+  - Also refuses in check mode. Run it in check mode before installing the file, or a node that reboots would read a
+    refused configuration.
+  - Run it with C(throttle=1) after the file is installed on every node, so that only one node restarts at a time.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
   content:
-    description: The text that corosync's configuration file has, or in check mode would have.
+    description: The content of C(corosync.conf), or in check mode its future content.
     type: str
     required: true
   key_file:
@@ -38,31 +39,31 @@ options:
   qdevice_files:
     description:
       - Files that C(corosync-qdevice) reads at its start.
-      - An empty list when the cluster has no vote host.
+      - An empty list if the cluster has no witness.
     type: list
     elements: path
     default: []
   node:
     description:
-      - The name of this server in the cluster, when it alone restarts. What runs on the others does not count then.
+      - This node's name, if only this node restarts. Resources on other nodes are then ignored.
     type: str
     default: ""
   complete:
     description:
-      - Fail unless corosync counts every server of O(content) as a member within O(wait) seconds. A cluster manager
-        that starts on servers that do not reach each other cuts the power of those that it has never seen.
-      - For the last server on which this runs; before that, a server that joins is not known to the others.
+      - Fail unless every node in O(content) is a Corosync member within O(wait) seconds. If Pacemaker starts on nodes
+        that cannot reach each other, it fences those that it has not seen.
+      - Set it on the last node only; until then, the other nodes do not know a new node.
       - Does nothing in check mode.
     type: bool
     default: false
   wait:
-    description: Seconds that a restarted server may take to become a member of a cluster with quorum again.
+    description: Seconds that a restarted node may take to rejoin a quorate cluster.
     type: int
     default: 120
 """
 
 EXAMPLES = r"""
-- name: Put the configuration in force, one server after another
+- name: Apply the configuration, one node at a time
   pgha.cluster.corosync_apply:
     content: "{{ lookup('ansible.builtin.template', 'corosync.conf.j2') }}"
   throttle: 1
@@ -96,31 +97,46 @@ from ..module_utils.common.runner import run
 from ..module_utils.corosync.gateway import CorosyncGateway
 from ..module_utils.corosync.parse import ignored_ringnumbers, node_ids, parse_config
 from ..module_utils.corosync.plan import ConfigPlan, Effort, plan_config
+from ..module_utils.pacemaker.gateway import Gateway as PacemakerGateway
+from ..module_utils.pacemaker.parse import parse_monitor
+
+
+def _runs_resources(gateway: CorosyncGateway, node: str) -> bool:
+    """Return whether Pacemaker runs resources, or cannot be queried. Restarting Corosync restarts Pacemaker too.
+
+    :param node: count only resources on this node; empty if all nodes are about to restart.
+    """
+    if not gateway.is_active("pacemaker"):
+        return False
+    xml = PacemakerGateway(run).monitor()
+    return xml is None or any(
+        resource.active and (not node or node in resource.nodes) for resource in parse_monitor(xml).resources
+    )
 
 
 def _refuse_split(plan: ConfigPlan) -> None:
     split = plan.needing(Effort.STOP)
     if split:
         raise PghaError(
-            "These settings cannot change while any server of the cluster runs: "
+            "These settings cannot change while any node of the cluster is running: "
             + "; ".join(str(change) for change in split),
-            expected="servers with the old and the new value would form two clusters that fence each other",
-            next_step="stop pacemaker and corosync on every server (`systemctl stop pacemaker corosync`, the primary "
-            "last), then run the deploy playbook; it starts them with the new configuration. A link that the cluster "
-            "can do without (management) moves without a stop: take it out of the inventory first, add it in a second "
-            "run",
+            expected="nodes with the old and the new value would form two clusters that fence each other",
+            next_step="stop Pacemaker and Corosync on every node (`systemctl stop pacemaker corosync`, the primary "
+            "last), then run the deploy playbook, which starts them with the new configuration. A redundant link "
+            "(management) can change without a stop: remove it from the inventory and deploy, then add it and deploy "
+            "again",
         )
 
 
 def _refuse_to_stop(plan: ConfigPlan, gateway: CorosyncGateway, node: str) -> None:
-    """Refuse a restart that would take down what the cluster runs, on one server after the other."""
+    """Refuse a rolling restart that would stop running resources."""
     late = plan.needing(Effort.RESTART)
-    if late and gateway.carries_resources(node):
+    if late and _runs_resources(gateway, node):
         raise PghaError(
-            "Corosync reads these settings only when it starts, and the cluster would stop what it runs for that: "
+            "Corosync reads these settings only at startup, and a restart would stop running resources: "
             + "; ".join(str(change) for change in late),
-            next_step="run the rolling_restart playbook with -e pgha_restart=corosync, which takes one standby after "
-            "the other out of service for it; then deploy again. Nothing was changed",
+            next_step="run the rolling_restart playbook with -e pgha_restart=corosync, which restarts one standby at "
+            "a time; then deploy again. Nothing was changed",
         )
 
 
@@ -134,9 +150,9 @@ def _apply_config(gateway: CorosyncGateway, desired: dict[str, str], plan: Confi
     left = plan_config(gateway.settings(), desired)
     if left.changes:
         raise PghaError(
-            "corosync did not take: " + "; ".join(str(change) for change in left.changes),
+            "Corosync did not apply: " + "; ".join(str(change) for change in left.changes),
             expected="no difference between the file and the running configuration",
-            next_step="read the reason in `journalctl -u corosync`",
+            next_step="see `journalctl -u corosync` for the reason",
         )
 
 

@@ -8,21 +8,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: corosync_leftover
-short_description: Moves the state of the package's own one-node cluster aside, when it is provably only that
+short_description: Move the state of the corosync package's default one-node cluster aside
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Debian starts corosync and pacemaker at their installation, as a cluster of one node on the loopback address. The
-    CIB of that cluster stays on disk and would be taken over by the real one.
-  - Acts only while corosync's configuration is the package's own file byte for byte. Then it stops pacemaker and
-    corosync and moves the contents of the state directories to a directory beside them; nothing is deleted.
-  - Fails when the configuration is the package's and the CIB holds more than the package put there.
+  - Debian starts Corosync and Pacemaker at installation, as a one-node cluster on localhost. Its CIB stays on
+    disk, and the real cluster would reuse it.
+  - Acts only while C(corosync.conf) is byte for byte the packaged file. It then stops Pacemaker and Corosync and moves
+    the contents of the state directories to sibling directories. Nothing is deleted.
+  - Fails if the configuration is the packaged one but the CIB contains other nodes, resources or constraints.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
   config:
-    description: corosync's configuration file.
+    description: Corosync's configuration file.
     type: path
     default: /etc/corosync/corosync.conf
   package:
@@ -40,7 +40,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Remove what the package's own cluster left
+- name: Move the state of the default cluster aside
   pgha.cluster.corosync_leftover:
 """
 
@@ -79,7 +79,7 @@ def _stop(unit: str) -> None:
     done = run(["systemctl", "stop", unit], timeout=300)
     if done.rc != 0:
         raise PghaError(
-            f"{unit} of the package's own cluster did not stop.",
+            f"{unit} of the package's default cluster did not stop.",
             said=done.stderr,
             next_step=f"see `journalctl -u {unit}`",
         )
@@ -111,9 +111,9 @@ def _remove(module: AnsibleModule) -> dict[str, Any]:
     )
     if found.foreign:
         raise PghaError(
-            f"corosync has the package's own configuration, but {found.foreign}.",
-            expected="the empty state of the package's own one-node cluster, or none",
-            next_step="find out whose cluster this was; move /var/lib/pacemaker/cib away yourself when it may go",
+            f"Corosync has the package's default configuration, but {found.foreign}.",
+            expected="no CIB, or the empty one of the package's default one-node cluster",
+            next_step="find out which cluster this was; if it is no longer needed, move /var/lib/pacemaker/cib away",
         )
     moved = [str(one) for one in directories if found.removable and one.is_dir() and any(one.iterdir())]
     if moved and not module.check_mode:
@@ -121,7 +121,7 @@ def _remove(module: AnsibleModule) -> dict[str, Any]:
             _stop(unit)
         for name in moved:
             _move_aside(Path(name))
-    before = "".join(f"state of the package's own cluster in {name}\n" for name in moved)
+    before = "".join(f"state of the package's default cluster in {name}\n" for name in moved)
     return {"changed": bool(moved), "moved": moved, "diff": {"before": before, "after": ""}}
 
 

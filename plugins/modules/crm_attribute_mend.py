@@ -2,45 +2,45 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mend a crm_attribute that misreads a promotion score of minus infinity."""
+"""Work around a crm_attribute that misparses a promotion score of -INFINITY."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: crm_attribute_mend
-short_description: Mends a crm_attribute that misreads the promotion score -INFINITY, where it does
+short_description: Work around a crm_attribute that misparses the promotion score -INFINITY
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - The agent C(ocf:heartbeat:pgsql) calls C(crm_attribute -p -v -INFINITY). Some versions of the tool read the score as
-    options, fail, and PostgreSQL never starts under the cluster.
-  - Asks the installed tool how it reads the call. If it reads it wrongly, diverts it with C(dpkg-divert), so that
-    package upgrades leave the mend alone, and puts a small wrapper in its place that rewrites this one form and
-    nothing else.
-  - When the real tool reads the call rightly, as after an upgrade, the wrapper and the diversion are removed.
-  - A working tool stands in its place at every moment.
+  - The resource agent C(ocf:heartbeat:pgsql) runs C(crm_attribute -p -v -INFINITY). Some versions of the tool parse the
+    score as options and fail, so PostgreSQL never starts under Pacemaker.
+  - Tests the installed tool. If it is affected, diverts it with C(dpkg-divert), so that package upgrades keep the
+    workaround, and installs a small wrapper that rewrites only this call.
+  - Removes the wrapper and the diversion once the real tool parses the call correctly, for example after an upgrade.
+  - A working tool is in place at all times.
+  - The former name C(pgha.cluster.crm_attribute_mend) still works.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
   path:
-    description: The tool.
+    description: Path of C(crm_attribute).
     type: path
     default: /usr/sbin/crm_attribute
 """
 
 EXAMPLES = r"""
-- name: Mend crm_attribute where it needs it
+- name: Work around the crm_attribute bug if this version has it
   pgha.cluster.crm_attribute_mend:
 """
 
 RETURN = r"""
 real_tool:
-  description: How the package's own tool reads the agent's call, C(right), C(wrong), or C(missing) without a tool.
+  description: How the packaged tool parses the call, C(right) or C(wrong); C(missing) if it is not installed.
   returned: success
   type: str
 steps:
-  description: What was, or in check mode would be, done.
+  description: The steps that were taken, or would be in check mode.
   returned: success
   type: list
   elements: str
@@ -69,8 +69,8 @@ def _mend(module: AnsibleModule) -> dict[str, Any]:
             gateway.take(step)
         if plan_mend(gateway.state()) or gateway.reading() is not Reading.RIGHT:
             raise PghaError(
-                "crm_attribute still misreads the promotion score -INFINITY after its mend.",
-                next_step=f"look at {module.params['path']} and at `dpkg-divert --list '*crm_attribute*'`",
+                "crm_attribute still misparses the promotion score -INFINITY with the workaround in place.",
+                next_step=f"inspect {module.params['path']} and `dpkg-divert --list '*crm_attribute*'`",
             )
     done = [step.value for step in steps]
     return {

@@ -2,37 +2,37 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Record whose data a cluster goes on with."""
+"""Record a forced promotion in the CIB."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: crm_claim
-short_description: Record whose data a cluster goes on with, as a person has decided
+short_description: Mark a node's data as the latest in the CIB, for a forced promotion
 version_added: 0.1.0
 description:
-  - Records for the resource agent C(ocf:heartbeat:pgsql) that one server has the last commits (C(LATEST)) and every
-    other one has not (C(DISCONNECT)), and that its data is proven (C(pgha-data)), all in one step.
-  - The cluster's configuration gets a higher C(admin_epoch). A server that comes back with a copy of its own, in which
-    its own data counts, does not win with it, however many changes it has counted.
-  - Decides nothing. Whether the server may go on is what M(pgha.cluster.cluster_failover_check) judges.
+  - Sets the resource agent's data status to C(LATEST) on one node and to C(DISCONNECT) on all others, and marks
+    that node's data as verified (C(pgha-data)), in one atomic change.
+  - Raises C(admin_epoch), so that the CIB of a returning node does not win, however many changes it has.
+  - Makes no safety checks. M(pgha.cluster.cluster_failover_check) decides whether the node may be promoted.
+  - The former name C(pgha.cluster.crm_claim) still works.
 notes:
-  - Needs C(cibadmin), and a cluster that runs here.
+  - Requires C(cibadmin) and a running cluster on this node.
 options:
   resource:
-    description: The primitive that is PostgreSQL.
+    description: The PostgreSQL primitive.
     type: str
     default: postgresql
   node:
-    description: The name in the cluster of the server whose data counts.
+    description: Name of the node to promote.
     type: str
     required: true
 attributes:
   check_mode:
-    description: Says what would be recorded.
+    description: Reports the change without making it.
     support: full
   diff_mode:
-    description: Shows the change as the cluster is given it.
+    description: Shows the XML that is passed to C(cibadmin).
     support: full
 seealso:
   - module: pgha.cluster.cluster_failover_check
@@ -41,7 +41,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Go on with the data of this server
+- name: Mark this node's data as the latest
   pgha.cluster.crm_claim:
     node: "{{ inventory_hostname }}"
 """
@@ -60,7 +60,7 @@ from ..module_utils.pacemaker.gateway import Gateway
 
 
 def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str, Any]:
-    """Look, and record in one piece."""
+    """Read the CIB and apply the change atomically."""
     change = claim(gateway.query_cib(), params["resource"], params["node"])
     if change and not check_mode:
         gateway.modify(change)

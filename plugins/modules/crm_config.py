@@ -3,22 +3,21 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sets a part of a pacemaker cluster's configuration from crmsh text."""
+"""Manage part of the CIB from crmsh text."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: crm_config
-short_description: Set a part of a pacemaker cluster's configuration
+short_description: Manage part of a Pacemaker cluster's configuration
 version_added: 0.1.0
 description:
-  - Takes the desired configuration as crmsh text, compares it with the live configuration (CIB), and changes
-    what differs, all in one step or not at all.
-  - Each O(name) owns the objects that its text defines. One that its text no longer defines is removed, which
-    stops a resource that runs. Objects of others, nodes, and their attributes are left alone.
-    What is owned is written into the CIB itself, in a property set with the id C(<name>-managed).
-  - The text is checked by crmsh and by C(crm_verify) before anything changes; complaints name the line of the text.
-  - Refuses to write when somebody changed the configuration after it was read.
+  - Compares the desired configuration, given as crmsh text, with the live CIB, and applies the differences atomically.
+  - Each O(name) owns the objects that its text defines. An object that the text no longer defines is removed, which
+    stops a running resource. Other objects, nodes and node attributes are not changed.
+    Ownership is stored in the CIB, in a property set with the ID C(<name>-managed).
+  - The text is validated by crmsh and C(crm_verify) before anything changes. Errors give the line number.
+  - Refuses to write if the configuration has changed since it was read.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -27,9 +26,8 @@ options:
       - The desired configuration, as an operator would write it for C(crm configure).
       - May hold C(primitive), C(clone), C(ms), C(group), C(bundle), C(rsc_template), C(location), C(colocation),
         C(order), C(rsc_ticket), C(tag), C(alert), C(property), C(rsc_defaults), C(op_defaults) and C(fencing_topology).
-      - Values of parameters whose names tell of a secret, such as C(password), are shown nowhere. Better still, use
-        the agent's C(password_script), so that the configuration holds no secret at all. The cluster's own log may
-        quote what the configuration holds.
+      - Values of parameters whose names indicate a secret, such as C(password), are masked. Pacemaker's log may still
+        quote the CIB, so prefer the fence agent's C(password_script), which keeps the secret out of the CIB.
     type: str
     required: true
   name:
@@ -38,29 +36,29 @@ options:
     default: pgha
   without_restart:
     description:
-      - By primitive, the parameters that its agent reads anew at each operation.
-      - Where only those of a primitive change, the cluster does not restart it. It rests for some seconds, in which
-        nothing is watched or moved, and then looks anew at what runs.
+      - For each primitive, the parameters that its resource agent rereads at each operation.
+      - If only these change, the resource is not restarted. Instead the cluster enters maintenance mode for a few
+        seconds, during which nothing is monitored or moved, and then probes the resource again.
     type: dict
     default: {}
   keep_running:
     description:
-      - Primitives that a change must not restart. The cluster restarts a resource whose parameters changed, and what is
-        ordered after it, on all servers at once; a database is gone for its clients meanwhile.
-      - A change that would is refused, and nothing is written. In check mode it is only warned about.
-      - Judged once the cluster has nothing left to do, or after half a minute. A restart that waits for the end of a
-        maintenance counts as well.
+      - Primitives that must not be restarted. Pacemaker restarts a resource whose parameters changed, and everything
+        ordered after it, on all nodes at once. For a database that is an outage.
+      - Such a change is refused and nothing is written. Check mode only warns.
+      - Checked once the cluster is idle, or after 30 seconds. A restart that is deferred until maintenance mode ends
+        counts too.
     type: list
     elements: str
     default: []
   wait:
     description:
-      - Seconds to wait for a cluster that is just starting, and for it to come to rest after that.
-      - With V(0) the module does not wait for the cluster to come to rest, and three minutes for one that is starting.
+      - Seconds to wait for a cluster that is starting, and for it to become idle afterwards.
+      - With V(0), the module does not wait for the cluster to become idle, and waits three minutes for it to start.
     type: int
     default: 120
 requirements:
-  - crmsh, and a running cluster on the server
+  - crmsh, and a running cluster on the node
 seealso:
   - module: pgha.cluster.crm_info
 author:
@@ -68,7 +66,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: An address that the cluster moves
+- name: Configure a VIP
   pgha.cluster.crm_config:
     config: |
       property stonith-enabled=true
@@ -81,13 +79,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lines:
-  description: What the cluster does because of the change, as C(crm_simulate) foretells it, for a person.
+  description: The actions that the change causes, as predicted by C(crm_simulate).
   returned: always
   type: list
   elements: str
   sample: [move write-address n1 -> n2]
 adopted:
-  description: Resources whose agents get, or would get, changed parameters without a restart; see O(without_restart).
+  description: Resources whose parameters are, or would be, changed without a restart; see O(without_restart).
   returned: always
   type: list
   elements: str
@@ -110,16 +108,16 @@ from ..module_utils.pacemaker.plan import Plan
 
 _PATIENCE = 30
 _ELECTION = 180
-"""Servers that meet for the first time need 20 seconds to agree on who leads, and busy ones minutes."""
+"""The first DC election takes 20 seconds, and minutes on busy nodes."""
 
 
 def judge(
     simulation: Sequence[Action], names: Sequence[str], warn: Callable[[str], None] | None, when: str = ""
 ) -> None:
-    """Refuse a change that restarts what must go on.
+    """Refuse a change that restarts a resource which must keep running.
 
-    :param warn: what is called instead, where nothing is going to change.
-    :param when: what the restart waits for.
+    :param warn: called instead of raising, in check mode.
+    :param when: when the restart would happen, for the message.
     """
     struck = [one for one in simulation if one.action == "restart" and one.target.split(":")[0] in names]
     if not struck:
@@ -131,42 +129,42 @@ def judge(
         return
     raise PghaError(
         f"{against} Nothing was written.",
-        next_step="see what differs (--check --diff), and set it back; or, when clients may wait: "
-        "-e pgha_accept=restart; the status at its end names what to rebuild",
+        next_step="find the difference with --check --diff and revert it; or, if an outage is acceptable, use "
+        "-e pgha_accept=restart; the final status lists the nodes to rebuild",
     )
 
 
 def foretell(
     gateway: Gateway, plan: Plan, names: Sequence[str], warn: Callable[[str], None] | None
 ) -> tuple[Action, ...]:
-    """Return what the cluster does because of a change, and judge also what it does when a maintenance ends."""
+    """Return the actions that a change causes; also check those deferred until maintenance mode ends."""
     now, later = configure.effect(gateway, plan), configure.effect(gateway, configure.resumed(plan))
-    judge(later, names, warn, "" if later == now else ", when the maintenance ends")
+    judge(later, names, warn, "" if later == now else ", when maintenance mode ends")
     return now
 
 
 def look_at_rest(gateway: Gateway, wanted: configure.Wanted, warn: Callable[[str], None]) -> Plan:
-    """Look once the cluster has nothing left to do.
+    """Plan once the cluster is idle.
 
-    Until it has asked its agents anew (after a cleanup, or a server joined), a resource that runs counts as stopped,
-    and no simulation shows that a change restarts it.
+    Until the probes after a cleanup or a join have finished, a running resource counts as stopped, and the simulation
+    does not show that a change restarts it.
     """
     try:
         gateway.settle(_PATIENCE)
     except PghaError as busy:
-        # Refused, it could not be mended: the change may be just what it waits for, such as another fence device.
-        warn(f"{busy} What the change would restart is judged by what the cluster knows now.")
+        # Only warn: the change may be what unblocks the cluster, such as another fence device.
+        warn(f"{busy} The check for restarts uses the cluster's current, possibly incomplete, state.")
     return configure.look(gateway, wanted)
 
 
 def write(gateway: Gateway, runner: Runner, wanted: configure.Wanted, plan: Plan, adopted: list[str]) -> None:
-    """Write the plan, and let the cluster go on with resources that need no restart."""
+    """Write the plan, in maintenance mode if resources must keep running with changed parameters."""
     if not adopted:
         configure.apply(gateway, plan)
         return
 
     def onto_the_rest() -> None:
-        # The rest is itself a change of the configuration: what is written starts from there.
+        # Maintenance mode is itself a configuration change, so plan again on top of it.
         configure.apply(gateway, configure.same_change(plan, configure.look(gateway, wanted)))
 
     adopt.at_rest(gateway, runner, adopted, onto_the_rest)
@@ -176,7 +174,7 @@ def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[
     """Read, plan, stop if check mode, apply, read again."""
     name, wait = module.params["name"], module.params["wait"]
     if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_-]*", name):
-        raise PghaError(f"{name!r} is no usable name: letters, digits, '-' and '_', beginning with a letter.")
+        raise PghaError(f"{name!r} is not a valid name: use letters, digits, '-' and '_', beginning with a letter.")
     wanted = configure.Wanted(module.params["config"], name)
     gateway.ready(wait or _ELECTION)
     plan = configure.look(gateway, wanted)
@@ -193,7 +191,7 @@ def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[
     }
     if not plan.empty:
         configure.check(gateway, wanted, plan)
-        # Only for somebody who reads it: crmsh takes most of a second for each side.
+        # Only with --diff: crmsh takes most of a second for each side.
         if module._diff:
             result["diff"] = configure.difference(gateway, wanted, plan)
         warn = module.warn if module.check_mode else None
@@ -202,7 +200,7 @@ def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[
         return result
     if not plan.empty:
         write(gateway, runner, wanted, plan, adopted)
-    # Also without a change: a run that was interrupted after writing must not report a cluster at rest.
+    # Also without a change: after a run that was interrupted after writing, the cluster may still be busy.
     if wait:
         gateway.settle(wait)
     if not plan.empty:
@@ -214,7 +212,7 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
-            # The text may hold secrets, so that it must not reach the system's log.
+            # The text may contain secrets and must not reach syslog.
             "config": {"type": "str", "required": True, "no_log": True},
             "name": {"type": "str", "default": "pgha"},
             "without_restart": {"type": "dict", "default": {}},

@@ -3,17 +3,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tells what a pacemaker cluster is and does."""
+"""Read the state of a Pacemaker cluster."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: crm_info
-short_description: Read the state of a pacemaker cluster
+short_description: Read the state of a Pacemaker cluster
 version_added: 0.1.0
 description:
   - Returns nodes, resources, failures, fencing, quorum, constraints, properties and attributes as data.
-  - A stopped cluster is an answer (RV(cluster_running=false)) and no failure.
+  - A stopped cluster is not an error; the module returns RV(cluster_running=false).
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
@@ -24,33 +24,33 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Ask the cluster
+- name: Read the cluster state
   pgha.cluster.crm_info:
   register: cluster
 
-- name: Name the servers that nobody can vouch for
+- name: List the unclean nodes
   ansible.builtin.debug:
     msg: "{{ cluster.nodes | selectattr('unclean') | map(attribute='name') }}"
 """
 
 RETURN = r"""
 configured_nodes:
-  description: The numbers that corosync's file on this server gives to the servers, running or not.
+  description: The node IDs in this node's C(corosync.conf), whether or not the cluster is running.
   returned: always
   type: dict
   sample: {n1: 1, n2: 2}
 configured_resources:
-  description: The names of the primitives in the cluster's configuration, as this server has it, running or not.
+  description: The primitives in this node's copy of the CIB, whether or not the cluster is running.
   returned: always
   type: list
   elements: str
   sample: [disk, filesystem, postgresql, write-address]
 cluster_running:
-  description: Whether the cluster answers on this server. Everything else is empty where it does not.
+  description: Whether the cluster is running on this node. If not, the values that describe its state are empty.
   returned: always
   type: bool
 dc:
-  description: Name of the server that decides, empty while there is none.
+  description: Name of the Designated Controller (DC); empty while there is none.
   returned: always
   type: str
 with_quorum:
@@ -59,31 +59,31 @@ with_quorum:
   type: bool
 nodes:
   description:
-    - Servers, each with C(name), C(id), C(online), C(standby), C(maintenance), C(pending), C(unclean), C(shutdown),
-      C(dc), C(attributes) (lasting) and C(transient) (gone with the node's next restart).
+    - Nodes, each with C(name), C(id), C(online), C(standby), C(maintenance), C(pending), C(unclean), C(shutdown),
+      C(dc), C(attributes) (permanent) and C(transient) (cleared when the node restarts).
   returned: always
   type: list
   elements: dict
 node_attributes:
-  description: Server to its attributes, lasting and transient ones together.
+  description: The permanent and transient attributes of each node, merged.
   returned: always
   type: dict
 promoted:
   description:
-    - Servers on which PostgreSQL, or its disk, is promoted; other resources do not count. Where none is, the one that
-      has the file system of a shared disk mounted.
+    - Nodes on which PostgreSQL or its DRBD disk is promoted; other resources do not count. If there is none, the node
+      that has the shared disk mounted.
   returned: always
   type: list
   elements: str
 votes:
-  description: Votes of corosync, C(expected) and C(total), the vote host's included; empty when it does not tell.
+  description: Corosync's C(expected) and C(total) votes, including the witness's; empty if it does not report them.
   returned: always
   type: dict
 resources:
   description:
     - One entry for each instance of a primitive, with C(id), C(agent), C(parents) (group, clone), C(role)
       (V(Promoted), V(Unpromoted), V(Started), V(Stopped), …), C(nodes), C(active), C(failed), C(blocked), C(managed),
-      C(orphan), C(pending) and C(target_role) (what somebody has told it to be, such as V(Stopped)).
+      C(orphan), C(pending) and C(target_role) (the meta attribute, such as V(Stopped)).
   returned: always
   type: list
   elements: dict
@@ -94,20 +94,20 @@ failures:
   elements: dict
 fencing:
   description:
-    - Fencing actions that the cluster remembers, the newest first, with C(action), C(target), C(status) (V(pending),
+    - The fencing history, newest first, with C(action), C(target), C(status) (V(pending),
       V(failed), V(success)), C(client), C(delegate), C(reason) and C(completed).
   returned: always
   type: list
   elements: dict
 unfencing:
-  description: The same of what let servers back to a disk that bars them (C(fence_scsi)), which is no fencing.
+  description: The unfencing history (C(fence_scsi)), in the same form as RV(fencing).
   returned: always
   type: list
   elements: dict
 constraints:
   description:
     - Constraints, with C(id), C(kind), C(resources), C(node), C(score) and C(leftover) (made by a move or ban
-      command, and in force until it is cleared).
+      command, and in effect until it is cleared).
   returned: always
   type: list
   elements: dict
@@ -116,11 +116,11 @@ properties:
   returned: always
   type: dict
 hardware:
-  description: The identity of this server's hardware (DMI), in small letters; empty where there is none to read.
+  description: This node's hardware UUID (DMI) in lower case; empty if it cannot be read.
   returned: always
   type: str
 window:
-  description: Until when the cluster rests for a switchover, as it stands in the configuration; empty when it does not.
+  description: When the timed maintenance mode of a switchover ends; empty if it is not in effect.
   returned: always
   type: str
 """
@@ -129,13 +129,13 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker.state import described, look
+from ..module_utils.pacemaker.state import as_result, read_state
 
 
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec={}, supports_check_mode=True)
-    finish(module, lambda: {"changed": False, **described(look(run))})
+    finish(module, lambda: {"changed": False, **as_result(read_state(run))})
 
 
 if __name__ == "__main__":

@@ -12,8 +12,8 @@ module: crm_node
 short_description: Set the state and the attributes of a cluster node
 version_added: 0.1.0
 description:
-  - Takes a server of a pacemaker cluster out of service (standby), into maintenance, or back, sets and deletes its
-    attributes, and waits until the cluster has done what follows.
+  - Puts a Pacemaker node into standby or maintenance mode or back online, sets and deletes its attributes, and waits
+    until the cluster is idle.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -23,11 +23,11 @@ options:
     required: true
   state:
     description:
-      - V(standby) moves everything off the node. V(maintenance) leaves everything running, unwatched.
+      - V(standby) moves all resources off the node. V(maintenance) leaves them running but unmonitored.
         V(online) undoes both.
       - V(unchanged) leaves the state as it is, for setting attributes only.
-      - V(absent) lets the cluster forget the node and everything it recorded of it. Its cluster manager has to be
-        stopped, and corosync must not name it any more. Attributes do not matter then.
+      - V(absent) removes the node and its attributes from the cluster. Pacemaker must be stopped on it, and
+        C(corosync.conf) must no longer list it. O(attributes) is ignored.
     type: str
     choices: [online, standby, maintenance, unchanged, absent]
     default: unchanged
@@ -41,7 +41,7 @@ options:
     choices: [forever, reboot]
     default: forever
   wait:
-    description: Seconds to wait for the cluster to come to rest; V(0) does not wait.
+    description: Seconds to wait for the cluster to become idle; V(0) does not wait.
     type: int
     default: 120
 seealso:
@@ -51,12 +51,12 @@ author:
 """
 
 EXAMPLES = r"""
-- name: The data of n2 is proven
+- name: Mark the data of n2 as verified
   pgha.cluster.crm_node:
     name: n2
     attributes: {pgha-data: ready}
 
-- name: Forget n3, which has left
+- name: Remove n3, which has left the cluster
   pgha.cluster.crm_node:
     name: n3
     state: absent
@@ -115,7 +115,7 @@ def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
         return result
     for step in steps:
         gateway.set_attribute(wanted.node, step.name, step.value, step.lifetime)
-    # Attributes reach the CIB by way of a daemon, a moment after they were set.
+    # Attributes reach the CIB through pacemaker-attrd, a moment after they were set.
     gateway.wait_until(lambda: not plan(), params["wait"] or _PATIENCE, lambda: left(wanted, plan()))
     if params["wait"]:
         gateway.settle(params["wait"])
@@ -123,7 +123,7 @@ def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
 
 def forget(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
-    """Let the cluster forget a node, unless it does not know it."""
+    """Remove a node from the cluster, if it is in the CIB."""
     name, wait = module.params["name"], module.params["wait"]
     gateway.ready(wait or _PATIENCE)
 
@@ -137,7 +137,7 @@ def forget(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     online = {node.name for node in parse.parse_monitor(gateway.must_monitor()).nodes if node.online}
     if name in online:
         raise PghaError(
-            f"{name} is online: the cluster cannot forget a node that is a member.",
+            f"{name} is online: a cluster member cannot be removed.",
             next_step=f"on {name}: systemctl stop pacemaker corosync",
         )
     gateway.remove_node(name)
@@ -148,19 +148,19 @@ def forget(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
 
 def remembered(name: str) -> PghaError:
-    """The error for a node that comes back after it was forgotten."""
+    """Return the error for a node that is still in the CIB after its removal."""
     return PghaError(
-        f"The cluster still knows {name} after it was told to forget it.",
-        next_step="does corosync.conf on any server still name it? Then run the playbook again",
+        f"{name} is still in the CIB after it was removed.",
+        next_step="check that no node's corosync.conf still lists it, then run the playbook again",
     )
 
 
 def left(wanted: plan_node.Wanted, steps: tuple[plan_node.Step, ...]) -> PghaError:
-    """The error for attributes that did not arrive."""
+    """Return the error for attributes that did not reach the CIB."""
     return PghaError(
         f"{wanted.node} still differs after its attributes were set.",
         said=", ".join(step.name for step in steps),
-        next_step="see 'journalctl -u pacemaker' for who else sets them",
+        next_step="see 'journalctl -u pacemaker' for another client that sets them",
     )
 
 

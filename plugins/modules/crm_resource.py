@@ -3,19 +3,19 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Cleans the failures of resources, and moves them on purpose."""
+"""Clean up the failures of a resource, move it, or wait for its promotion."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: crm_resource
-short_description: Clean the failures of a cluster resource, or move it
+short_description: Clean up the failures of a cluster resource, or move it
 version_added: 0.1.0
 description:
-  - Makes a pacemaker cluster forget failures, so that it tries again where it had given up, and waits for the outcome.
-  - Fails when a failure comes back.
-  - Or moves a resource to another server and leaves no constraint behind. Whoever stops this module in the middle stops
-    no move; the constraint that caused it ends by itself then.
+  - Clears failures, so that Pacemaker retries a resource that it had given up on, and waits for the result.
+  - Fails if a failure recurs.
+  - Can also move a resource to another node, without leaving a constraint behind. If the module is interrupted, the
+    move continues and its constraint expires.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -29,17 +29,17 @@ options:
   state:
     description:
       - V(cleaned) clears failures, and changes nothing where there are none.
-      - V(moved) lets the resource run on O(node). It fails if the cluster starts it elsewhere, stops it, or has not
+      - V(moved) moves the resource to O(node). It fails if the cluster starts it elsewhere, stops it, or has not
         begun to move it within 45 seconds.
-      - V(promoted) waits until it is promoted on any server, and lets its agent look at it on this server from its
-        start until then. Nothing else is done about it, and it is no change. An agent that gives the right to be
-        promoted after several looks alike would otherwise take several intervals of its monitor for them.
+      - V(promoted) waits until the resource is promoted on any node, and never reports a change. Meanwhile it runs the
+        resource's monitor on this node repeatedly. A resource agent that sets its promotion score only after several
+        identical monitor results would otherwise need several monitor intervals.
     type: str
     choices: [cleaned, moved, promoted]
     default: cleaned
   wait:
     description:
-      - Seconds to wait for the cluster to come to rest; V(0) does not wait, and does not see a failure come back.
+      - Seconds to wait for the cluster to become idle. V(0) does not wait, and does not detect a recurring failure.
     type: int
     default: 120
 seealso:
@@ -49,13 +49,13 @@ author:
 """
 
 EXAMPLES = r"""
-- name: The cause is mended; try again
+- name: Retry after the cause has been fixed
   pgha.cluster.crm_resource:
     name: postgresql-clone
     node: n2
     state: cleaned
 
-- name: Let the other server do it
+- name: Move the service to n2
   pgha.cluster.crm_resource:
     name: service
     node: n2
@@ -65,12 +65,12 @@ EXAMPLES = r"""
 RETURN = r"""
 failures:
   description:
-    - The failures that there were, with C(resource), C(task), C(node), C(rc), C(status), C(reason) and C(when).
+    - The failures found, with C(resource), C(task), C(node), C(rc), C(status), C(reason) and C(when).
   returned: when O(state) is V(cleaned)
   type: list
   elements: dict
 nodes:
-  description: The servers that the resource was on, in whole or in part; or those that it is promoted on.
+  description: The nodes on which the resource, or part of it, ran before the move; or those on which it is promoted.
   returned: when O(state) is V(moved) or V(promoted)
   type: list
   elements: str
@@ -90,7 +90,7 @@ from ..module_utils.pacemaker.model import Failure
 
 _PATIENCE = 30
 _NEXT_LOOK = 45
-"""Seconds in which the agents have looked again: twice the longest interval of a monitor that gives a score."""
+"""Twice the longest interval of a monitor that sets a promotion score."""
 
 
 def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
@@ -119,15 +119,15 @@ def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
         back = failures()
         if back:
             raise PghaError(
-                "The failures were cleaned, and came back.",
+                "The failures were cleaned up, but recurred.",
                 said="; ".join(f"{f.resource}: {f.task} on {f.node}: {f.reason or f.status}" for f in back),
-                next_step="mend the cause first: 'journalctl -u pacemaker' on that server, and the service's own log",
+                next_step="fix the cause first: see 'journalctl -u pacemaker' on that node, and the service's own log",
             )
     return result
 
 
 def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
-    """Move, see it there, and take back what made it move."""
+    """Move the resource, verify its location, and remove the constraint."""
     name, node, wait = module.params["name"], module.params["node"], module.params["wait"] or _PATIENCE
     gateway.ready(wait)
 
@@ -145,19 +145,19 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
     def not_moved() -> PghaError:
         return PghaError(
-            f"{name} did not move to {node}: it is on {', '.join(places()) or 'no server'}.",
-            next_step="run the status playbook, or see 'crm_mon -1rf', for what keeps it from there",
+            f"{name} did not move to {node}: it is on {', '.join(places()) or 'no node'}.",
+            next_step="run the status playbook or 'crm_mon -1rf' to see what prevents the move",
         )
 
     gateway.move(name, node, wait)
     try:
         gateway.settle(wait)
         if places() == before:
-            # A disk that has just caught up may be promoted only when its agent has looked at it again.
+            # A disk that has just resynced gets its promotion score only at its next monitor.
             gateway.wait_until(lambda: places() != before, min(wait, _NEXT_LOOK), not_moved)
             gateway.settle(wait)
     finally:
-        # Left behind it would bind the resource to that server in the next fault, too.
+        # A leftover constraint would pin the resource to that node in the next failure, too.
         gateway.clear(name, node)
     gateway.settle(wait)
     if places() != [node]:
@@ -166,28 +166,28 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
 
 def see_promoted(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
-    """Let the agent look until somebody is promoted."""
+    """Run the resource's monitor until an instance is promoted."""
     name, wait = module.params["name"], module.params["wait"] or _PATIENCE
 
     def roles() -> dict[str, str]:
         ours = plan_node.members_of(parse.parse_monitor(gateway.must_monitor()), name)
-        # Pacemaker names the role as soon as it has asked for it.
+        # Pacemaker reports the role as soon as it has requested the action.
         return {place: one.role for one in ours if one.pending not in ("Starting", "Promoting") for place in one.nodes}
 
     def looked() -> bool:
         held = roles().values()
         if "Promoted" in held:
             return True
-        # Not beside its start: the agent would note that it is down, and might do so last.
+        # Not during its start: the monitor would record it as stopped, possibly after the start has finished.
         if "Unpromoted" in held:
             gateway.check(name)
         return False
 
     def nobody() -> PghaError:
         return PghaError(
-            f"{name} was not promoted on any server within {wait} seconds.",
+            f"{name} was not promoted on any node within {wait} seconds.",
             said=gateway.shown(),
-            next_step="run the status playbook: it says what keeps each server out and what to do",
+            next_step="run the status playbook to see what blocks the promotion of each node",
         )
 
     if not module.check_mode:

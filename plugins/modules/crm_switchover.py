@@ -2,24 +2,24 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One half of a switchover under pacemaker."""
+"""One side of a switchover under Pacemaker."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: crm_switchover
-short_description: Hands the role of the primary over, or takes it
+short_description: Run one side of a switchover under Pacemaker
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on two servers at the same time, on the primary with O(side=give) and on a standby with O(side=take). The two
-    find each other, and need nobody else from then on; when the caller is lost, they finish.
-  - The primary writes a checkpoint, lets the cluster rest, judges the standby anew and stops PostgreSQL in order. The
-    standby promotes when it has the primary's shutdown checkpoint, takes the addresses, and lets the cluster go on.
-  - Connection pools before the cluster are told to let their clients wait, right before the stop, and to go on, right
-    after the addresses have moved.
-  - When anything goes wrong, the cluster goes on with what is true then; it never has to be told to by hand.
+  - Runs on two nodes at the same time, on the primary with O(side=give) and on a standby with O(side=take). The two
+    sides coordinate directly, and finish even if the Ansible controller is lost.
+  - The primary writes a checkpoint, puts Pacemaker into maintenance mode, checks the standby again and shuts PostgreSQL
+    down cleanly. The standby promotes once it has the primary's shutdown checkpoint, takes over the VIPs, and ends
+    maintenance mode.
+  - PgBouncer instances get C(PAUSE) just before the shutdown and C(RESUME) just after the VIPs have moved.
+  - After any failure, Pacemaker resumes from the actual state without manual intervention.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -31,28 +31,28 @@ attributes:
     support: none
 options:
   side:
-    description: Which half this is.
+    description: V(give) on the old primary, V(take) on the standby that is promoted.
     type: str
     required: true
     choices: [give, take]
   primary:
-    description: The server that hands over, as the cluster calls it.
+    description: Node name of the old primary.
     type: str
     required: true
   standby:
-    description: The server that takes over, as the cluster calls it.
+    description: Node name of the standby to promote.
     type: str
     required: true
   peer_host:
-    description: An address of the other server.
+    description: An address of the other node.
     type: str
     required: true
   port:
-    description: The port of PostgreSQL on both servers.
+    description: PostgreSQL's port on both nodes.
     type: int
     default: 5432
   user:
-    description: The role to connect to the other server with. It needs no right but to connect to C(postgres).
+    description: The role for the connection to the other node. It only needs to connect to the database C(postgres).
     type: str
     required: true
   password_file:
@@ -60,11 +60,11 @@ options:
     type: path
     required: true
   ca_file:
-    description: The certificate authority that the other server's certificate is checked with.
+    description: The CA certificate that verifies the other node's server certificate.
     type: path
     required: true
   mode:
-    description: Whether the primary has to wait for the standby.
+    description: The replication mode.
     type: str
     choices: [sync, async]
     default: sync
@@ -73,29 +73,29 @@ options:
     type: path
     required: true
   bin_directory:
-    description: Where PostgreSQL's programs are.
+    description: The directory of PostgreSQL's programs.
     type: path
     required: true
   socket_directory:
-    description: Where PostgreSQL's socket is.
+    description: The directory of PostgreSQL's Unix socket.
     type: path
     default: /var/run/postgresql
   state_directory:
-    description: Where the resource agent keeps its own files.
+    description: The resource agent's state directory.
     type: path
     required: true
   resource:
-    description: The resource of PostgreSQL.
+    description: The PostgreSQL primitive.
     type: str
     default: postgresql
   addresses:
-    description: The addresses that follow the primary.
+    description: The VIPs that run on the primary.
     type: list
     elements: dict
     required: true
     suboptions:
       resource:
-        description: The resource that keeps it.
+        description: Its C(IPaddr2) resource.
         type: str
         required: true
       ip:
@@ -103,18 +103,18 @@ options:
         type: str
         required: true
       prefix:
-        description: The length of its network's prefix, in bits.
+        description: Its network prefix length, in bits.
         type: int
         required: true
   slots:
-    description: Replication slots that the new primary keeps for the others.
+    description: Replication slots that the new primary creates for the other nodes.
     type: list
     elements: str
     default: []
   poolers:
     description:
-      - Connection pools (C(pgbouncer)) whose clients are to wait while the roles are exchanged, and see no error.
-        Nothing is stopped unless all of them come to rest within 5 seconds.
+      - PgBouncer instances to pause during the switchover, so that their clients wait instead of getting an error.
+        Nothing is stopped unless C(PAUSE) completes on all of them within 5 seconds.
     type: list
     elements: dict
     default: []
@@ -136,7 +136,7 @@ options:
         type: str
         required: true
   rest:
-    description: Seconds that the cluster rests at most. It goes on by itself then, whatever has become of both halves.
+    description: Maximum duration of maintenance mode in seconds. It then expires, even if both sides have died.
     type: int
     default: 90
   timeout:
@@ -146,7 +146,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Hand over
+- name: Switch over from n1 to n2
   pgha.cluster.crm_switchover:
     side: "{{ 'give' if inventory_hostname == 'n1' else 'take' }}"
     primary: n1

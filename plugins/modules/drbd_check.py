@@ -2,48 +2,48 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Judges what two servers say of their DRBD devices."""
+"""Compare the DRBD devices of two nodes."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drbd_check
-short_description: Compares both servers' DRBD devices, for their size, their first sync and a split brain
+short_description: Compare the DRBD devices of two nodes for size, initial sync and split brain
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Only what both servers say together tells whether their devices fit, whether their first sync may be left out, and
-    whether their data went different ways.
-  - Reads nothing by itself. It judges what M(pgha.cluster.drbd_device) and M(pgha.cluster.drbd_info) have returned.
+  - Uses the results of both nodes to decide whether their devices are compatible, whether the initial sync can be
+    skipped, and whether their data has diverged.
+  - Reads nothing itself. It evaluates the results of M(pgha.cluster.drbd_device) and M(pgha.cluster.drbd_info).
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 options:
   servers:
-    description: The servers.
+    description: The nodes.
     type: list
     elements: dict
     required: true
     suboptions:
       name:
-        description: Name of the server.
+        description: Name of the node.
         type: str
         required: true
       device:
-        description: RV(pgha.cluster.drbd_device#module:server) of it.
+        description: The node's RV(pgha.cluster.drbd_device#module:server).
         type: dict
         default: {}
       drbd:
-        description: RV(pgha.cluster.drbd_info#module:drbd) of it.
+        description: The node's RV(pgha.cluster.drbd_info#module:drbd).
         type: dict
         default: {}
   primary:
-    description: The server whose data is copied, where a first sync is needed.
+    description: The sync source, if an initial sync is needed.
     type: str
     default: ""
   has_data:
-    description: The cluster remembers data. Two new devices do not fit it.
+    description: The CIB records existing data, so two new devices are refused.
     type: bool
     default: false
 """
@@ -62,8 +62,8 @@ EXAMPLES = r"""
 RETURN = r"""
 fit:
   description:
-    - Whether two new devices are of one size, a new one takes the data of the other, and two used ones hold the data of
-      one cluster, with C(verdict) and C(reasons).
+    - C(verdict) and C(reasons). Two new devices must have the same size, a new one must be large enough for its peer's
+      data, and two used ones must belong to the same cluster.
   returned: success
   type: dict
 first_sync:
@@ -72,10 +72,10 @@ first_sync:
   type: dict
 data:
   description:
-    - C(relation) (V(same), V(behind), V(split_brain), V(unrelated), V(fresh), V(unknown)), C(behind) (the server that
-      lacks the other one's writes), C(since) (seconds since 1970, V(null) when nobody knows).
-    - C(servers), each with C(name), C(role), C(written_bytes) (that the other one lacks) and C(as_victim), what it
-      would lose when it took the other one's data.
+    - C(relation) (V(same), V(behind), V(split_brain), V(unrelated), V(fresh), V(unknown)), C(behind) (the node that
+      lacks its peer's writes), C(since) (Unix time of the split brain, V(null) if unknown).
+    - C(servers), each with C(name), C(role), C(written_bytes) (which the peer lacks) and C(as_victim), what it would
+      lose as the split brain victim.
   returned: success
   type: dict
 """
@@ -115,7 +115,7 @@ def _copy(server: Mapping[str, Any]) -> Copy:
 
 
 def work(params: dict[str, Any]) -> dict[str, Any]:
-    """Judge."""
+    """Compare the nodes' results."""
     pristine = [_pristine(one) for one in params["servers"]]
     return {
         "changed": False,

@@ -2,25 +2,26 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets a decision of a person outlive the return of the server that it was made against."""
+"""Record a forced DRBD promotion in the CIB, so that it survives the return of the lost node."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drbd_claim
-short_description: Bars every other server's disk from promotion until it has caught up
+short_description: Ban the peer's DRBD disk from promotion until it has resynced
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - For the server that a person has made primary while the others are lost. A lost server comes back with its own copy
-    of the cluster's configuration, which may bar this one, and may win.
-  - Bars the other servers as DRBD's fence handler does, and raises C(admin_epoch), by which this server's copy wins.
-    The handler's counterpart takes the bar away after a resync.
-  - A disk that is not UpToDate is barred itself, and the lost server's is not. Run this before somebody vouches for it,
-    after which the cluster would promote it by itself, and again after that. Broken off in between, a lost server that
-    comes back goes on as if nothing had been decided.
-  - Changes nothing while the disk is connected to one that is whole. DRBD itself knows then which data are newer.
+  - Runs on the node that the operator promotes while its peer is lost. The lost node returns with its own copy of the
+    CIB, which may ban this node and may win.
+  - Adds the same constraint as DRBD's fence-peer handler, and raises C(admin_epoch) so that this node's CIB wins. The
+    unfence handler removes the constraint after a resync.
+  - If the local disk is not UpToDate, it is banned instead of the peer's. Run this module before forcing the disk to
+    UpToDate, after which Pacemaker would promote it automatically, and again afterwards. If the procedure is
+    interrupted in between, a returning peer continues as if no promotion had been requested.
+  - Changes nothing while the disk is connected to an UpToDate peer, because DRBD then knows which data is newer.
+  - The former name C(pgha.cluster.drbd_claim) still works.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -29,17 +30,17 @@ options:
     type: str
     default: pgha
   clone:
-    description: The promotable clone of it in the cluster's configuration.
+    description: Its promotable clone in the CIB.
     type: str
     required: true
   node:
-    description: This server's name in the cluster.
+    description: This node's name in the cluster.
     type: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Let no lost server take the service back
+- name: Keep the lost node from taking the service back
   pgha.cluster.drbd_claim:
     clone: disk-clone
     node: "{{ inventory_hostname }}"
@@ -47,7 +48,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 barred_for:
-  description: The one server whose disk may be promoted; empty when none is barred.
+  description: The only node whose disk may be promoted; empty if there is no such constraint.
   returned: success
   type: str
 """
@@ -68,27 +69,27 @@ from ..module_utils.storage.drbd.model import Disk, Resource
 
 
 def _device(drbd: Drbd) -> Resource:
-    """Return the device; refuse one whose disk cannot become the one that counts."""
+    """Return the device; refuse one whose disk cannot be promoted."""
     device = drbd.status()
     if device is not None:
         whole_once = device.disk in (Disk.CONSISTENT, Disk.OUTDATED)
         if device.disk is Disk.UP_TO_DATE or (whole_once and not device.connected):
             return device
     raise PghaError(
-        f"This server's disk cannot be the one that counts: it is {'down' if device is None else device.disk.value}.",
-        expected="a disk that is UpToDate; or one that is alone and was whole once, so that somebody can vouch for it",
-        next_step="run the status playbook, which says what the disk is at",
+        f"This node's disk cannot be promoted: it is {'down' if device is None else device.disk.value}.",
+        expected="a disk that is UpToDate, or one that is disconnected and Consistent or Outdated",
+        next_step="run the status playbook to see the state of the disk",
     )
 
 
 def work(params: dict[str, Any], drbd: Drbd, pacemaker: Pacemaker, check_mode: bool) -> dict[str, Any]:
-    """Look at the disk, then at the configuration, and change that in one piece."""
+    """Read the disk state, then the CIB, and apply the change atomically."""
     resource, clone, node = params["resource"], params["clone"], params["node"]
     device, before = _device(drbd), pacemaker.query_cib()
     cib = read(before)
     lost = next((name for name in parse_attributes(cib) if name != node), node)
     counts = node if device.disk is Disk.UP_TO_DATE else lost
-    # A server without a disk tells DRBD nothing of its data.
+    # DRBD learns nothing about the data of a diskless peer.
     known = device.connected and device.peer_disk is Disk.UP_TO_DATE
     change = "" if known else claim(before, resource, clone, counts)
     if change and not check_mode:

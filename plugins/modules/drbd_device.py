@@ -2,24 +2,24 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes a device ready to be a DRBD resource's."""
+"""Prepare a backing device for a DRBD resource."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drbd_device
-short_description: Writes DRBD's metadata on a device that holds nothing, and refuses one that holds something
+short_description: Write DRBD metadata to an empty device, and refuse one that holds data
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Keeps the metadata of this resource where it is there. Otherwise creates it, once, on a device that exists, is used
-    by nobody, carries no signature that C(wipefs) knows, and begins and ends with zeros.
-  - Everything else is refused. O(overwrite_signature) allows exactly one type to be overwritten.
-  - DRBD 8.4 does not write a resource's name into its metadata. Metadata that can be read on the configured device
-    therefore counts as this resource's, unless O(cluster) is new and the data there is not its own.
-  - The resource must be configured in DRBD's files. In check mode it need not be, and nothing has to be installed; then
-    metadata count as those of this resource, whatever device it will be configured with.
+  - Keeps existing metadata of this resource. Otherwise creates it on a device that exists, is not in use, has no
+    signature that C(wipefs) recognizes, and begins and ends with zeros.
+  - Any other device is refused. O(overwrite_signature) allows exactly one signature type to be overwritten.
+  - DRBD 8.4 does not store the resource name in its metadata. Readable metadata on the configured device therefore
+    counts as this resource's, unless O(cluster) is set and the data belongs to another cluster.
+  - The resource must be defined in DRBD's configuration, except in check mode, where DRBD need not even be installed.
+    Any metadata then counts as this resource's.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -33,15 +33,15 @@ options:
     required: true
   cluster:
     description:
-      - Name of a new cluster. Metadata that come with another file system than its own, which has RV(label), are
-        refused as the signature V(drbd).
-      - Empty for a cluster that runs. Whatever is on its disk is its own.
+      - Name of a new cluster. Metadata is refused as the signature V(drbd) if the file system on the device does not
+        have this cluster's RV(label).
+      - Empty for an existing cluster, which owns whatever is on its disk.
     type: str
     default: ""
   overwrite_signature:
     description:
       - The type of signature that may be overwritten, as C(wipefs) names it, such as V(ext4).
-      - V(unknown) stands for bytes that no tool knows. Empty for none.
+      - V(unknown) means non-zero data without a signature. Empty for none.
     type: str
     default: ""
 """
@@ -58,7 +58,7 @@ decision:
   returned: success
   type: str
 reason:
-  description: Why, in a sentence.
+  description: The reason for the decision.
   returned: success
   type: str
 label:
@@ -67,9 +67,9 @@ label:
   type: str
 server:
   description:
-    - What M(pgha.cluster.drbd_check) takes of this server, C(size) in bytes, C(blank) (every byte of the data area was
-      read and is zero; one that check mode would prepare is not read), C(room), bytes for data in front of the
-      metadata, and C(generations).
+    - The input for M(pgha.cluster.drbd_check), with C(size) in bytes, C(blank) (every byte of the data area was read
+      and is zero; check mode does not read a device that it would prepare), C(room) (size of the data area in bytes)
+      and C(generations).
   returned: success
   type: dict
 """
@@ -89,28 +89,28 @@ from ..module_utils.storage.drbd.model import Generations
 
 
 def _refuse(decision: Decision, label: str = "") -> PghaError:
-    old = f". To go on with what an earlier cluster has left: e2label /dev/drbd… {label}, where the device is Primary"
+    old = f". To keep the data of an earlier cluster, run on the DRBD Primary: e2label /dev/drbd… {label}"
     return PghaError(
-        f"No metadata is written: {decision.message}",
-        expected="a block device that is in nobody's use and holds nothing",
-        next_step="name the right device. Where what it holds may go for good, name exactly its type as "
-        "drbd_overwrite_signature (`wipefs --no-act` lists it)" + (old if label else ""),
+        f"No metadata was written: {decision.message}",
+        expected="an empty block device that is not in use",
+        next_step="check the device path. To erase its data permanently, set drbd_overwrite_signature to exactly "
+        "the type that `wipefs --no-act` lists" + (old if label else ""),
     )
 
 
 def _metadata(gateway: Gateway) -> tuple[Generations | None, int | None]:
-    """Return the generations of the data, and where the data ends."""
+    """Return the generation identifiers and the size of the data area."""
     return gateway.generations(), gateway.data_end()
 
 
 def work(params: dict[str, Any], gateway: Gateway, disk: Disk, check_mode: bool) -> dict[str, Any]:
-    """Look, decide, create, look again."""
+    """Inspect the device, decide, create the metadata, and verify."""
     found = disk.look(gateway)
     decision = preparation(found, params["overwrite_signature"])
     if decision.action is Action.REFUSE:
         raise _refuse(decision, disk.label if METADATA in found.signatures else "")
     create = decision.action is Action.CREATE
-    # Only a first sync is worth reading all of it.
+    # Reading the whole device pays off only before an initial sync.
     blank = create and not check_mode and not decision.clear and disk.is_blank()
     known = found.own and gateway.name in gateway.resources()
     generations, room = _metadata(gateway) if known else (None, None)

@@ -2,26 +2,26 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings a DRBD resource into a state."""
+"""Set the state of a DRBD resource."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drbd_resource
-short_description: Brings a DRBD resource on a server into a state, and refuses what would lose data
+short_description: Set the state of a DRBD resource on a node, refusing changes that would lose data
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Reads the resource, derives the steps, does them, and waits until the resource is as it was wanted.
-  - Promotes only a server whose disk is UpToDate and whose peer is connected and Secondary, or known to be outdated.
-    Gives a server's data up only where it is Secondary. Both verdicts are derived anew from what the kernel says now.
+  - Reads the resource, performs the necessary steps, and waits until it has reached the desired state.
+  - Promotes only a node whose disk is UpToDate and whose peer is connected and Secondary, or known to be outdated.
+    Discards data only on a Secondary. Both checks use the kernel's current state.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
   idempotent:
     support: partial
-    description: V(invalidated) begins anew each time, unless one is running.
+    description: V(invalidated) starts a new resync each time, unless one is running.
 options:
   resource:
     description: Name of the resource.
@@ -29,21 +29,21 @@ options:
     default: pgha
   state:
     description:
-      - V(adjusted), a device that is up is what its file says. Nothing happens to one that is down. Refused where DRBD
-        would let go of its disk for it.
-      - V(up), with its disk and looking for its peer.
-      - V(connected), with its peer.
-      - V(primary), its role.
-      - V(first_sync_skipped), two fresh and connected devices count as the same. Only for what
-        M(pgha.cluster.drbd_check) allows it for.
-      - V(first_sync_started), of two fresh and connected devices this server's one is copied to the other.
-      - V(vouched), a disk that came back alone counts as UpToDate. Only where somebody has proven, or accepts, that no
-        other server has written since. Whatever it wrote is then a split brain.
-      - V(synchronized), waits until both are UpToDate.
-      - V(discarding), this server lost a split brain and takes the other one's data when they meet. The survivor must
-        be V(connected), too.
-      - V(invalidated), all data is copied again from the other server.
-      - V(repaired), blocks that M(pgha.cluster.drbd_verify) found to differ are being copied from the Primary.
+      - V(adjusted) applies the resource file to a device that is up, and ignores one that is down. Refused if DRBD
+        would detach the disk.
+      - V(up) attaches the disk and starts connecting to the peer.
+      - V(connected) connects to the peer.
+      - V(primary) promotes this node.
+      - V(first_sync_skipped) declares two fresh, connected devices identical. Use it only if
+        M(pgha.cluster.drbd_check) allows it.
+      - V(first_sync_started) starts the initial sync of two fresh, connected devices, with this node as the source.
+      - V(vouched) forces a disconnected disk to UpToDate. Use it only if you have proven, or accept, that the peer has
+        not written since. Any such writes become a split brain.
+      - V(synchronized) waits until both disks are UpToDate.
+      - V(discarding) makes this node the split brain victim, which resyncs from its peer at the next connect. The
+        survivor must be V(connected) too.
+      - V(invalidated) starts a full resync from the peer.
+      - V(repaired) starts to resync from the Primary the blocks that M(pgha.cluster.drbd_verify) found to differ.
     type: str
     required: true
     choices:
@@ -60,23 +60,23 @@ options:
       - repaired
   keep_copy:
     description:
-      - With O(state=discarding) a new file on this server, into which the whole backing device is copied first.
+      - With O(state=discarding), a new file on this node to which the whole backing device is copied first.
       - Empty for none.
     type: path
     default: ""
   wait:
-    description: Seconds that it may take.
+    description: Seconds to wait for the desired state.
     type: int
     default: 240
 """
 
 EXAMPLES = r"""
-- name: Wait until both servers have the same data
+- name: Wait until both nodes have the same data
   pgha.cluster.drbd_resource:
     state: synchronized
     wait: 3600
 
-- name: Give up what this server wrote in the split brain, and keep a copy of it
+- name: Discard this node's side of the split brain, and keep a copy of it
   pgha.cluster.drbd_resource:
     state: discarding
     keep_copy: /var/backups/pgha-split-brain.img
@@ -90,7 +90,7 @@ steps:
   elements: str
   sample: [disconnect, connect]
 resource:
-  description: The resource as M(pgha.cluster.drbd_info) tells it, V(null) when it is not up.
+  description: The resource as M(pgha.cluster.drbd_info) returns it; V(null) if it is not up.
   returned: success
   type: dict
 copied_bytes:
@@ -121,7 +121,7 @@ def _look(gateway: Gateway, state: str) -> Situation:
 
 
 def _do(gateway: Gateway, disk: Disk | None, step: str, copy: str) -> int:
-    """Do one step; return how many bytes were copied aside."""
+    """Perform one step; return the number of bytes backed up."""
     if step == "keep_copy":
         return (disk or Disk(run, gateway.disk_of(gateway.name))).keep_copy(copy)
     if step == "force_primary":

@@ -2,40 +2,40 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares both servers' disks while the service goes on."""
+"""Run a DRBD online verification."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drbd_verify
-short_description: Compares every block of a DRBD resource with the other server's
+short_description: Compare every block of a DRBD resource with the peer's
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Starts a verification on this server, or joins one that runs, waits for its end, and says how much differs.
-  - Refused unless the disks are connected, both are UpToDate, and nothing is copied between them.
-  - No data is changed. DRBD marks the blocks that differ, and copies them when the disks meet the next time. Which
-    server's block is the right one, it cannot know.
+  - Starts an online verification, or joins a running one, waits for it to finish, and reports how much data differs.
+  - Refused unless the disks are connected, both are UpToDate, and no resync is running.
+  - Changes no data. DRBD marks the blocks that differ and resyncs them at the next connect. It cannot tell which
+    node's block is correct.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
   check_mode:
     support: partial
-    details: Judges, and compares nothing, so that it never tells a change.
+    details: Checks the preconditions only, and never reports a change.
   diff_mode:
     support: none
-    description: What is marked is a number, and no text.
+    description: The result is a byte count, so there is no diff.
   idempotent:
     support: partial
-    description: Compares anew each time, unless a verification is running. What is marked already is no change.
+    description: Verifies again each time, unless a verification is running. Blocks already marked are not a change.
 options:
   resource:
     description: Name of the resource.
     type: str
     default: pgha
   wait:
-    description: Seconds that it may take. After them this fails, and the verification goes on.
+    description: Seconds to wait. After that the module fails, but the verification continues.
     type: int
     default: 86400
 """
@@ -45,14 +45,14 @@ EXAMPLES = r"""
   pgha.cluster.drbd_verify:
   register: compared
 
-- name: Refuse to call them alike
+- name: Fail if they differ
   ansible.builtin.assert:
     that: compared.verified.bytes_out_of_sync == 0
 """
 
 RETURN = r"""
 changed:
-  description: Whether more blocks are marked as different than before. Data are changed in no case.
+  description: Whether more blocks are marked out of sync than before. Data is never changed.
   returned: always
   type: bool
 steps:
@@ -63,13 +63,13 @@ steps:
   sample: [verify]
 verified:
   description:
-    - C(at) (its end, in seconds since 1970), C(seconds) that it took, and C(bytes_out_of_sync), how much is marked as
-      different since, in blocks of 4 KiB.
+    - C(at) (Unix time of its end), C(seconds) (duration), and C(bytes_out_of_sync), the amount marked out of sync, in
+      blocks of 4 KiB.
     - V(null) in check mode.
   returned: success
   type: dict
 resource:
-  description: The resource as M(pgha.cluster.drbd_info) tells it.
+  description: The resource as M(pgha.cluster.drbd_info) returns it.
   returned: success
   type: dict
 """
@@ -86,7 +86,7 @@ from ..module_utils.storage.drbd.model import Resource
 from ..module_utils.storage.drbd.verification import running, steps, verification
 
 JOURNAL_SECONDS = 20
-"""How long the journal may take to have what the kernel has said."""
+"""How long a kernel message may take to reach the journal."""
 
 
 def _told(resource: Resource | None) -> dict[str, Any]:
@@ -94,16 +94,16 @@ def _told(resource: Resource | None) -> dict[str, Any]:
 
 
 def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str, Any]:
-    """Judge, begin, wait, and read what the kernel says of it."""
+    """Check the preconditions, start the verification, wait, and read its result."""
     minor = gateway.minor()
-    # Before the look at what runs: one that ends in between would be taken for one of before.
+    # Read before the status: a verification that ends in between would be mistaken for an earlier one.
     before, now = gateway.verified(minor), gateway.status()
     verdict = verification(_told(now))
     if verdict.blocks:
         raise PghaError(
-            "The disks are not compared: " + " ".join(reason.message for reason in verdict.reasons),
-            expected="two disks that are connected, UpToDate, and not being copied",
-            next_step="run the status playbook, which says what is wrong; then run this again",
+            "The disks cannot be verified: " + " ".join(reason.message for reason in verdict.reasons),
+            expected="two disks that are connected, UpToDate, and not resyncing",
+            next_step="run the status playbook to see what is wrong; then run this again",
         )
     planned, resource, found = steps(_told(now)), now, None
     if not check_mode:

@@ -2,23 +2,23 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether other servers can be powered off from here."""
+"""Check whether this node can fence the others."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: fence_check
-short_description: Judges whether this server can power off the others, by asking their devices
+short_description: Check whether this node can fence the others, by querying their fence devices
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Asks each fence device of another server for its power state and for whose it is, and compares the answers with what
-    the cluster says. Switches no power.
-  - Whose a device is, is proven by the hardware identity that a management controller tells, by the name that a device
-    with several plugs gives the plug, or by an earlier real test that was recorded.
-  - Runs on a cluster server as root. The secrets stay in the files that the role fencing placed.
-  - With O(test) it really fences one server, which must not be the primary, and waits until it is back.
+  - Queries the power state and identity of each fence device of another node, and compares them with the cluster state.
+    This does not switch any power.
+  - A device's target is verified by the system GUID that a BMC reports, by the plug name on a multi-plug device, or by
+    a recorded fence test.
+  - Runs as root on a cluster node. Secrets stay in the files that the C(fencing) role installed.
+  - With O(test), fences one node, which must not be the primary, and waits until it has rejoined.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -32,37 +32,37 @@ attributes:
     details: Each O(test) fences again.
 options:
   devices:
-    description: The fact C(fencing_primitives) of the role fencing.
+    description: The fact C(fencing_primitives) of the C(fencing) role.
     type: list
     elements: dict
     required: true
   self:
-    description: Name of this server.
+    description: Name of this node.
     type: str
     required: true
   manager:
-    description: Who decides in this cluster, and so is asked and fences; V(agent) is the failover agent.
+    description: The cluster manager that provides the cluster state; V(agent) is C(pgha-agent).
     type: str
     choices: [pacemaker, agent]
     default: pacemaker
   test:
-    description: Name of a server to be fenced for real. Empty for none.
+    description: Name of a node to fence as a test. Empty for none.
     type: str
     default: ""
   unproven:
     description:
-      - Test also a device of which nobody can say whose it is. If it is another server's, that one is powered off, so
-        do it before clients use the cluster.
+      - Also test a device whose target is not verified. If it controls another machine, that machine is powered off, so
+        do this before clients use the cluster.
     type: bool
     default: false
   wait:
-    description: Seconds that the fenced server may take to leave the cluster and to be back.
+    description: Seconds that the fenced node may take to rejoin the cluster.
     type: int
     default: 600
 """
 
 EXAMPLES = r"""
-- name: Ask the fence devices
+- name: Query the fence devices
   pgha.cluster.fence_check:
     devices: "{{ fencing_primitives }}"
     self: n1
@@ -71,12 +71,12 @@ EXAMPLES = r"""
 RETURN = r"""
 fencing:
   description:
-    - Server to C(verdict) (C(safe), C(unsafe), C(unknown)), C(reasons), C(power) and C(seconds), and C(fingerprint),
-      which stands for the device and its parameters and is empty when there are several.
+    - For each node, C(verdict) (C(safe), C(unsafe), C(unknown)), C(reasons), C(power), C(seconds) and C(fingerprint).
+      The fingerprint is a hash of the device and its parameters, and is empty if the node has several devices.
   returned: success
   type: dict
 tested:
-  description: The server that was fenced and came back, empty when none was.
+  description: The node that was fenced and rejoined; empty if there was no test.
   returned: success
   type: str
 """
@@ -96,24 +96,22 @@ from ..module_utils.stacks.fencing_state import Cluster
 
 LOOK_SECONDS = 0.2
 UNPROVEN = {"no_identity", "another_identity", "not_asked"}
-"""What a real test proves, and nothing else does."""
+"""The reason codes that only a fence test resolves."""
 
 
 def _must_ask(manager: str) -> Cluster:
     cluster = ask(manager, run)
     if cluster is None:
-        raise PghaError(
-            "The cluster is not running on this server.", next_step="start it; the status playbook says how"
-        )
+        raise PghaError("The cluster is not running on this node.", next_step="start it; the status playbook shows how")
     return cluster
 
 
 def _refuse(target: str, found: dict[str, Any], cluster: Cluster, unproven: bool) -> None:
-    """Refuse a test that would hit the primary, or a server that nobody has asked for."""
+    """Refuse a test that would fence the primary, or might fence the wrong node."""
     if target in cluster.promoted:
         raise PghaError(f"{target} is the primary and is not fenced for a test.", next_step="name a standby")
     if target not in found:
-        raise PghaError(f"{target} is not fenced for a test: no device of it is known here.")
+        raise PghaError(f"{target} is not fenced for a test: it has no fence device.")
     if any(one["code"] == "off_or_suspended" for one in found[target]["reasons"]):
         raise PghaError(
             f"{target} is not fenced for a test: it is off or suspended, and the test could resume it.",
@@ -126,7 +124,7 @@ def _refuse(target: str, found: dict[str, Any], cluster: Cluster, unproven: bool
         raise PghaError(
             f"{target} is not fenced for a test: its fencing is {found[target]['verdict']}.",
             said="; ".join(one["message"] for one in open_reasons),
-            next_step="mend that first; for a device that only cannot tell whose it is, see the option unproven",
+            next_step="fix that first; if only the device's target is unverified, see the option unproven",
         )
 
 
@@ -146,7 +144,7 @@ def _check(module: AnsibleModule) -> dict[str, Any]:
     given = module.params
     target = given["test"]
     if target and target == given["self"]:
-        raise PghaError(f"{target} cannot fence itself for a test.", next_step="run it on another server")
+        raise PghaError(f"{target} cannot fence itself for a test.", next_step="run it on another node")
     devices, manager = given["devices"], given["manager"]
     found = look(run, devices, given["self"], ask(manager, run))
     if target:

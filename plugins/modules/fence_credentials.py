@@ -8,16 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: fence_credentials
-short_description: Keeps the given credential files in a directory of their own
+short_description: Install the credential files of fence devices in a dedicated directory
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Makes the directory readable by root alone before any secret is in it.
-  - Places the files, and names every other one of the directory. Those belong to devices that left the inventory, and
-    the cluster fences with them until its configuration has changed. Remove them after that.
-  - Every file appears complete and with its final mode.
-  - The difference names files and never their contents.
+  - Restricts the directory to root before it writes any secret.
+  - Writes the files, and returns the other files in the directory. Those belong to devices that were removed from the
+    inventory. The cluster uses them until its configuration has changed, so remove them only after that.
+  - Each file is written atomically, with its final mode.
+  - The diff shows file names, never contents.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -26,7 +26,7 @@ options:
     type: path
     required: true
   files:
-    description: What the directory holds.
+    description: The files to install.
     type: list
     elements: dict
     required: true
@@ -36,7 +36,7 @@ options:
         type: path
         required: true
       mode:
-        description: Its mode; nobody but root may have any right.
+        description: Its mode, which gives access to root only.
         type: str
         choices: ["0600", "0700"]
         required: true
@@ -47,13 +47,13 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Place a password
+- name: Install a BMC password
   pgha.cluster.fence_credentials:
     directory: /etc/pgha/fencing
     files:
       - path: /etc/pgha/fencing/fence-n1.password
         mode: "0600"
-        content: "{{ password_of_the_management_controller }}"
+        content: "{{ bmc_password }}"
   no_log: true
 """
 

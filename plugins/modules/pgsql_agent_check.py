@@ -6,12 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pgsql_agent_check
-short_description: Checks the resource agent ocf:heartbeat:pgsql for the hooks that this collection relies on
+short_description: Check the resource agent ocf:heartbeat:pgsql for the hooks that this collection relies on
 version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Reads the installed agent, and warns of each hook that it lacks, with the protection that is lost by that.
+  - Reads the installed resource agent, and warns about each missing hook and the protection that depends on it.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
@@ -34,7 +34,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 missing:
-  description: What the agent lacks, a sentence each.
+  description: One message for each missing hook.
   returned: success
   type: list
   elements: str
@@ -47,13 +47,13 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.pacemaker.agent_hooks import AGENT, complaints
+from ..module_utils.pacemaker.agent_hooks import AGENT, problems
 
 
 def work(module: AnsibleModule) -> dict[str, Any]:
-    """Check."""
+    """Warn about missing hooks, or fail."""
     path = Path(module.params["path"])
-    found = [] if module.check_mode and not path.exists() else complaints(path)
+    found = [] if module.check_mode and not path.exists() else problems(path)
     if found and module.params["required"]:
         raise PghaError(
             f"This version of resource-agents is not supported: {'; '.join(found)}.",

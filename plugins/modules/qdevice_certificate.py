@@ -2,27 +2,27 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The certificate with which a server asks the vote host for its vote."""
+"""Manage the client certificate that a node presents to the witness."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: qdevice_certificate
-short_description: Makes a server's certificate request for the vote host, and takes the signed certificate in
+short_description: Create a node's certificate request for the witness, and import the signed certificate
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Without O(certificate), checks that this server holds a valid certificate for the cluster, signed by the given
-    authority. If not, prepares a new key and returns a request to be signed on the vote host.
-  - With O(certificate), takes the signed certificate in and puts the prepared database in the place of the current one.
-  - The key is made on the server and never leaves it.
-  - A new authority, as after the vote host was made anew, makes a new request.
+  - Without O(certificate), checks that this node has a valid certificate for the cluster, signed by the given CA. If
+    not, generates a new key and returns a request for the witness to sign.
+  - With O(certificate), imports the signed certificate and replaces the current NSS database with the new one.
+  - The key is generated on the node and never leaves it.
+  - A changed CA, for example after the witness was reinstalled, causes a new request.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
   ca:
-    description: The certificate authority of the vote host, as PEM.
+    description: The witness's CA certificate, as PEM.
     type: str
     required: true
   cluster_name:
@@ -39,13 +39,13 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Ask whether this server needs a certificate
+- name: Create a request if this node needs a certificate
   pgha.cluster.qdevice_certificate:
     ca: "{{ vote_host.ca }}"
     cluster_name: demo
   register: server
 
-- name: Take the signed certificate in
+- name: Import the signed certificate
   pgha.cluster.qdevice_certificate:
     ca: "{{ vote_host.ca }}"
     cluster_name: demo
@@ -78,13 +78,13 @@ from ..module_utils.corosync.certificates import NssDatabase, pem_body, why_join
 def _join(module: AnsibleModule) -> dict[str, Any]:
     ca, cluster = module.params["ca"], module.params["cluster_name"]
     if not pem_body(ca) and not module.check_mode:
-        raise PghaError("The vote host gave no certificate authority.", next_step="deploy the vote host first")
+        raise PghaError("The witness returned no CA certificate.", next_step="deploy the witness first")
     database = NssDatabase(run, module.params["database"])
     reason = why_join(database.membership(), ca, cluster)
     result: dict[str, Any] = {"changed": bool(reason), "reason": reason, "request": ""}
     result["diff"] = {
         "before": f"{reason}\n" if reason else "",
-        "after": f"a certificate for the cluster {cluster}, signed by the vote host\n" if reason else "",
+        "after": f"a certificate for the cluster {cluster}, signed by the witness\n" if reason else "",
     }
     if not reason or module.check_mode:
         return result
@@ -95,8 +95,8 @@ def _join(module: AnsibleModule) -> dict[str, Any]:
     still = why_join(database.membership(), ca, cluster)
     if still:
         raise PghaError(
-            f"The server took a certificate from the vote host, and yet {still}.",
-            next_step="look at both databases with `certutil -L -d`, then run again",
+            f"The node imported a certificate from the witness, but {still}.",
+            next_step="inspect both databases with `certutil -L -d`, then run again",
         )
     return result
 

@@ -2,19 +2,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The vote host's certificate authority."""
+"""The witness's certificate authority."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: qnetd_certificate
-short_description: Returns the vote host's certificate authority, and signs a server's request with it
+short_description: Return the witness's CA certificate, and sign a node's certificate request
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the vote host. Without O(request) it only reads.
-  - Signs one request at a time, however many servers ask at once.
+  - Runs on the witness. Without O(request), it changes nothing.
+  - Concurrent requests are signed one at a time.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -37,13 +37,13 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Read the authority
+- name: Read the CA certificate
   pgha.cluster.qnetd_certificate:
     cluster_name: demo
   delegate_to: v1
   register: vote_host
 
-- name: Sign the server's request
+- name: Sign the node's request
   pgha.cluster.qnetd_certificate:
     cluster_name: demo
     request: "{{ server.request }}"
@@ -53,7 +53,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ca:
-  description: The certificate authority as PEM; empty when the vote host has none yet.
+  description: The CA certificate as PEM; empty if the witness has none yet.
   returned: success
   type: str
 certificate:
@@ -77,9 +77,9 @@ def _answer(module: AnsibleModule) -> dict[str, Any]:
     ca = database.ca()
     if not ca and not module.check_mode:
         raise PghaError(
-            "The vote host has no certificate authority.",
+            "The witness has no certificate authority.",
             expected=f"an NSS database in {module.params['database']}",
-            next_step="deploy the vote host before the database servers",
+            next_step="deploy the witness before the database nodes",
         )
     request, cluster = module.params["request"], module.params["cluster_name"]
     signed = database.sign(request, cluster) if request and not module.check_mode else ""

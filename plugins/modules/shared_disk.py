@@ -2,23 +2,23 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes the file system of a cluster on a disk that two servers reach."""
+"""Create the cluster's file system on a shared disk."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: shared_disk
-short_description: Makes a file system with multi-mount protection on a shared disk that holds nothing
+short_description: Create a file system with multi-mount protection on an empty shared disk
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Keeps the file system that was made for this cluster. Otherwise makes one, once, on a device that exists, is used by
-    nobody, carries no signature that C(wipefs) knows, and begins and ends with zeros.
-  - Everything else is refused. O(overwrite_signature) allows exactly one type to be overwritten.
-  - The file system is ext4 with multi-mount protection. Whoever has it mounted marks the disk every second, and a
-    server that finds the mark moving does not mount it.
-  - Whether the other server sees the same disk is not known here; M(pgha.cluster.shared_disk_check) judges that.
+  - Keeps a file system that was created for this cluster. Otherwise creates one on a device that exists, is not in use,
+    has no signature that C(wipefs) recognizes, and begins and ends with zeros.
+  - Any other device is refused. O(overwrite_signature) allows exactly one signature type to be overwritten.
+  - The file system is ext4 with multi-mount protection (MMP). The node that has it mounted updates the MMP block every
+    second, and a node that sees these updates does not mount it.
+  - Use M(pgha.cluster.shared_disk_check) to verify that the other node sees the same disk.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -27,19 +27,19 @@ options:
     type: path
     required: true
   cluster:
-    description: Name of the cluster. The file system's label follows from it, and tells it from another cluster's.
+    description: Name of the cluster. The file system label is derived from it, and identifies the cluster's disk.
     type: str
     required: true
   overwrite_signature:
     description:
       - The type of signature that may be overwritten, as C(wipefs) names it, such as V(ext4).
-      - V(unknown) stands for bytes that no tool knows. Empty for none.
+      - V(unknown) means non-zero data without a signature. Empty for none.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Make the file system
+- name: Create the file system
   pgha.cluster.shared_disk:
     device: /dev/disk/by-id/wwn-0x60014059c8a1c1a4
     cluster: orders
@@ -51,7 +51,7 @@ decision:
   returned: success
   type: str
 reason:
-  description: Why, in a sentence.
+  description: The reason for the decision.
   returned: success
   type: str
 server:
@@ -74,18 +74,18 @@ from ..module_utils.storage.shared_disk.gateway import SharedDisk
 
 def _refuse(decision: Decision) -> PghaError:
     return PghaError(
-        f"No file system is made: {decision.message}",
-        expected="a block device that is in nobody's use and holds nothing",
-        next_step="name the right device. Where what it holds may go for good, name exactly its type as "
-        "stack_drbd_overwrite_signature (`wipefs --no-act` lists it)",
+        f"No file system was created: {decision.message}",
+        expected="an empty block device that is not in use",
+        next_step="check the device path. To erase its data permanently, set stack_drbd_overwrite_signature to "
+        "exactly the type that `wipefs --no-act` lists",
     )
 
 
 def work(params: dict[str, Any], disk: SharedDisk, check_mode: bool) -> dict[str, Any]:
-    """Look, decide, create, look again."""
-    found = disk.look()
+    """Inspect the device, decide, create the file system, and verify."""
+    found = disk.probe()
     if not found.seen:
-        raise PghaError(f"No file system is made: {found.problem}.", next_step="name the right device as pgha_disk")
+        raise PghaError(f"No file system was created: {found.problem}.", next_step="correct pgha_disk")
     cluster, overwrite = params["cluster"], params["overwrite_signature"]
     decision = preparation(disk.for_preparation(found, cluster), overwrite)
     if decision.action is Action.REFUSE:
@@ -96,7 +96,7 @@ def work(params: dict[str, Any], disk: SharedDisk, check_mode: bool) -> dict[str
             disk,
             decision,
             overwrite,
-            look=lambda: disk.for_preparation(disk.look(), cluster),
+            look=lambda: disk.for_preparation(disk.probe(), cluster),
             make=lambda: disk.make(cluster),
             refuse=_refuse,
         )
@@ -104,7 +104,7 @@ def work(params: dict[str, Any], disk: SharedDisk, check_mode: bool) -> dict[str
         "changed": create,
         "decision": decision.action.value,
         "reason": decision.message,
-        "server": disk.look().as_result(),
+        "server": disk.probe().as_result(),
         "diff": {
             "before": "".join(f"{one} on {disk.path}\n" for one in decision.clear) if create else "",
             "after": f"ext4 with multi-mount protection on {disk.path}\n" if create else "",

@@ -2,19 +2,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells what a server sees of a disk that it shares with another one."""
+"""Read the state of a shared disk."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: shared_disk_info
-short_description: Read what a server sees of a disk that another server reaches as well
+short_description: Read the state of a shared disk as one node sees it
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Reads from the disk itself and past the caches of this server's kernel, as the other server may have written since.
-  - A disk that is not there, or cannot be read, is an answer and no failure.
+  - Bypasses the page cache, because the other node may have written to the disk.
+  - A missing or unreadable disk is not an error.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
@@ -26,12 +26,12 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Look at the disk
+- name: Read the disk state
   pgha.cluster.shared_disk_info:
     device: /dev/disk/by-id/wwn-0x60014059c8a1c1a4
   register: found
 
-- name: Say who has it mounted
+- name: Show which node has it mounted
   ansible.builtin.debug:
     var: found.server.filesystem.holder
 """
@@ -39,11 +39,11 @@ EXAMPLES = r"""
 RETURN = r"""
 server:
   description:
-    - C(seen), and C(problem) where it is not. C(device), C(node) (what C(uname -n) says), C(size) in bytes and
-      C(identity), by which the hardware tells it apart, empty where it has none.
+    - C(seen), and C(problem) if it is false. C(device), C(node) (the output of C(uname -n)), C(size) in bytes, and
+      C(identity), the WWN or serial number, empty if the disk has none.
     - C(filesystem), V(null) without ext4, with C(uuid), C(label), C(protected) (multi-mount protection) and C(holder),
-      the server that has it mounted by what the disk says, or had when it lost its power.
-    - C(mounted), where this server has it mounted.
+      the node that has it mounted according to the disk, or had when it lost power.
+    - C(mounted), its mount points on this node.
     - C(shared) is always V(true).
   returned: success
   type: dict
@@ -59,8 +59,8 @@ from ..module_utils.storage.shared_disk.gateway import SharedDisk
 
 
 def work(disk: SharedDisk) -> dict[str, Any]:
-    """Read."""
-    return {"changed": False, "server": disk.look().as_result()}
+    """Return the state of the disk."""
+    return {"changed": False, "server": disk.probe().as_result()}
 
 
 def main() -> None:

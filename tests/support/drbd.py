@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a lab server's kernel says of DRBD; and a server with DRBD and no kernel for it.
+"""DRBD test helpers: the disk state of a lab node, and a fake node without the kernel module.
 
-On the latter, programs keep the state in files, and a file stands in the device's place.
+On the fake node, stub programs keep the state in files, and a file stands in for the device.
 """
 
 from __future__ import annotations
@@ -30,11 +30,11 @@ MEMBER: dict[str, Any] = {
     "window": "",
     "failures": [],
 }
-"""What the discovery says of either server of a cluster with one disk, whichever service is on it."""
+"""The discovery result of either node of a cluster with one disk, whichever service runs on it."""
 
 
 def disk(role: str, **changed: Any) -> dict[str, Any]:
-    """Return what the module drbd_info says of a disk that is whole, but for what was changed."""
+    """Return drbd_info's result for a healthy disk, with the given changes."""
     generations = changed.pop("generations", None)
     resource = {
         "role": role,
@@ -50,9 +50,9 @@ def disk(role: str, **changed: Any) -> dict[str, Any]:
 
 
 def disk_state(server: lab.Server) -> str:
-    """Return what the kernel says of both replicated disks, this server's first; nothing while the device is down.
+    """Return the kernel's state of both disks, this node's first; empty while the device is down.
 
-    ``drbdadm dstate`` reads what a device that is down was last, and that proves nothing of what it is now.
+    ``drbdadm dstate`` would report the last stored state of a device that is down, which may be stale.
     """
     found = re.search(r"\bds:(\S+)", server.ssh("cat /proc/drbd", timeout=15).stdout)
     return found[1] if found else ""
@@ -60,7 +60,7 @@ def disk_state(server: lab.Server) -> str:
 
 @contextlib.contextmanager
 def small_disk(server: lab.Server) -> Iterator[str]:
-    """Give a server one more disk, of 64 MiB, and take it away."""
+    """Attach an additional 64 MiB disk to a node, and remove it afterwards."""
     image = "/root/small-disk.img"
     device = server.must(f"truncate --size=64M {image} && losetup --find --show {image}")
     try:
@@ -70,7 +70,7 @@ def small_disk(server: lab.Server) -> Iterator[str]:
 
 
 class FileDisk(Disk):
-    """A file that counts as a block device which somebody may hold. No cache lies before it that could be old."""
+    """A file that acts as a block device, which may be in use. It needs no cache bypass."""
 
     uncached = 0
     held: tuple[str, ...] = ()
@@ -86,7 +86,7 @@ class FileDisk(Disk):
 
 
 class Server:
-    """One server: what its kernel and its device say, and every call of a program."""
+    """A fake node with its DRBD state and device, which records every program call."""
 
     def __init__(self, directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         self.programs = FakePrograms(directory / "bin", monkeypatch)
@@ -120,12 +120,12 @@ class Server:
         )
 
     def shows(self, state: str) -> None:
-        """Set what the kernel says."""
+        """Set the content of /proc/drbd."""
         self.proc.write_text((FIXTURES / f"{state}.txt").read_text())
         self.generations.write_text((FIXTURES / f"{state}.gi").read_text())
 
     def compared(self, what: str) -> None:
-        """Set what the journal has of verifications."""
+        """Set the journal's verification entries."""
         self.verified.write_text((FIXTURES / f"journal-{what}.json").read_text())
 
     def signed(self, name: str) -> None:
@@ -134,7 +134,7 @@ class Server:
 
     @property
     def gateway(self) -> Gateway:
-        """The door to it."""
+        """The gateway to its DRBD resource."""
         return Gateway(run, "pgha", self.proc, lambda _seconds: None)
 
     @property
@@ -143,6 +143,6 @@ class Server:
         return FileDisk(run, str(self.device))
 
     def calls(self) -> list[str]:
-        """What ``drbdadm`` was called for, without what only reads."""
+        """The calls of ``drbdadm``, except read-only ones."""
         reading = ("sh-", "get-gi", "dump-md", "--dry-run")
         return [one for one in self.programs.calls("drbdadm") if not one.startswith(reading)]

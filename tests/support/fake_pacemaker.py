@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A pacemaker cluster played in memory: its tools' answers, the check of a patch's base, a status that moves."""
+"""An in-memory Pacemaker cluster: tool output, the version check of a patch, and a changing status."""
 
 from __future__ import annotations
 
@@ -19,23 +19,23 @@ IDLE = '<pacemaker-result><crmd node_name="n1" state="S_IDLE" result="ok"/></pac
 
 
 def fixture(version: str, name: str) -> str:
-    """Return a captured answer."""
+    """Return captured tool output."""
     return (FIXTURES / version / name).read_text(encoding="utf-8")
 
 
 class FakePacemaker:
-    """Answers like the tools do.
+    """Responds like Pacemaker's tools.
 
     :ivar cib: the live CIB.
-    :ivar wants: section and XML of the objects that crmsh makes of the operator's text.
-    :ivar before_patch: called before each patch arrives, to change the cluster behind the module's back.
-    :ivar refusal: what crmsh says instead of loading the text.
-    :ivar offence: crmsh refuses only a text that holds this.
-    :ivar advice: what crmsh remarks while it loads the text.
-    :ivar verdict: what crm_verify says instead of accepting the file.
-    :ivar actions: what it has left to do.
-    :ivar effect: what it would do once the configuration is another one; the same if nothing is said.
-    :ivar pending: looks at what it has left to do until it is at rest; until then a change has that same effect.
+    :ivar wants: section and XML of the objects that crmsh creates from the text.
+    :ivar before_patch: called before each patch is applied, to simulate a concurrent change.
+    :ivar refusal: the error that crmsh prints instead of loading the text.
+    :ivar offence: crmsh refuses only a text that contains this.
+    :ivar advice: the warnings that crmsh prints while it loads the text.
+    :ivar verdict: the error that crm_verify prints instead of accepting the file.
+    :ivar actions: the pending actions.
+    :ivar effect: the actions after a configuration change; by default the same.
+    :ivar pending: the number of polls until the cluster is idle; until then a change causes no other actions.
     """
 
     def __init__(self, cib: str, monitor: str, wants: Sequence[tuple[str, str]] = ()) -> None:
@@ -87,7 +87,7 @@ class FakePacemaker:
     def _crm(self, argv: list[str], stdin: str, env: Mapping[str, str]) -> Completed:
         path = Path(env["CIB_file"])
         if "<podman" in path.read_text(encoding="utf-8"):
-            # As version 4.4 does, whatever it is asked.
+            # As crmsh 4.4 does, for any command.
             return Completed(1, "", "Traceback (most recent call last):\nKeyError: 'podman'\n")
         if "show" in argv:
             return Completed(0, path.read_text(encoding="utf-8") + "\n", "")
@@ -148,7 +148,7 @@ class FakePacemaker:
 
 
 class RestingPacemaker(FakePacemaker):
-    """Takes a rest in and gives it back; obeys it or not."""
+    """Stores and deletes a maintenance window, and optionally honours it."""
 
     obeys = True
 
@@ -181,7 +181,7 @@ class RestingPacemaker(FakePacemaker):
 
 
 def bump(cib: str, attribute: str) -> str:
-    """Return a CIB whose epoch or num_updates moved on by one."""
+    """Return the CIB with its epoch or num_updates incremented."""
     root = ET.fromstring(cib)
     root.set(attribute, str(int(root.get(attribute, "0")) + 1))
     return ET.tostring(root, encoding="unicode")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is done to a cluster under pacemaker, and taken back."""
+"""Faults and operator actions on a Pacemaker cluster, each undone afterwards."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from .strikes import boot_and_vouch, written
 
 @contextlib.contextmanager
 def standby_told(cluster: Cluster, begin: str, end: str) -> Iterator[None]:
-    """Run a command about the standby on it, and afterwards the one that takes it back.
+    """Run a command on the standby, and afterwards the command that undoes it.
 
-    :param begin: where ``{}`` stands for the standby's name, as in the other one.
+    :param begin: the command; in both commands, ``{}`` is replaced with the standby's name.
     """
     standby = cluster.other(cluster.primary())
     standby.must(begin.format(standby.name))
@@ -32,15 +32,15 @@ def standby_told(cluster: Cluster, begin: str, end: str) -> Iterator[None]:
 
 
 def in_maintenance(cluster: Cluster) -> contextlib.AbstractContextManager[None]:
-    """Somebody works on the standby."""
+    """Put the standby into maintenance mode."""
     return standby_told(cluster, "crm --force node maintenance {}", "crm node ready {}")
 
 
 @contextlib.contextmanager
 def back_alone(cluster: Cluster) -> Iterator[tuple[Server, Server, str]]:
-    """A standby that was lost first, and is back without its primary: that one had gone on alone, and is proven off.
+    """Lose the standby, let the primary commit alone, then bring back only the standby, with the primary proven off.
 
-    Gives the primary, the standby, and a query for a row that the primary alone has.
+    Yields the primary, the standby, and a query for a row that only the primary has.
     """
     cluster.wait_whole()
     old = cluster.primary()
@@ -55,17 +55,17 @@ def back_alone(cluster: Cluster) -> Iterator[tuple[Server, Server, str]]:
 
 
 def must_accept_a_loss_by_name(cluster: Cluster) -> None:
-    """Lose the server with the last commits for good; fail unless the other one goes on as soon as a person says so."""
+    """Lose the node with the latest commits permanently; the other must be promoted once the operator accepts it."""
     with back_alone(cluster) as (old, new, lost):
         other = cluster.playbooks.run("failover", pgha_target=new.name, pgha_accept_loss=old.name)
-        assert other.rc != 0, "somebody else's name was taken for its own"
+        assert other.rc != 0, "the name of another node was accepted"
         assert re.search(r"n. is known to have is \d+ seconds old", other.output), other.output[-3000:]
         cluster.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
         assert cluster.roles()[new.name] == "primary"
-        assert new.ssh("test -e /var/lib/pgha/PGSQL.lock").rc == 0, "lost in its turn, it would come back as a standby"
+        assert new.ssh("test -e /var/lib/pgha/PGSQL.lock").rc == 0, "without PGSQL.lock it would return as a standby"
         assert cluster.must_sql(new, lost, DATABASE) == "f"
         kept = written(cluster, new)
-    # The old primary is back, with commits that nobody else has: it may not have its way.
+    # The old primary returns with commits that no other node has; it must not become primary again.
     new.must(f"stonith_admin --history {old.name} --cleanup")
     cluster.make_whole()
     assert cluster.primary().name == new.name

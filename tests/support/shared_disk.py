@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A shared disk without a second server: a real file system in a file, and the mark of whoever has it mounted."""
+"""A shared disk without a second node: a real file system in a file, with a simulated MMP block."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ CHECK = 0xE24D4D50
 
 
 class FileDisk(SharedDisk):
-    """A file that counts as a block device which somebody may hold. No cache lies before it that could be old."""
+    """A file that acts as a block device, which may be in use. It needs no cache bypass."""
 
     uncached = 0
     held: tuple[str, ...] = ()
@@ -41,7 +41,7 @@ class FileDisk(SharedDisk):
 
 
 def mark(place: Path, node: str, sequence: int) -> None:
-    """Mark a disk as its kernel does while it has the file system mounted."""
+    """Write the MMP block as the kernel does while the file system is mounted."""
     with place.open("r+b") as disk:
         found = head(disk.read(HEAD))
         assert found is not None and found.mark

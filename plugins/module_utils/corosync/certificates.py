@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The certificates between the vote host and the servers that ask it for its vote.
+"""TLS certificates between the witness (corosync-qnetd) and the nodes (corosync-qdevice).
 
-A server makes its own key, which never leaves it; the vote host signs. The new database is prepared beside the old one
-and takes its place in one rename, so that an interrupted exchange leaves the working one alone.
+Each node generates its own key, which never leaves it; the witness signs the request. The new NSS database is built
+next to the old one and renamed into place, so an interrupted exchange leaves the working database intact.
 
 This module util is private to the collection.
 """
@@ -29,7 +29,7 @@ _CLUSTER = "Cluster Cert"
 
 
 def pem_body(text: str) -> str:
-    """The first certificate of a text, without what tools print around it and without line breaks."""
+    """Return the base64 body of the first certificate in a text, without line breaks."""
     _before, found, rest = text.partition("-----BEGIN CERTIFICATE-----")
     body, ended, _after = rest.partition("-----END CERTIFICATE-----")
     return "".join(body.split()) if found and ended else ""
@@ -37,11 +37,11 @@ def pem_body(text: str) -> str:
 
 @dataclass(frozen=True)
 class Membership:
-    """What a server's database holds.
+    """The contents of a node's NSS database.
 
-    :ivar ca: the vote host's certificate authority as one line, empty when there is none.
-    :ivar cluster: the cluster that the server's own certificate names, empty when there is none.
-    :ivar valid: whether that certificate is signed by this authority, and in its time.
+    :ivar ca: the witness's CA certificate on one line; empty if there is none.
+    :ivar cluster: the cluster name in the node's certificate; empty if there is none.
+    :ivar valid: whether that certificate is signed by this CA and within its validity period.
     """
 
     ca: str = ""
@@ -50,20 +50,20 @@ class Membership:
 
 
 def why_join(current: Membership, ca: str, cluster: str) -> str:
-    """Why the server needs a new certificate; empty when it needs none."""
+    """Return why the node needs a new certificate; empty if it does not."""
     if not current.ca:
         return "it has no certificates yet"
     if current.ca != pem_body(ca):
-        return "the vote host has another certificate authority than before"
+        return "the witness's certificate authority has changed"
     if not current.cluster:
-        return "it has no certificate of its own"
+        return "it has no client certificate"
     if current.cluster != cluster:
         return f"its certificate is for the cluster {current.cluster}"
     return "" if current.valid else "its certificate is not valid"
 
 
 class NssDatabase:
-    """One NSS database of corosync's, and the tools that work on it."""
+    """A Corosync NSS database, accessed through certutil."""
 
     def __init__(self, run: Runner, directory: str) -> None:
         self._run = run
@@ -79,22 +79,22 @@ class NssDatabase:
         done = self._certutil(*arguments, directory=directory)
         if done.rc != 0:
             raise PghaError(
-                "A certificate of the vote host could not be handled.",
+                "certutil failed on the NSS database for the witness certificates.",
                 ran=["certutil", *arguments],
                 said=done.stderr or done.stdout,
-                next_step=f"look at the database with `certutil -L -d {directory or self._directory}`",
+                next_step=f"inspect the database with `certutil -L -d {directory or self._directory}`",
             )
         return done
 
     def ca(self) -> str:
-        """The authority's certificate as PEM; empty when there is no database."""
+        """Return the CA certificate as PEM; empty if there is no database."""
         if not (self._directory / "cert9.db").exists():
             return ""
         done = self._certutil("-L", "-n", _CA, "-a")
         return done.stdout if done.rc == 0 else ""
 
     def membership(self) -> Membership:
-        """What this server's database holds."""
+        """Read the certificates in this node's database."""
         ca = pem_body(self.ca())
         if not ca:
             return Membership()
@@ -106,7 +106,7 @@ class NssDatabase:
         return Membership(ca, subject, valid)
 
     def request(self, ca: str, cluster: str) -> str:
-        """Prepare a new database with its own key beside the current one; return the request as base64."""
+        """Create a new database and key next to the current one; return the certificate request as base64."""
         new = self._beside("new")
         if new.exists():
             shutil.rmtree(new)
@@ -126,13 +126,13 @@ class NssDatabase:
         return base64.b64encode(request.read_bytes()).decode()
 
     def accept(self, certificate: str) -> None:
-        """Take the signed certificate into the prepared database and put it in the current one's place."""
+        """Import the signed certificate into the new database, and replace the current database with it."""
         new, previous = self._beside("new"), self._beside("previous")
         if not new.exists():
             raise PghaError(
-                "There is no request that this certificate answers.",
+                "There is no pending request for this certificate.",
                 expected=f"the directory {new}",
-                next_step="run the deploy playbook again; it makes a new request",
+                next_step="run the deploy playbook again to create a new request",
             )
         signed = new / "cluster.crt"
         signed.write_bytes(base64.b64decode(certificate))
@@ -144,7 +144,7 @@ class NssDatabase:
         new.rename(self._directory)
 
     def sign(self, request: str, cluster: str) -> str:
-        """On the vote host: sign a request. One at a time, because its tool counts serial numbers in a file."""
+        """Sign a request on the witness. Serialized, because the tool keeps its serial number in a file."""
         lock_file = self._directory / ".pgha-lock"
         with lock_file.open("w", encoding="ascii") as lock, tempfile.NamedTemporaryFile() as file:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -155,9 +155,9 @@ class NssDatabase:
             signed = self._directory / f"cluster-{cluster}.crt"
             if done.rc != 0 or not signed.exists():
                 raise PghaError(
-                    "The vote host did not sign the request.",
+                    "The witness could not sign the certificate request.",
                     ran=argv,
                     said=done.stderr or done.stdout,
-                    next_step=f"look at {self._directory} on the vote host",
+                    next_step=f"inspect {self._directory} on the witness",
                 )
             return base64.b64encode(signed.read_bytes()).decode()

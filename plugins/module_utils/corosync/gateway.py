@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Talking to corosync on this server: the running configuration, reload, restart, and waiting for its quorum.
+"""Corosync on this node: running configuration, reload, restart, and waiting for quorum.
 
 This module util is private to the collection.
 """
@@ -17,17 +17,15 @@ from ..common.errors import PghaError
 from ..common.runner import Completed, Runner
 from ..common.systemd import look, newer_than
 from ..common.wait import look_until
-from ..pacemaker.gateway import Gateway
-from ..pacemaker.parse import parse_monitor
 from .parse import Settings, has_majority_alone, parse_cmap, parse_quorum
 
-# Pacemaker stops its resources before it ends, and a database may need long for its last checkpoint.
+# Pacemaker stops its resources before it exits, and PostgreSQL's shutdown checkpoint can take a long time.
 _STOP_TIMEOUT = 1800.0
 _KEY_LOADED = "pgha.key_loaded"
 
 
 class CorosyncGateway:
-    """The corosync of this server."""
+    """Runs the Corosync tools on this node."""
 
     def __init__(self, run: Runner, wait: float, pause: Callable[[float], None] = time.sleep) -> None:
         self._run = run
@@ -42,30 +40,18 @@ class CorosyncGateway:
         """Whether the unit starts at boot."""
         return self._run(["systemctl", "is-enabled", "--quiet", unit], timeout=30).rc == 0
 
-    def carries_resources(self, node: str) -> bool:
-        """Whether the cluster runs anything, or does not say. A restart of corosync is one of pacemaker, too.
-
-        :param node: what runs on other servers does not count; empty where all of them are about to restart.
-        """
-        if not self.is_active("pacemaker"):
-            return False
-        seen = Gateway(self._run).monitor()
-        return seen is None or any(
-            resource.active and (not node or node in resource.nodes) for resource in parse_monitor(seen).resources
-        )
-
     def settings(self) -> Settings:
-        """The configuration that the running daemon holds."""
+        """Return the configuration of the running daemon."""
         return parse_cmap(self._must(["corosync-cmapctl"]).stdout)
 
     def older_than(self, unit: str, paths: list[str]) -> list[str]:
-        """Which of the files changed after the unit had started: it cannot have read them."""
+        """Return the files that changed after the unit started, so it cannot have read them."""
         return newer_than(look(self._run, unit).started, paths)
 
     def key_is_stale(self, path: str) -> bool:
-        """Whether the key on disk is not the one in use: it came after the start and was not loaded by a reload.
+        """Return whether the key on disk is newer than the daemon and has not been loaded by a reload.
 
-        A reload leaves the key's time in corosync's own map, which lives exactly as long as the daemon.
+        After a reload, the key's mtime is stored in cmap, which has the same lifetime as the daemon.
         """
         if not self.older_than("corosync", [path]):
             return False
@@ -73,38 +59,38 @@ class CorosyncGateway:
         return str(Path(path).stat().st_mtime_ns) not in loaded.stdout
 
     def mark_key(self, path: str) -> None:
-        """Remember that the key on disk is in use."""
+        """Record in cmap that the key on disk has been loaded."""
         self._must(["corosync-cmapctl", "-s", _KEY_LOADED, "str", str(Path(path).stat().st_mtime_ns)])
 
     def reload(self) -> None:
-        """Let every running corosync of the cluster read its file again."""
+        """Reload corosync.conf on every running node."""
         self._must(
             ["corosync-cfgtool", "-R"],
-            next_step="read the reason in `journalctl -u corosync`; corosync goes on with its old configuration",
+            next_step="see `journalctl -u corosync` for the reason; Corosync still runs with its old configuration",
         )
 
     def await_members(self, count: int) -> None:
-        """Wait until this many servers are members, this one included."""
+        """Wait until the cluster has this many members, including this node."""
         self._until(
             lambda: self._members() >= count,
-            f"Corosync did not see all {count} servers as members of one cluster",
-            "open UDP 5405 to 5412 between the servers, in every firewall on the way, on the networks whose addresses "
-            "/etc/corosync/corosync.conf names (`corosync-cfgtool -s` says which links are down), then run again",
+            f"Corosync did not see all {count} nodes as members of one cluster",
+            "open UDP 5405 to 5412 between the nodes in every firewall, on the networks listed in "
+            "/etc/corosync/corosync.conf (`corosync-cfgtool -s` shows which links are down), then run again",
         )
 
     def restart_qdevice(self) -> None:
-        """Restart the device daemon and wait until its vote counts again.
+        """Restart corosync-qdevice and wait until its vote counts again.
 
-        Its vote is missing meanwhile: the servers have to have the majority without it. One that has just been added
-        to the configuration needs a moment until its vote counts.
+        The nodes must be quorate without its vote during the restart. The vote of a node that was just added to the
+        configuration takes a moment to count.
         """
-        self._until(self._votes_without_device, "The servers did not have the majority without the vote host")
-        # A start fails where corosync is busy with a membership; systemd tries again, and the vote is what counts.
+        self._until(self._votes_without_device, "The nodes did not have a majority without the witness")
+        # The start fails during a membership change. systemd retries, so check the vote, not the exit status.
         self._run(["systemctl", "restart", "corosync-qdevice"], timeout=60)
-        self._until(self._device_votes, "After a restart the vote host's vote did not come back")
+        self._until(self._device_votes, "After a restart of corosync-qdevice the witness's vote did not return")
 
     def restart(self) -> None:
-        """Restart this server's whole cluster stack and wait until it is a member again."""
+        """Restart the cluster stack on this node and wait until it has rejoined."""
         pacemaker = self.is_active("pacemaker")
         device = self.is_enabled("corosync-qdevice")
         members = self._members()
@@ -117,13 +103,13 @@ class CorosyncGateway:
             self._must(["systemctl", "start", "pacemaker"])
         self._until(
             lambda: self._quorate() and self._members() >= members,
-            f"After a restart the cluster did not come back to {members} members with quorum",
+            f"After a restart the cluster did not return to {members} members with quorum",
         )
         if pacemaker:
-            self._until(self._online, "After a restart pacemaker did not come online")
+            self._until(self._online, "After a restart Pacemaker did not come online")
 
     def _quorum(self) -> dict[str, str]:
-        # The tool says 2 when the cluster has no quorum: an answer, not a failure.
+        # Exit status 2 means no quorum, which is not an error here.
         return parse_quorum(self._run(["corosync-quorumtool", "-s"], timeout=30).stdout)
 
     def _quorate(self) -> bool:
@@ -148,7 +134,7 @@ class CorosyncGateway:
         self,
         reached: Callable[[], bool],
         otherwise: str,
-        next_step: str = "look at `journalctl -u corosync -u corosync-qdevice -u pacemaker` before any other server is "
+        next_step: str = "check `journalctl -u corosync -u corosync-qdevice -u pacemaker` before any other node is "
         "restarted, then run again",
     ) -> None:
         def late() -> PghaError:

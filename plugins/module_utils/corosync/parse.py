@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Text to model: corosync.conf as a person writes it, and the running configuration as corosync-cmapctl prints it.
+"""Parsers for corosync.conf and for the running configuration as corosync-cmapctl prints it.
 
-Both become the same flat form, ``totem.token`` to ``1000``. Nodes are named by their name and links by their number,
-because an index says nothing once a node has left.
+Both produce the same flat mapping, such as ``totem.token`` to ``1000``. Nodes are keyed by name and links by number,
+because indexes shift when a node is removed.
 
 This module util is private to the collection.
 """
@@ -20,7 +20,7 @@ from ..common.errors import ParseError
 
 Settings = Mapping[str, str]
 
-# What the daemon keeps in its map beside the configuration, or adds to it by itself.
+# cmap also holds runtime data, and keys that the daemon adds to the configuration itself.
 _CONFIGURATION = ("totem.", "logging.", "quorum.", "nodelist.", "system.")
 _ADDED_BY_DAEMON = re.compile(
     r"nodelist\.local_node_pos|totem\.interface\.(\d+\.bindnetaddr|ringnumber)|quorum\.cancel_wait_for_all"
@@ -30,13 +30,13 @@ _NODE_KEY = re.compile(r"^nodelist\.node\.(?P<index>\d+)\.(?P<name>\S+)$")
 
 
 def _link(values: dict[str, str]) -> str:
-    """Take the number out of an interface section. ``ringnumber`` is its name in Corosync 2."""
+    """Remove and return the link number of an interface section. Corosync 2 calls it ``ringnumber``."""
     numbers = [values.pop(key) for key in list(values) if key in ("linknumber", "ringnumber")]
     return (numbers[-1].lstrip("0") or "0") if numbers else "0"
 
 
 def parse_config(text: str) -> dict[str, str]:
-    """Read a corosync.conf. Raises :class:`ParseError` with the line that cannot be read."""
+    """Parse corosync.conf. Raises :class:`ParseError` with the number of the invalid line."""
     settings: dict[str, str] = {}
     path: list[str] = []
     opened: list[dict[str, str]] = []
@@ -71,12 +71,12 @@ def parse_config(text: str) -> dict[str, str]:
 
 
 def _comparable(key: str) -> bool:
-    """Tell whether the daemon's map has a key exactly when the file has it."""
+    """Return whether a key appears in cmap exactly when it appears in the file."""
     return key.startswith(_CONFIGURATION) and not _ADDED_BY_DAEMON.fullmatch(key)
 
 
 def ignored_ringnumbers(text: str) -> list[str]:
-    """Return a warning for each link number that Corosync 3 does not see."""
+    """Return a warning for each ``ringnumber`` that Corosync 3 ignores."""
     return [
         f"Corosync 3 ignores 'ringnumber: {number}' and applies that interface section to link 0. Write linknumber."
         for number in re.findall(r"^\s*ringnumber\s*:\s*0*([1-9][0-9]*)", text, re.MULTILINE)
@@ -84,7 +84,7 @@ def ignored_ringnumbers(text: str) -> list[str]:
 
 
 def parse_cmap(text: str) -> dict[str, str]:
-    """Read what ``corosync-cmapctl`` prints; keeps only what came from the configuration file."""
+    """Parse the output of ``corosync-cmapctl``, keeping only keys that come from the configuration file."""
     settings: dict[str, str] = {}
     for number, line in enumerate(text.splitlines(), start=1):
         if not line.startswith(_CONFIGURATION):
@@ -98,7 +98,7 @@ def parse_cmap(text: str) -> dict[str, str]:
 
 
 def _by_node_name(settings: Settings) -> dict[str, str]:
-    """Replace the index of a node by its name (its id where it has none)."""
+    """Replace each node's index with its name, or with its ID if it has no name."""
     labels: dict[str, str] = {}
     for wanted in ("nodeid", "name"):
         for key, value in settings.items():
@@ -117,7 +117,7 @@ def _by_node_name(settings: Settings) -> dict[str, str]:
 
 
 def _address(text: str) -> str:
-    """Another spelling of the same IPv6 address is no change of a link."""
+    """Normalize an address, so that another notation of an IPv6 address does not count as a changed link."""
     try:
         return str(ipaddress.ip_address(text))
     except ValueError:
@@ -125,11 +125,11 @@ def _address(text: str) -> str:
 
 
 def node_ids(text: str) -> dict[str, int]:
-    """Read the numbers of the servers from a corosync.conf; empty where it has none that can be read."""
+    """Return the node IDs in a corosync.conf by node name; empty if the file cannot be parsed."""
     try:
         settings = parse_config(text)
     except ParseError:
-        return {}  # corosync itself says what is wrong with its file
+        return {}  # Corosync reports errors in its file itself
     start, end = "nodelist.node.", ".nodeid"
     return {
         key.removeprefix(start).removesuffix(end): int(value)
@@ -149,7 +149,7 @@ def parse_quorum(text: str) -> dict[str, str]:
 
 
 def has_majority_alone(quorum: Settings) -> bool:
-    """Tell from :func:`parse_quorum` whether the servers are a majority without the vote host. Each has one vote."""
+    """Return whether the nodes, with one vote each, are quorate without the witness (see :func:`parse_quorum`)."""
     words = quorum.get("Quorum", "").split()
     members = quorum.get("Nodes", "")
     return bool(words) and words[0].isdigit() and members.isdigit() and int(members) >= int(words[0])

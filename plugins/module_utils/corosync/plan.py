@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""(running, desired) to what it takes: nothing, a reload, a restart of one server after another, or a full stop.
+"""Compares the running and desired configuration: no action, a reload, a rolling restart, or a full stop.
 
 Pure: no I/O, no clock.
 
@@ -19,7 +19,7 @@ from .parse import Settings
 
 
 class Effort(enum.IntEnum):
-    """What a changed setting needs before it is in force; the dearest one decides."""
+    """What a changed setting needs to take effect; the most disruptive one decides."""
 
     NONE = 0
     RELOAD = 1
@@ -27,15 +27,15 @@ class Effort(enum.IntEnum):
     STOP = 3
 
 
-# corosync reads these once, at its start, but servers with the old and the new value understand each other.
+# Read only at startup, but nodes with the old and the new value are compatible.
 _RESTART = re.compile(
     r"quorum\.(provider|wait_for_all|auto_tie_breaker.*|last_man_standing.*|allow_downscale|expected_votes_tracking)"
     r"|totem\.ip_version|system\..*"
 )
-# With these two servers of one cluster would not find each other, or would ask the vote host as two clusters: a
-# rolling restart would split the cluster in two halves that fence each other.
+# Nodes with different values would not find each other, or would appear to the witness as two clusters. A rolling
+# restart would split the cluster into two partitions that fence each other.
 _STOP = re.compile(r"totem\.(version|transport|cluster_name)")
-# The address of a link, or the id of a node, can come and go while corosync runs, but never change in place.
+# A link address or node ID can be added or removed at run time, but not changed in place.
 _IDENTITY = re.compile(r"nodelist\.node\.[^.]+\.(nodeid|ring\d_addr)")
 
 
@@ -49,7 +49,7 @@ class Change:
 
     @property
     def effort(self) -> Effort:
-        """What this setting alone needs."""
+        """What this setting needs to take effect."""
         if _STOP.fullmatch(self.key):
             return Effort.STOP
         if _IDENTITY.fullmatch(self.key) and self.running is not None and self.desired is not None:
@@ -62,22 +62,22 @@ class Change:
 
 @dataclass(frozen=True)
 class ConfigPlan:
-    """The changes, in the order of their keys."""
+    """The changes, sorted by key."""
 
     changes: tuple[Change, ...]
 
     @property
     def effort(self) -> Effort:
-        """What all of them together need."""
+        """What the changes together need to take effect."""
         return max((change.effort for change in self.changes), default=Effort.NONE)
 
     def needing(self, effort: Effort) -> tuple[Change, ...]:
-        """The changes that need exactly this."""
+        """Return the changes that need exactly this effort."""
         return tuple(change for change in self.changes if change.effort is effort)
 
 
 def plan_config(running: Settings, desired: Settings) -> ConfigPlan:
-    """Compare what corosync runs with to what its file says."""
+    """Compare the running configuration with the file."""
     keys = sorted(set(running) | set(desired))
     return ConfigPlan(
         tuple(Change(key, running.get(key), desired.get(key)) for key in keys if running.get(key) != desired.get(key))

@@ -18,7 +18,7 @@ from ..common import spellings
 from ..common.errors import PghaError
 
 SECTIONS = ("totem", "logging", "quorum", "system")
-"""Those whose running values can be compared with the file. The nodelist comes from ``corosync_nodes``."""
+"""Sections whose running values can be compared with the file. The nodelist comes from ``corosync_nodes``."""
 _KEY = re.compile(r"[a-z_][a-z0-9_.]*")
 # Corosync 3 ignores the old name without a message, and applies every such section to link 0.
 _RENAMED = {"ringnumber": "linknumber"}
@@ -58,7 +58,7 @@ def _value(path: str, value: Any) -> str:
             raise PghaError(f"corosync_settings: {path}: takes one value, not a list")
         return " ".join(_value(path, one) for one in value)
     if isinstance(value, bool) or not isinstance(value, str | int | float):
-        raise PghaError(f"corosync_settings: {path}: is no known boolean, string or number; put its value in quotes")
+        raise PghaError(f"corosync_settings: {path}: is not a known boolean, a string or a number; quote its value")
     text = str(spellings.integer(value) if isinstance(value, float) else value).strip()
     # Corosync has no quoting: a brace anywhere in a line opens a section.
     if re.search(r"[{\r\n\0]", text) or len(f"{path}: {text}".encode()) > _LONGEST_LINE:

@@ -1,21 +1,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives a server's attributes back to the cluster's configuration when that has lost them, and takes out who has left.
+"""The pgha-recall service: rewrites node attributes that the CIB has lost, and purges removed nodes.
 
-A server that is silent for a moment, and back before anybody has fenced it, is the danger: the others erase what the
-configuration says of it until its next boot, promotion scores among that, and it erases theirs. Pacemaker's attribute
-manager still knows all of it, and writes down what changes, which nothing does. Without a score nobody is promoted, and
-a primary is demoted.
+When a node drops out briefly and rejoins before it is fenced, each side erases the other's transient attributes from
+the CIB, including the promotion scores. pacemaker-attrd still has them, but writes only values that change. Without a
+score no node is promoted, and a running primary is demoted.
 
-An attribute of its own tells: where that is gone from the configuration, the others are, too, and the manager is asked
-to write all that it knows. It decides nothing.
+A marker attribute detects this: if it is missing from the CIB, so are the others, and pacemaker-attrd is told to write
+all of its values again. The service makes no failover decisions.
 
-The other way round, a server that was removed stays in the memory of pacemaker's controllers, whatever they are told.
-The next one that leads writes it into the configuration again. After a power loss of all, the cluster would wait for a
-proof that it is off, which nobody can give, and start nothing. Such an entry says nothing of its server but the name.
+Conversely, a removed node stays in the node cache of Pacemaker's controllers, and the next DC writes it back to the
+CIB. After a power loss of all nodes, the cluster would wait to fence that node, which is impossible, and start nothing.
+Such a CIB entry has a name and no attributes.
 
-The role pacemaker places this file on the servers as it is: it needs nothing but Python's standard library.
+The pacemaker role installs this file as a stand-alone script: it may import only the standard library.
 
 This module util is private to the collection.
 """
@@ -34,24 +33,24 @@ import xml.etree.ElementTree as ET
 from collections.abc import Callable, Sequence
 
 LOG = logging.getLogger("pgha-recall")
-"""The standard error of a service is the journal."""
+"""Logs to standard error, which systemd sends to the journal."""
 MARK = "pgha-recall"
 LOOK_SECONDS = 0.5
-"""The cluster acts on a loss two or three seconds later, when the server that was silent has joined again."""
+"""Pacemaker acts on lost attributes two or three seconds after the node has rejoined."""
 CARE_SECONDS = 15.0
-"""After a server has gone or come: that is when something is lost."""
+"""How long to poll fast after a membership change, which is when attributes get lost."""
 IDLE_SECONDS = 10.0
-"""Each look costs a hundredth of a second of processor."""
+"""Each poll costs about 10 ms of CPU time."""
 RETRY_SECONDS = 1.0
-"""While corosync does not run."""
+"""Retry interval while Corosync is not running."""
 COMMAND_SECONDS = 10.0
 NAMES = re.compile(r"^nodelist\.node\.\d+\.name \(str\) = (\S+)$", re.MULTILINE)
 MEMBERS = ("corosync-cmapctl", "-T", "runtime.members")
-"""Says something whenever a server has gone or come, until its input ends."""
+"""Prints a line at each membership change, until its standard input is closed."""
 
 
 def run(argv: Sequence[str]) -> str:
-    """Return what a command says; empty when it fails."""
+    """Return a command's output; empty if it fails."""
     with contextlib.suppress(subprocess.TimeoutExpired, OSError):
         done = subprocess.run(argv, check=False, capture_output=True, text=True, timeout=COMMAND_SECONDS)
         return done.stdout if done.returncode == 0 else ""
@@ -59,9 +58,9 @@ def run(argv: Sequence[str]) -> str:
 
 
 def is_lost(state: str) -> bool:
-    """Tell whether the configuration has lost the mark of a member.
+    """Return whether a member's marker attribute is missing from the CIB.
 
-    :param state: the server's ``node_state``; empty where the cluster does not run, and then nothing is lost.
+    :param state: the node's ``node_state``; empty if Pacemaker is not running, in which case nothing is lost.
     :raises ET.ParseError: it is not XML.
     """
     if not state:
@@ -71,22 +70,22 @@ def is_lost(state: str) -> bool:
 
 
 def step(server: str, command: Callable[[Sequence[str]], str] = run) -> bool:
-    """Look, and let the attribute manager write where something is lost; return whether that was so."""
+    """Make pacemaker-attrd rewrite its attributes if they are missing from the CIB; return whether they were."""
     if not is_lost(command(["cibadmin", "--query", "--xpath", f"//node_state[@uname='{server}']"])):
         return False
-    # The first time nobody knows the mark yet. Later this changes nothing, which is why nothing was written.
+    # Creates the marker on the first run. Later the value is unchanged, so only --refresh writes it.
     command(["attrd_updater", "--name", MARK, "--update", "yes"])
     command(["attrd_updater", "--refresh"])
     return True
 
 
 def forget(server: str, command: Callable[[Sequence[str]], str] = run) -> list[str]:
-    """Take out of the configuration whom only the memory of a controller names; return their names."""
+    """Remove nodes from the CIB that only a controller's cache still lists; return their names."""
     nodes = command(["cibadmin", "--query", "--xpath", "//configuration/nodes"]) or "<nodes/>"
     bare = [node.get("uname", "") for node in ET.fromstring(nodes).iterfind("node") if not len(node)]
-    # Hardly ever one: corosync is not asked at every look.
+    # Such entries are rare, so Corosync is not queried at every poll.
     listed = NAMES.findall(command(["corosync-cmapctl", "nodelist."])) if bare else []
-    # A list that does not name this server is no answer.
+    # A node list without this node is not a valid answer.
     left = [name for name in bare if name not in listed] if server in listed else []
     for name in left:
         command(["crm_node", "--force", f"--remove={name}"])
@@ -94,7 +93,7 @@ def forget(server: str, command: Callable[[Sequence[str]], str] = run) -> list[s
 
 
 class Members:
-    """The servers of the cluster, followed without asking."""
+    """Tracks Corosync membership changes without polling."""
 
     def __init__(self, argv: Sequence[str] = MEMBERS) -> None:
         self._argv = argv
@@ -106,7 +105,7 @@ class Members:
         os.close(told)
 
     def changed(self, seconds: float) -> bool:
-        """Wait for so long at the most; return whether a server has gone or come, or corosync itself."""
+        """Wait up to ``seconds``; return whether the membership changed, or Corosync stopped or started."""
         if not select.select([self._said], [], [], seconds)[0]:
             return False
         if not os.read(self._said, 65536):
@@ -118,7 +117,7 @@ class Members:
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run until somebody ends this process; the exit status is 2 for arguments that are not understood."""
+    """Run until killed; the exit status is 2 for invalid arguments."""
     logging.basicConfig(format="%(message)s")
     if len(arguments) != 1:
         LOG.error("usage: pgha-recall SERVER")
@@ -126,9 +125,9 @@ def main(arguments: Sequence[str]) -> int:
     members, careful = Members(), time.monotonic() + CARE_SECONDS
     while True:
         if step(arguments[0]):
-            LOG.warning("the cluster had nothing on record of %s: its attributes are written again", arguments[0])
+            LOG.warning("the CIB had no transient attributes for %s: rewriting them", arguments[0])
         for name in forget(arguments[0]):
-            LOG.warning("%s has left the cluster, which remembered it: it is forgotten again", name)
+            LOG.warning("removed node %s reappeared in the CIB: removing it again", name)
         if members.changed(LOOK_SECONDS if time.monotonic() < careful else IDLE_SECONDS):
             careful = time.monotonic() + CARE_SECONDS
 

@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells pacemaker of PostgreSQL's death in the moment of it.
+"""The pgha-watch service: reports a postmaster crash to Pacemaker immediately.
 
-The cluster asks its resource agent every few seconds whether PostgreSQL lives, and each question starts dozens of
-programs: asked more often it costs more than it gains. The kernel knows at once. This program waits for the death of
-the postmaster, and reports one that was no orderly stop as a failure of the resource: pacemaker then does what it does
-after a failed monitor. It decides nothing, and without it the monitor finds the same a moment later.
+Pacemaker runs the resource agent's monitor every few seconds. Each run starts dozens of processes, so a shorter
+interval costs more than it gains. This service waits on a pidfd for the postmaster to exit and, unless it was shut
+down, reports a resource failure. Pacemaker then recovers as after a failed monitor. The service makes no failover
+decisions; without it the monitor finds the same failure a little later.
 
-The role stack_pacemaker places this file on the servers as it is: it needs nothing but Python's standard library.
+The stack_pacemaker role installs this file as a stand-alone script: it may import only the standard library.
 
 This module util is private to the collection.
 """
@@ -27,26 +27,26 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 LOG = logging.getLogger("pgha-watch")
-"""The standard error of a service is the journal."""
+"""Logs to standard error, which systemd sends to the journal."""
 LOOK_SECONDS = 0.5
 REPORT_SECONDS = 30
 BEAT_SECONDS = 10.0
 HANG_SECONDS = 60.0
-"""A busy disk may need half of that for a checkpoint."""
-USAGE = "usage: pgha-watch DATA_DIRECTORY RESOURCE SERVER [MARK OF A DISK THAT HANGS]"
+"""A busy disk may need half of this during a checkpoint."""
+USAGE = "usage: pgha-watch DATA_DIRECTORY RESOURCE SERVER [HUNG_DISK_MARKER]"
 
 
 def owner_of(lock: str) -> int | None:
-    """Return the process that a ``postmaster.pid`` names in its first line, None when it names none."""
+    """Return the PID in the first line of a ``postmaster.pid``; None if there is none."""
     first = lock.split("\n", 1)[0].strip()
-    # A standalone backend enters itself with a minus: nobody's server.
+    # A single-user backend writes a negative PID; it is not a postmaster.
     return int(first) if first.isdigit() and int(first) > 0 else None
 
 
 class Watch:
-    """Follows the postmaster of one data directory, whichever process that is at the moment.
+    """Watches the current postmaster of one data directory, across restarts.
 
-    :param report: called with the number of a postmaster that died and was not stopped.
+    :param report: called with the PID of a postmaster that exited without a shutdown.
     """
 
     def __init__(self, directory: Path, report: Callable[[int], None], proc: Path = Path("/proc")) -> None:
@@ -59,14 +59,14 @@ class Watch:
             return None
 
     def _serves(self, pid: int) -> bool:
-        """Tell whether a process works in the directory: a lock outlives a power cut, and its number is given anew."""
+        """Return whether a process runs in the data directory: the PID file survives a crash, and PIDs are reused."""
         try:
             return str((self._proc / str(pid) / "cwd").readlink()) == os.path.realpath(self._directory)
         except OSError:
             return False
 
     def once(self) -> bool:
-        """Wait for the end of the postmaster that runs now, and judge it; False when none runs."""
+        """Wait for the current postmaster to exit, and report a crash; False if none is running."""
         pid = self._owner()
         if pid is None:
             return False
@@ -75,7 +75,7 @@ class Watch:
         except OSError:
             return False
         try:
-            # After the handle is open: from here on it belongs to this process and to no later one of its number.
+            # Checked after pidfd_open: the descriptor cannot refer to a later process with the same PID.
             if not self._serves(pid):
                 return False
             poll = select.poll()
@@ -83,33 +83,33 @@ class Watch:
             poll.poll()
         finally:
             os.close(handle)
-        # Every orderly stop, an immediate one too, takes the lock away before the process ends.
+        # Every shutdown mode, including immediate, removes postmaster.pid before the process exits.
         if self._owner() == pid:
             self._report(pid)
         return True
 
     def run(self) -> None:
-        """Watch until somebody ends this process."""
+        """Watch until killed."""
         while True:
             if not self.once():
                 time.sleep(LOOK_SECONDS)
 
 
 class Pulse:
-    """Writes to the disk of the data every other moment, and tells of one that does not end that.
+    """Writes to the data disk periodically, and reports a write that hangs.
 
-    PostgreSQL waits for its disk without a word, and answers the cluster's questions out of its memory. Its commits, or
-    those of the primary that waits for it, would stand still for ever.
+    PostgreSQL waits for a hung disk without an error, and answers the monitor's queries from memory. Its commits, or
+    those of the primary that waits for it as a synchronous standby, would block forever.
 
-    :param file: one of PostgreSQL's own that nobody writes; only its time is changed.
-    :param mark: is there as long as the disk does not answer, for the resource agent.
+    :param file: a PostgreSQL file that is never written; only its timestamp is changed.
+    :param mark: a file for the resource agent that exists while the disk hangs.
     """
 
     def __init__(self, file: Path, mark: Path, report: Callable[[], None], patience: float = HANG_SECONDS) -> None:
         self._file, self._mark, self._report, self._patience = file, mark, report, patience
 
     def _beat(self) -> None:
-        # A disk that is full or broken answers, and PostgreSQL finds out by itself.
+        # A full or broken disk returns an error, which PostgreSQL detects itself.
         with contextlib.suppress(OSError):
             descriptor = os.open(self._file, os.O_RDONLY)
             try:
@@ -119,7 +119,7 @@ class Pulse:
                 os.close(descriptor)
 
     def once(self) -> None:
-        """Write, and tell once when that takes too long."""
+        """Write once, and report once if that takes too long."""
         beat = threading.Thread(target=self._beat, daemon=True)
         beat.start()
         beat.join(self._patience)
@@ -131,37 +131,37 @@ class Pulse:
         self._mark.unlink(missing_ok=True)
 
     def run(self) -> None:
-        """Go on until this process ends."""
+        """Probe until the process exits."""
         while True:
             self.once()
             time.sleep(BEAT_SECONDS)
 
 
 def failed(resource: str, server: str) -> list[str]:
-    """Return the command that reports a failure of a resource on a server."""
+    """Return the command that reports a resource failure on a node."""
     return ["crm_resource", "--fail", "--resource", resource, "--node", server]
 
 
 def tell(resource: str, server: str, why: str) -> None:
-    """Tell pacemaker; the journal gets what could not be told."""
+    """Report the failure to Pacemaker, and log the result."""
     LOG.warning("%s: reporting %s as failed on %s", why, resource, server)
-    # A cluster manager that is down starts with a look at every resource.
+    # If Pacemaker is down, it probes every resource when it starts.
     with contextlib.suppress(subprocess.TimeoutExpired, OSError):
         done = subprocess.run(
             failed(resource, server), check=False, capture_output=True, text=True, timeout=REPORT_SECONDS
         )
-        LOG.warning("%s", (done.stdout + done.stderr).strip() if done.returncode else "pacemaker has been told")
+        LOG.warning("%s", (done.stdout + done.stderr).strip() if done.returncode else "failure reported to Pacemaker")
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run; the exit status is 2 for arguments that are not understood."""
+    """Run until killed; the exit status is 2 for invalid arguments."""
     logging.basicConfig(format="%(message)s")
     if len(arguments) not in (3, 4):
         LOG.error(USAGE)
         return 2
     directory, resource, server, *marks = arguments
     if marks:
-        hangs = f"the disk of {directory} does not answer"
+        hangs = f"the disk of {directory} is not responding"
         pulse = Pulse(Path(directory, "PG_VERSION"), Path(marks[0]), lambda: tell(resource, server, hangs))
         threading.Thread(target=pulse.run, daemon=True).start()
     Watch(Path(directory), lambda pid: tell(resource, server, f"PostgreSQL (process {pid}) died")).run()

@@ -1,15 +1,15 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Guards a cluster against the memory of one server: see docs/adr/promotion-guard.md.
+"""The pgha-guard service: prevents promotion based on a stale CIB. See docs/adr/promotion-guard.md.
 
-What the resource agent knows of each server's data stands in the cluster's configuration, of which each server has a
-copy. The copy of a server that was away is from before. Two questions are answered here, and nothing is done otherwise:
+The resource agent stores each node's data status in the CIB, of which every node has a copy. The copy of a node that
+was offline is stale. This service answers two questions:
 
-- is this server's copy current? Only then it carries the attribute without which the cluster promotes nobody on it;
-- may the primary here go on without its standby? Asked by the agent's ``pg_ctl`` before it stops waiting for it.
+- Is this node's CIB current? Only then does it set ``pgha-current``, without which the node cannot be promoted.
+- May the local primary run without its synchronous standby? pgha-pg-ctl asks before it drops the standby.
 
-The role stack_pacemaker places this file on the servers as it is: it needs nothing but Python's standard library.
+The stack_pacemaker role installs this file as a stand-alone script: it may import only the standard library.
 This module util is private to the collection.
 """
 
@@ -30,9 +30,9 @@ from pathlib import Path
 LOG = logging.getLogger("pgha-guard")
 CURRENT, RANK = "pgha-current", "pgha-rank"
 LOOK_SECONDS = 2.0
-"""Less than the time after which a primary misses its standby (wal_sender_timeout): then it could go on alone."""
+"""Shorter than wal_sender_timeout, after which a primary could drop its synchronous standby."""
 COMMAND_SECONDS, ANSWER_SECONDS, KEPT_SECONDS = 10.0, 5.0, 2.0
-# Pacemaker's configuration on this server; every change counts its version up.
+# This node's copy of the CIB on disk; every configuration change increments its version.
 COPY = Path("/var/lib/pacemaker/cib/cib.xml")
 VERSION = re.compile(r'<cib(?=[^>]*\sadmin_epoch="(\d+)")(?=[^>]*\sepoch="(\d+)")')
 USAGE = "usage: pgha-guard serve SOCKET RESOURCE SERVER MODE_FILE, or pgha-guard ask SOCKET"
@@ -40,14 +40,14 @@ USAGE = "usage: pgha-guard serve SOCKET RESOURCE SERVER MODE_FILE, or pgha-guard
 
 @dataclass(frozen=True)
 class Server:
-    """One database server, as the copy of the cluster's configuration on this one has it.
+    """One database node, according to the local CIB.
 
-    :ivar member: it takes part in the cluster, and so all members have the same copy.
-    :ivar gone: it is proven to be off, or left in order.
+    :ivar member: it has joined the cluster, so it has the same CIB as all other members.
+    :ivar gone: it was fenced or shut down cleanly.
     :ivar latest: it was the last primary.
-    :ivar primary: it is primary now.
-    :ivar current: it carries the attribute.
-    :ivar rank: with which number it made its copy win last.
+    :ivar primary: it is the primary now.
+    :ivar current: it has the attribute ``pgha-current``.
+    :ivar rank: the ``admin_epoch`` that it set last.
     """
 
     name: str
@@ -61,13 +61,13 @@ class Server:
 
 @dataclass(frozen=True)
 class View:
-    """What this server sees.
+    """The cluster as seen from this node.
 
-    :ivar quorate: its side of the cluster may decide.
-    :ivar waits: a standby has every commit unless its primary goes on alone, which needs leave (``sync``).
-    :ivar proof: quorum is not enough for that leave. Two servers without a vote host both have it when they lose each
-        other, and one of them is fenced. (Where nobody can be, that was accepted.)
-    :ivar rank: of copies that differ that with the highest wins, whichever has more changes (C(admin_epoch)).
+    :ivar quorate: this partition has quorum.
+    :ivar waits: ``rep_mode`` is ``sync``: a standby has every commit unless the primary got permission to drop it.
+    :ivar proof: quorum is not enough for that permission. Two nodes without a witness both keep quorum in a partition,
+    and one of them is fenced. (Without fence devices, the operator has accepted that risk.)
+    :ivar rank: ``admin_epoch``. The CIB with the highest value wins, regardless of which has more changes.
     """
 
     quorate: bool
@@ -77,18 +77,18 @@ class View:
     rank: int = 0
 
     def named(self, name: str) -> Server | None:
-        """Return the server of a name."""
+        """Return the node with this name."""
         return next((one for one in self.servers if one.name == name), None)
 
 
 def _find(element: ET.Element, path: str) -> ET.Element:
-    """Return what is there, or an element that says nothing."""
+    """Return the matching element, or an empty one."""
     found = element.find(path)
     return ET.Element("none") if found is None else found
 
 
 def _said(state: ET.Element, name: str) -> bool:
-    # Before pacemaker 2.1.7 a word, then the time since when.
+    # A keyword before Pacemaker 2.1.7, a timestamp since.
     return state.get(name, "0") not in ("0", "false", "offline")
 
 
@@ -97,9 +97,9 @@ def _pairs(element: ET.Element, path: str) -> dict[str, str]:
 
 
 def view_of(text: str, resource: str, quorum: str) -> View:
-    """Read the database servers from ``cibadmin --query``.
+    """Parse the output of ``cibadmin --query``.
 
-    :param quorum: what ``corosync-quorumtool -s`` says.
+    :param quorum: the output of ``corosync-quorumtool -s``.
     :raises ET.ParseError: it is not XML.
     """
     root, found = ET.fromstring(text), []
@@ -114,7 +114,7 @@ def view_of(text: str, resource: str, quorum: str) -> View:
         found.append(
             Server(
                 name=name,
-                # A server that is joining has not taken part in the choice of whose copy counts.
+                # A node that is still joining has not taken part in choosing the newest CIB.
                 member=member and state.get("join") == "member",
                 gone=not member and state.get("expected") == "down",
                 latest=record.get(f"{resource}-data-status") == "LATEST",
@@ -123,7 +123,7 @@ def view_of(text: str, resource: str, quorum: str) -> View:
                 rank=record.get(RANK, ""),
             )
         )
-    # Asked of corosync each time: a deploy takes the vote host away long before it comes to this program.
+    # Queried from Corosync each time: a deploy removes the witness long before it reconfigures this service.
     each_has_quorum = re.search(r"^Flags:.*\b2Node\b", quorum, re.MULTILINE) is not None
     proof = each_has_quorum and resources.find(".//primitive[@class='stonith']") is not None
     waits = parameters.get("rep_mode") == "sync"
@@ -136,75 +136,74 @@ def is_quorate(text: str) -> bool:
 
 
 def waits_for_nobody(mode: Path) -> bool:
-    """Tell whether a file of the resource agent lets commits wait for no standby."""
+    """Return whether the replication mode file sets an empty ``synchronous_standby_names``."""
     text = mode.read_text(encoding="utf-8") if mode.exists() else ""
     return re.search(r"^\s*synchronous_standby_names\s*=\s*''\s*$", text, re.MULTILINE) is not None
 
 
 def is_current(view: View, me: str, *, alone: bool) -> bool:
-    """Tell whether what this server remembers is what was true last.
+    """Return whether this node's CIB is known to be up to date.
 
-    :param alone: the last that this server did as primary was to go on without a standby, so that no other one has all
-        commits since.
+    :param alone: this node last ran as primary without a synchronous standby, so no other node has all commits.
     """
     mine = view.named(me)
     if mine is None or not mine.member or not view.quorate:
         return False
-    # Two majorities of the database servers have one in common, and nobody became primary without a majority or an
-    # arbiter's word: it was there, or it was told. The arbiter itself remembers nothing, and does not count.
+    # Any two majorities of the database nodes overlap, and no node is promoted without a majority or the witness's
+    # vote, so some member has seen the last promotion. The witness stores no CIB and does not count.
     if 2 * sum(one.member for one in view.servers) > len(view.servers):
         return True
-    # Where commits wait for nobody anyway, a standby may have gone on after this one, and asked nobody.
+    # With asynchronous replication, a standby may have been promoted later without asking for permission.
     return mine.latest and alone and view.waits
 
 
 def is_void(view: View, me: str) -> bool:
-    """Tell whether this server has to forget that it was current: those who may decide could go on without it."""
+    """Return whether this node must clear ``pgha-current``, because the quorate partition could go on without it."""
     mine = view.named(me)
-    # Not a primary: nobody takes over from it before it is proven to be off.
+    # A primary keeps it: no node is promoted before the primary is proven to be off.
     return mine is not None and mine.current and not view.quorate and not mine.primary
 
 
 def why_not_alone(view: View, me: str) -> str:
-    """Return why the primary must not stop waiting for its standby; empty when it may.
+    """Return why the primary must not drop its synchronous standby; empty if it may.
 
-    Where one side alone has quorum, the other one has forgotten then that it was current.
+    If only one partition has quorum, the nodes of the other have cleared ``pgha-current`` by then.
     """
     if view.named(me) is None:
-        return "the cluster does not know this server"
+        return "this node is not in the resource's node_list"
     if not view.quorate:
-        return "this side of the cluster has no quorum: the other one may have a primary soon"
+        return "this partition has no quorum: the other one may promote a standby"
     lost = [one.name for one in view.servers if view.proof and not one.member and not one.gone]
-    return f"nobody has proven that {' and '.join(lost)} is off" if lost else ""
+    return f"{' and '.join(lost)} has not been fenced or shut down cleanly" if lost else ""
 
 
 def run(argv: Sequence[str]) -> str:
-    """Return what a command says; empty when it fails."""
+    """Return a command's output; empty if it fails."""
     with contextlib.suppress(subprocess.TimeoutExpired, OSError):
         done = subprocess.run(argv, check=False, capture_output=True, text=True, timeout=COMMAND_SECONDS)
-        # corosync-quorumtool ends with 2 where there is no quorum, and says so.
+        # Without quorum, corosync-quorumtool prints its status and exits with 2.
         if done.returncode in (0, 2):
             return done.stdout
     return ""
 
 
 class Guard:
-    """Looks and answers. The mode is what the agent's ``pg_ctl`` has put in force last, a copy of the agent's file."""
+    """Polls the cluster and answers requests. ``mode`` is the replication mode file that pgha-pg-ctl applied last."""
 
     def __init__(self, resource: str, me: str, mode: Path, *, command: Callable[[Sequence[str]], str] = run) -> None:
         self._resource, self._me, self._mode, self._command, self.copy = resource, me, mode, command, COPY
-        # Who is there, and whether this copy has to win over that of a server that is not.
+        # The current members, and whether admin_epoch must be raised because one has left.
         self._there, self._due = set[str](), False
 
     def view(self) -> View | None:
-        """Look; None when the cluster does not answer: silence is no loss of quorum, and no leave."""
+        """Query the cluster; None if it does not answer, which is neither a loss of quorum nor a permission."""
         with contextlib.suppress(ET.ParseError):
             if quorum := self._command(["corosync-quorumtool", "-s"]):
                 return view_of(self._command(["cibadmin", "--query"]), self._resource, quorum)
         return None
 
     def _kept(self) -> bool:
-        """Tell whether pacemaker still writes its configuration to disk: once that has failed, it never does again."""
+        """Return whether Pacemaker still writes the CIB to disk: after one failed write it never tries again."""
         ends = time.monotonic() + KEPT_SECONDS
         while time.monotonic() < ends:
             with contextlib.suppress(OSError):
@@ -215,14 +214,14 @@ class Guard:
         return False
 
     def step(self) -> None:
-        """Look, and let the cluster know whether this server is current."""
+        """Poll once, and update ``pgha-current`` and ``admin_epoch``."""
         if (view := self.view()) is None or (mine := view.named(self._me)) is None:
             return
         if is_void(view, self._me):
-            LOG.warning("no quorum here: %s is not promoted before it has met the others again", self._me)
+            LOG.warning("no quorum: %s cannot be promoted until it rejoins its peers (%s cleared)", self._me, CURRENT)
             self._command(["attrd_updater", "--name", CURRENT, "--delete"])
         elif not mine.current and is_current(view, self._me, alone=waits_for_nobody(self._mode)):
-            LOG.warning("what is recorded of %s is current", self._me)
+            LOG.warning("the CIB on %s is current (%s set)", self._me, CURRENT)
             self._command(["attrd_updater", "--name", CURRENT, "--update", "yes"])
         there = {one.name for one in view.servers if one.member}
         self._due, self._there = self._due or not self._there <= there, there
@@ -230,24 +229,24 @@ class Guard:
             self._outrank(view)
 
     def _outrank(self, view: View) -> None:
-        """Let this copy win: pacemaker takes that with the higher number, and writes it down with the next change."""
+        """Raise ``admin_epoch`` so that this CIB wins. Pacemaker writes it to disk with the next change."""
         rank, self._due = str(view.rank + 1), False
         self._command(["cibadmin", "--modify", "--xml-text", f'<cib admin_epoch="{rank}"/>'])
         self._command(["crm_attribute", "--type", "nodes", "--node", self._me, "--name", RANK, "--update", rank])
 
     def answer(self) -> str:
-        """Say whether the primary here may go on alone: ``yes``, or why not."""
+        """Return ``yes`` if the local primary may drop its synchronous standby, or else the reason."""
         if (view := self.view()) is None:
-            why = "the cluster does not answer"
+            why = "Pacemaker or Corosync is not responding"
         elif not (why := why_not_alone(view, self._me)):
             self._outrank(view)
             if not self._kept():
-                why = f"pacemaker does not write {self.copy} any more: make room, then 'pkill -PIPE pacemaker-based'"
-        LOG.warning("the primary goes on %s", f"not alone: {why}" if why else "alone")
+                why = f"Pacemaker no longer writes {self.copy}: free disk space, then run 'pkill -PIPE pacemaker-based'"
+        LOG.warning("running without a synchronous standby: %s", f"denied, {why}" if why else "permitted")
         return why or "yes"
 
     def serve(self, listener: socket.socket) -> None:
-        """Look every other moment and answer in between, until somebody ends this process."""
+        """Poll periodically and answer requests in between, until killed."""
         while True:
             self.step()
             ends = time.monotonic() + LOOK_SECONDS
@@ -260,7 +259,7 @@ class Guard:
 
 
 def listen(place: Path) -> socket.socket:
-    """Open the socket for questions of root and of this process's group: each keeps the next one waiting."""
+    """Open the socket for root and this process's group only: requests are served one at a time."""
     place.unlink(missing_ok=True)
     listener = socket.socket(socket.AF_UNIX)
     listener.bind(str(place))
@@ -270,7 +269,7 @@ def listen(place: Path) -> socket.socket:
 
 
 def ask(place: Path) -> str:
-    """Ask a guard: ``yes``, or why not. No answer is a no."""
+    """Ask the service; return ``yes`` or the reason for a denial. No answer is a denial."""
     try:
         with socket.socket(socket.AF_UNIX) as asker:
             asker.settimeout(ANSWER_SECONDS)
@@ -281,7 +280,7 @@ def ask(place: Path) -> str:
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run; the exit status is 1 for a no, and 2 for arguments that are not understood."""
+    """Run; the exit status is 1 for a denial and 2 for invalid arguments."""
     logging.basicConfig(format="%(message)s")
     match list(arguments):
         case ["serve", place, resource, me, mode]:

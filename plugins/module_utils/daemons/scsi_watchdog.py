@@ -1,16 +1,16 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restarts a server that was barred from its disk, because nobody has cut its power.
+"""The pgha-disk-watch service: reboots a node that was fenced from the shared disk.
 
-A server that lost its power has lost everything. One that lost its key goes on: it has the address that clients use,
-and PostgreSQL's memory, while another server has both, too. Pacemaker takes a server down that hears of its own
-fencing. This program is for one that hears nothing, or comes to itself later: it asks the disk.
+fence_scsi removes a node's reservation key but leaves it running, with the write VIP and PostgreSQL's memory, while
+another node takes over. Pacemaker stops a node that is notified of its own fencing. This service covers a node that
+gets no notification or resumes later: it queries the disk.
 
-Only a disk that answers is believed: a reservation is in force, and this server's key is gone. No answer is no proof,
-for a storage that is away for a minute must not restart all servers; a disk without any reservation bars nobody.
+It reboots only if the disk answers, a reservation is held, and this node's key is missing. No answer proves nothing: a
+brief storage outage must not reboot every node. A disk without a reservation fences no node.
 
-The role fencing places this file on the servers as it is: it needs only Python's standard library, and sg_persist.
+The fencing role installs this file as a stand-alone script: it may use only the standard library and sg_persist.
 
 This module util is private to the collection.
 """
@@ -27,22 +27,22 @@ from dataclasses import dataclass
 from pathlib import Path
 
 LOG = logging.getLogger("pgha-disk-watch")
-"""The standard error of a service is the journal."""
+"""Logs to standard error, which systemd sends to the journal."""
 LOOK_SECONDS = 5.0
 ANSWER_SECONDS = 20.0
-# A server that lets itself in again takes its old key away for a moment.
+# Unfencing removes the node's old key for a moment.
 LOOKS = 2
 USAGE = "usage: pgha-disk-watch DISK KEY"
-# Gone after a boot, as the danger is: until it has its key again, the server has nothing of the disk in its memory.
+# Cleared by a reboot, like the risk: until the node is unfenced again, it has no data from the disk in memory.
 MARK = Path("/run/pgha-disk-watch")
 SYSRQ = Path("/proc/sysrq-trigger")
 
 
 @dataclass(frozen=True)
 class Registrations:
-    """What a disk says of who may write to it.
+    """The persistent reservation state of a disk.
 
-    :ivar holder: whose reservation is in force, empty for none.
+    :ivar holder: the key that holds the reservation; empty if there is none.
     """
 
     keys: frozenset[str]
@@ -50,24 +50,24 @@ class Registrations:
 
 
 def registrations(keys: str, reservation: str) -> Registrations:
-    """Read what ``sg_persist`` says of the keys and of the reservation."""
+    """Parse the output of ``sg_persist`` for the keys and the reservation."""
     holder = re.search(r"\bKey=0x([0-9a-f]+)\b", reservation)
     listed = re.findall(r"^\s+0x([0-9a-f]+)\s*$", keys, re.MULTILINE)
     return Registrations(frozenset(listed), holder.group(1) if holder else "")
 
 
 def is_barred(said: Registrations | None, key: str) -> bool:
-    """Tell whether a disk has said that a server may not write to it; None is no answer."""
+    """Return whether the disk denies writes with this key; None means that the disk did not answer."""
     return said is not None and key not in said.keys and said.holder not in ("", key)
 
 
 def read_argv(disk: str, what: str) -> list[str]:
-    """Return the command that asks a disk. Opened for reading: udev would examine it anew each time otherwise."""
+    """Return the query command. Read-only, because udev would otherwise rescan the disk each time."""
     return ["sg_persist", "--no-inquiry", "--in", "--readonly", f"--read-{what}", disk]
 
 
 def ask(disk: str) -> Registrations | None:
-    """Ask a disk; None when it does not answer."""
+    """Query a disk; None if it does not answer."""
     said = []
     for what in ("keys", "reservation"):
         try:
@@ -76,7 +76,7 @@ def ask(disk: str) -> Registrations | None:
             )
         except (OSError, subprocess.TimeoutExpired):
             return None
-        # Where the way to the disk breaks under a question, it ends with success and says that there are no keys.
+        # If the path to the disk fails during a query, sg_persist exits with 0 and reports no keys.
         if done.returncode != 0 or "transport:" in done.stderr:
             return None
         said.append(done.stdout)
@@ -84,16 +84,16 @@ def ask(disk: str) -> Registrations | None:
 
 
 def restart() -> None:
-    """Restart at once: an orderly stop would wait for a disk that takes nothing."""
+    """Reboot immediately: a clean shutdown would wait for a disk that rejects writes."""
     SYSRQ.write_text("b", encoding="ascii")
 
 
 class Watch:
-    """Follows a server's own key on a disk.
+    """Watches this node's reservation key on a disk.
 
-    :param say: asks the disk.
-    :param down: takes the server down.
-    :param mark: the file by which it knows that the server has had its key since it booted.
+    :param say: queries the disk.
+    :param down: reboots the node.
+    :param mark: a file that exists once the node's key has been seen since boot.
     """
 
     def __init__(
@@ -103,7 +103,7 @@ class Watch:
         self._seen = 0
 
     def once(self) -> None:
-        """Look once."""
+        """Poll once."""
         said = self._say()
         if said is not None and self._key in said.keys:
             self._mark.touch()
@@ -111,20 +111,20 @@ class Watch:
             self._seen = 0
             return
         self._seen += 1
-        LOG.warning("the disk has no key of this server any more (%d of %d looks)", self._seen, LOOKS)
+        LOG.warning("this node's reservation key is missing from the disk (poll %d of %d)", self._seen, LOOKS)
         if self._seen >= LOOKS:
-            LOG.warning("restarting: another server has taken over")
+            LOG.warning("rebooting: this node has been fenced from the disk")
             self._down()
 
     def run(self) -> None:
-        """Look until somebody ends this process."""
+        """Poll until killed."""
         while True:
             self.once()
             time.sleep(LOOK_SECONDS)
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run; the exit status is 2 for arguments that are not understood."""
+    """Run until killed; the exit status is 2 for invalid arguments."""
     logging.basicConfig(format="%(message)s")
     if len(arguments) != 2:
         LOG.error(USAGE)

@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a server can be powered off by another one, judged from what was asked and not from what was configured.
+"""Decides whether a node can be fenced, from what its fence devices report and not from the configuration alone.
 
-Pure. One server's view is judged by itself; the views are joined by taking the best one, for it needs only one server
-that can do it.
+Pure. Each node's results are evaluated separately, and the best verdict counts: one node that can fence is enough.
 
 This module util is private to the collection.
 """
@@ -21,20 +20,20 @@ from dataclasses import dataclass, field
 from ..common.verdict import Reason, Value, Verdict, judge, safe, unknown, unsafe
 from .properties import effective, milliseconds, name_of
 
-# A fencing action asks and switches about three times as often as a look at the power state.
+# A fencing action sends about three times as many requests as a status query.
 ACTION_FACTOR = 6
 
 
 @dataclass(frozen=True)
-class Asked:
-    """What a device answered to this server.
+class DeviceStatus:
+    """A fence device's response to a status query from this node.
 
-    :ivar power: ``on`` or ``off``, empty when it did not answer.
-    :ivar said: what it said when it did not answer.
-    :ivar seconds: how long the answer took.
-    :ivar guid: the identity of the machine that the management controller belongs to, empty when it tells none.
-    :ivar names: what the device itself calls the plug that it switches, empty when it names none.
-    :ivar disk: it is no power switch but a disk: on for a server whose key it has.
+    :ivar power: ``on`` or ``off``; empty if it did not respond.
+    :ivar said: the fence agent's error message if it did not respond.
+    :ivar seconds: how long the query took.
+    :ivar guid: the system GUID that the BMC reports; empty if it reports none.
+    :ivar names: the device's own names for the plug; empty if it has none.
+    :ivar disk: the device is a shared disk, where ``on`` means that the node's key is registered.
     """
 
     power: str
@@ -47,16 +46,16 @@ class Asked:
 
 @dataclass(frozen=True)
 class Target:
-    """The server that is to be powered off, as its cluster sees it.
+    """The node to be fenced, as the cluster reports it.
 
-    :ivar configured: the cluster has the device.
-    :ivar online: it is a member of the cluster now.
-    :ivar hardware: the identity of its own hardware, empty when nobody has asked it.
-    :ivar failed: the last fencing of it failed, and none has succeeded since.
-    :ivar tested: the fingerprint of the device by which it was powered off for a test and started anew.
-    :ivar others: the other servers of the cluster, with the identity of each one's hardware as far as it is known.
-    :ivar forget: how the cluster is told that the cause of a failed fencing is mended.
-    :ivar start: how it is told to use the device again, which somebody has switched off; empty when nobody has.
+    :ivar configured: the fence device is configured in the cluster.
+    :ivar online: the node is a cluster member.
+    :ivar hardware: its hardware UUID; empty if not known.
+    :ivar failed: its last fencing failed, and none has succeeded since.
+    :ivar tested: the fingerprint of the device that passed a real fence test.
+    :ivar others: the other nodes, with their hardware UUIDs where known.
+    :ivar forget: the command that clears a failed fencing once its cause is fixed.
+    :ivar start: the command that re-enables a device that the operator stopped; empty if it is not stopped.
     :ivar may_be_suspended: its device reports a suspended machine as off.
     """
 
@@ -73,10 +72,10 @@ class Target:
 
 
 @dataclass(frozen=True)
-class View:
-    """One device of a server as it was judged.
+class DeviceVerdict:
+    """The verdict on one fence device of a node.
 
-    :ivar level: the lowest is tried first; the devices of one level are needed together.
+    :ivar level: the lowest level is tried first; all devices of a level must succeed.
     """
 
     device: str
@@ -85,18 +84,18 @@ class View:
 
 
 def fingerprint(agent: str, params: Mapping[str, str], hardware: str) -> str:
-    """Return what a real test was done with; another agent, another parameter or another machine makes it void.
+    """Return a hash of what a fence test covered; another fence agent, parameter or machine invalidates the test.
 
-    The device may still be that of the machine which had the server's name before.
+    The device may still belong to a machine that had the node's name before.
 
-    :param hardware: the identity of the machine that was powered off.
+    :param hardware: the hardware UUID of the machine that was powered off.
     """
     text = json.dumps([agent, sorted((str(key), str(value)) for key, value in params.items()), hardware])
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
 def addressed(params: Mapping[str, str], server: str) -> dict[str, str]:
-    """Return a device's parameters with the plug that the cluster would look up for the server."""
+    """Return a device's parameters with the plug that Pacemaker would look up for the node."""
     # As Pacemaker reads it: a comma joins several plugs of one node, and a backslash escapes the next character.
     pairs = re.findall(r"([^\s;,:=]+)[:=]((?:\\.|[^\s;\\])*)", params.get("pcmk_host_map", ""))
     plug = next((plug for name, plug in pairs if name.lower() == server.lower() and plug), "")
@@ -110,7 +109,7 @@ def stays_off(params: Mapping[str, str]) -> bool:
 
 
 def same_hardware(guid: str, hardware: str) -> bool:
-    """Compare two identities; management controllers write the same one in three byte orders."""
+    """Compare two UUIDs; BMCs report the same one in three byte orders."""
     try:
         one, other = uuid.UUID(guid), uuid.UUID(hardware)
     except ValueError:
@@ -118,73 +117,73 @@ def same_hardware(guid: str, hardware: str) -> bool:
     return other.bytes in (one.bytes, one.bytes_le, one.bytes[::-1])
 
 
-def _power(target: Target, asked: Asked) -> Reason:
+def _power(target: Target, asked: DeviceStatus) -> Reason:
     if asked.power == "off" and target.online:
-        return unsafe(
-            "wrong_plug", f"the device says off, yet {target.name} is a member: it is another server's device"
-        )
+        return unsafe("wrong_plug", f"the device reports off, but {target.name} is online: it controls another machine")
     if asked.power == "on" and not target.online:
-        return safe("lost_but_on", f"{target.name} has power and is no member")
+        return safe("lost_but_on", f"{target.name} is powered on but is not a cluster member")
     if asked.power == "off" and target.may_be_suspended:
         return safe("off_or_suspended", f"{target.name} is off or suspended; its fence device cannot tell which")
-    return safe("power_agrees", f"the power is {asked.power}, as the cluster says")
+    return safe("power_agrees", f"the power is {asked.power}, which matches the cluster's view")
 
 
-def _identity(target: Target, asked: Asked, mark: str) -> Reason:
-    """Say whose the device is, by the best evidence there is; a name in the inventory is none.
+def _identity(target: Target, asked: DeviceStatus, mark: str) -> Reason:
+    """Determine which node the device controls, by the best evidence available. The inventory is not evidence.
 
-    An identity that no server has proves nothing: some boards tell their controller another one than their system.
+    An unknown GUID proves nothing: on some boards the BMC and the system report different UUIDs.
     """
     if same_hardware(asked.guid, target.hardware):
         return safe("identity_agrees", f"the device belongs to the hardware of {target.name}")
     for name, hardware in target.others.items():
         if same_hardware(asked.guid, hardware):
-            return unsafe("identity_differs", f"the device belongs to the hardware of {name}: another server's")
+            return unsafe("identity_differs", f"the device belongs to the hardware of another node, {name}")
     if target.name in asked.names:
-        return safe("named", f"the device itself names the plug {target.name}")
+        return safe("named", f"the device names the plug {target.name}")
     if foreign := sorted(asked.names & target.others.keys()):
-        return unsafe("named_differently", f"the device itself names the plug {foreign[0]}: another server's")
+        return unsafe("named_differently", f"the device names the plug {foreign[0]}, which is another node")
     if mark and target.tested == mark:
-        return safe("tested", f"a real test with this device made {target.name} start anew")
+        return safe("tested", f"a fence test with this device rebooted {target.name}")
     if asked.guid and not target.hardware:
-        return unknown("not_asked", f"{target.name} has not told its hardware's identity yet")
+        return unknown("not_asked", f"the hardware UUID of {target.name} is not known yet")
     test = f"fence_check.yml -e pgha_fence_test={target.name} -e pgha_fence_test_unproven=true"
     if asked.guid:
         return unknown(
             "another_identity",
-            f"the device says that it belongs to {asked.guid}, and {target.name} is {target.hardware}. Some boards do "
-            "that; or its address is that of a machine outside the cluster. Make sure of the address, then a real test "
-            f"proves it ({test})",
+            f"the device reports the system GUID {asked.guid}, but {target.name} has {target.hardware}. Either the "
+            "board reports two UUIDs, or the address belongs to a machine outside the cluster. Check the address, then "
+            f"verify the device with a fence test ({test})",
         )
-    return unknown("no_identity", f"the device does not tell whose it is; a real test proves it ({test})")
+    return unknown("no_identity", f"the device does not report which machine it controls; run a fence test ({test})")
 
 
-def _registration(target: Target, asked: Asked) -> Reason:
-    """Say what a disk knows of a server: whose the key is needs no other proof, as each server puts its own there."""
+def _registration(target: Target, asked: DeviceStatus) -> Reason:
+    """Check a node's reservation key. Its identity needs no further proof, because each node registers its own."""
     if asked.power == "on":
-        return safe("registered", f"the disk has the key of {target.name}, and another server can take it away")
+        return safe("registered", f"the reservation key of {target.name} is registered, and another node can remove it")
     if target.online:
-        return unsafe("not_registered", f"{target.name} is a member and has no key on the disk: it cannot write there")
-    return safe("barred", f"the disk has no key of {target.name}, which is no member")
+        return unsafe("not_registered", f"{target.name} is online but cannot write: it has no key on the disk")
+    return safe("barred", f"{target.name} is offline and has no key on the disk")
 
 
-def verdict(target: Target, asked: Asked, properties: Mapping[str, str], mark: str = "", limit: str = "") -> Verdict:
-    """Judge one device from one server.
+def verdict(
+    target: Target, asked: DeviceStatus, properties: Mapping[str, str], mark: str = "", limit: str = ""
+) -> Verdict:
+    """Evaluate one fence device as seen from one node.
 
     :param mark: the device's fingerprint.
-    :param limit: the device's own time limit (``pcmk_reboot_timeout``), empty when the cluster's counts.
+    :param limit: the device's own timeout (``pcmk_reboot_timeout``); empty if the cluster's applies.
     """
     reasons: list[Reason] = []
     properties = effective(properties)
     if properties.get("stonith-enabled") == "false":
-        reasons.append(unsafe("disabled", f"fencing is switched off in the cluster ({name_of('enabled', properties)})"))
+        reasons.append(unsafe("disabled", f"fencing is disabled in the cluster ({name_of('enabled', properties)})"))
     if not target.configured:
-        reasons.append(unsafe("not_configured", f"the cluster has no device for {target.name}"))
+        reasons.append(unsafe("not_configured", f"the cluster has no fence device for {target.name}"))
     if target.start:
-        reasons.append(unsafe("switched_off", f"somebody has stopped the device in the cluster, undo: {target.start}"))
+        reasons.append(unsafe("switched_off", f"the device is stopped in the cluster, start it with: {target.start}"))
     if target.failed:
-        # The cluster keeps it until a fencing succeeds; only a person knows that the cause is mended.
-        forget = f" (when the cause is mended: {target.forget})" if target.forget else ""
+        # The failure stays on record until a fencing succeeds; only the operator knows that the cause is fixed.
+        forget = f" (after fixing the cause: {target.forget})" if target.forget else ""
         reasons.append(unsafe("failed", f"the last fencing of {target.name} failed{forget}"))
     if not asked.power:
         reasons.append(unsafe("no_answer", f"the device does not answer: {asked.said}"))
@@ -194,20 +193,20 @@ def verdict(target: Target, asked: Asked, properties: Mapping[str, str], mark: s
     allowed = milliseconds(limit or properties.get("stonith-timeout", "60s"), 60000.0) / 1000
     if asked.seconds * ACTION_FACTOR > allowed:
         reasons.append(
-            unsafe("too_slow", f"an answer took {asked.seconds:.1f} s, too slow for a {name} of {allowed:g} s")
+            unsafe("too_slow", f"a status query took {asked.seconds:.1f} s, too slow for a {name} of {allowed:g} s")
         )
     return judge(reasons)
 
 
-# These would power off another server: no second device and no better view makes up for it.
-OF_ANOTHER = frozenset({"wrong_plug", "identity_differs", "named_differently"})
+# Such a device would power off the wrong node: no second device or better verdict compensates for that.
+WRONG_TARGET_CODES = frozenset({"wrong_plug", "identity_differs", "named_differently"})
 _ORDER = (Value.SAFE, Value.UNKNOWN, Value.UNSAFE)
 
 
-def combine(views: Sequence[View]) -> Verdict:
-    """Judge all devices of one server: a level needs each of its devices, and one good level is enough.
+def combine(views: Sequence[DeviceVerdict]) -> Verdict:
+    """Evaluate all fence devices of a node: a level needs all of its devices, and one working level is enough.
 
-    A spare level that does not work is told and does not spoil the verdict; a device of another server does.
+    A broken fallback level is reported without changing the verdict; a device that controls another node changes it.
     """
     if not views:
         return judge([])
@@ -220,7 +219,7 @@ def combine(views: Sequence[View]) -> Verdict:
     reasons = list(by_level[best].reasons)
     for view in views:
         for reason in view.verdict.reasons if view.level != best else ():
-            if reason.code in OF_ANOTHER:
+            if reason.code in WRONG_TARGET_CODES:
                 reasons.append(reason)
             elif reason.value is not Value.SAFE:
                 reasons.append(safe("spare", f"{view.device}, level {view.level}: {reason.message}"))
@@ -228,13 +227,16 @@ def combine(views: Sequence[View]) -> Verdict:
 
 
 def join(views: Sequence[Verdict]) -> Verdict:
-    """Join the views of several servers on one target.
+    """Merge the verdicts of several nodes on one target.
 
-    The best one counts, for one that can do it is enough; but whoever finds another server behind the device is heard.
+    The best one counts, because one node that can fence is enough, unless any node found a wrong target.
     """
     if not views:
-        return judge([unknown("nobody_asked", "no other server could ask its device")])
+        return judge([unknown("nobody_asked", "no other node could query its fence device")])
     for view in views:
-        if any(reason.code in OF_ANOTHER for reason in view.reasons):
+        if any(reason.code in WRONG_TARGET_CODES for reason in view.reasons):
             return view
     return min(views, key=lambda one: _ORDER.index(one.value))
+
+
+Asked, View, OF_ANOTHER = DeviceStatus, DeviceVerdict, WRONG_TARGET_CODES  # old name

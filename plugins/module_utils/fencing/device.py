@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From a fence device in the inventory to the files and the parameters with which the cluster runs its agent.
+"""Turns a fence device from the inventory into the parameters and files that its fence agent needs.
 
-A secret never becomes a parameter: parameters stand in the CIB, and agents put them on command lines. The agent gets
-the name of a script that prints the secret. An agent of the ipmitool family would still pass the password on ipmitool's
-command line, so it gets a program in ipmitool's place that hands ipmitool a password file.
+A secret never becomes a parameter: parameters are stored in the CIB, and fence agents put them on command lines. The
+fence agent gets the path of a script that prints the secret. Those that run ipmitool would still pass the password on
+its command line, so they get a wrapper that gives ipmitool a password file.
 
-An agent of the other kind, fence_scsi, takes no power away but the disk: it removes the server's key from it. A server
-puts its own key there when it joins the cluster, so that this device has to work on the server itself, too.
+fence_scsi does not cut power; it removes the node's reservation key from the disk. A node registers its own key when it
+joins the cluster (unfencing), so this device must also work on the node that it fences.
 
 This module util is private to the collection.
 """
@@ -29,13 +29,13 @@ _NAME = re.compile(r"[a-z][a-z0-9-]*")
 _KEY = re.compile(r"[a-z][a-z0-9_]*")
 # ipmitool reads one line of at most 20 bytes (16 with IPMI 1.5).
 IPMI_PASSWORD_BYTES = 20
-# These run ipmitool. The role fencing has the same list; a test compares them.
+# These run ipmitool. The fencing role has the same list; a test compares them.
 IPMITOOL_AGENTS = frozenset({"fence_ipmilan", "fence_idrac", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm"})
-# Bars a server from its disk by a persistent reservation.
+# Fences a node from its disk with a SCSI persistent reservation.
 RESERVING = "fence_scsi"
-# What agents take from a script, by a second parameter that ends in "_script". They have none for any other secret.
+# Secrets that fence agents can read from a script, through a parameter that ends in "_script". There are no others.
 _FROM_SCRIPT = frozenset({"password", "snmp_priv_passwd"})
-# What says which server is meant: left to a person, two servers could get one key, and each would bar itself.
+# Options that identify the node. If set by hand, two nodes could get the same key, and each would fence itself.
 _WHO = frozenset({"key", "key_value", "nodename", "plug", "port"})
 # Agents that report "off" only for a machine that has lost its memory.
 _BMCS = IPMITOOL_AGENTS | frozenset(
@@ -73,21 +73,21 @@ class Device:
 
 
 def device_of(raw: Mapping[str, Any]) -> Device:
-    """Read and check one device. Messages name the device and never a secret."""
+    """Parse and validate one device. Messages name the device and never a secret."""
     name = str(raw.get("name", ""))
 
     def refuse(what: str) -> PghaError:
         return PghaError(f"The fence device '{name}' {what}.", next_step="correct it in the inventory")
 
     if not _NAME.fullmatch(name):
-        raise refuse("needs a name of small letters, digits and hyphens")
+        raise refuse("needs a name of lower-case letters, digits and hyphens")
     agent, server = str(raw.get("agent", "")), str(raw.get("server", ""))
     if not re.fullmatch(r"fence_[a-z0-9_]+", agent):
-        raise refuse(f"names the agent '{agent}', which is no fence agent")
+        raise refuse(f"names the agent '{agent}', which is not a fence agent")
     if not server:
-        raise refuse("does not say which server it powers off")
+        raise refuse("does not name the node that it fences (server)")
     options = {str(key): _text(str(key), value) for key, value in (raw.get("options") or {}).items()}
-    # Agents know a password by its old name, too, and ipmitool's would get one that goes by it on a command line.
+    # Fence agents also accept the old name passwd, which would otherwise end up on ipmitool's command line.
     secrets = {
         "password" if key == "passwd" else str(key): str(value) for key, value in (raw.get("secrets") or {}).items()
     }
@@ -100,7 +100,7 @@ def device_of(raw: Mapping[str, Any]) -> Device:
 
 
 def _off_seconds(agent: str, given: Any) -> int:
-    """Return whole seconds, rounded up; 0 for a value that is no duration."""
+    """Return whole seconds, rounded up; 0 if the value is not a duration."""
     if given in (None, ""):
         return FAST_OFF_SECONDS if agent in IPMITOOL_AGENTS | {RESERVING} else SLOW_OFF_SECONDS
     found = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?s?", str(given).strip())
@@ -110,14 +110,14 @@ def _off_seconds(agent: str, given: Any) -> int:
 def _wrong(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]) -> Iterator[str]:
     for key in [*options, *secrets]:
         if not _KEY.fullmatch(key):
-            yield f"has an option '{key}', which no agent can have"
+            yield f"has an invalid option name '{key}'"
     exposed = sorted((_FROM_SCRIPT | {"passwd", "snmp_priv_password"}) & set(options))
     if exposed:
-        yield f"carries {', '.join(exposed)} as an option, which every user could read; put it under secrets"
+        yield f"has {', '.join(exposed)} as an option, which every user could read; put it under secrets"
     unread = ", ".join(sorted(set(secrets) - _FROM_SCRIPT))
     if unread:
         taken = ", ".join(sorted(_FROM_SCRIPT))
-        yield f"has {unread} under secrets, where agents take only {taken}; under options, other users may read it"
+        yield f"has {unread} under secrets, but fence agents accept only {taken} there; options are not kept secret"
     if any("\n" in value for value in secrets.values()):
         yield "has a secret of more than one line"
     for key in (key for key, value in options.items() if "\n" in value.strip()):
@@ -125,7 +125,7 @@ def _wrong(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]) -
     if "plug" in options and options.get("port", options["plug"]) != options["plug"]:
         yield "has different values for plug and port, which are two names of one option; the TCP port is ipport"
     if agent == RESERVING and _WHO & set(options):
-        yield f"has {', '.join(sorted(_WHO & set(options)))}: the key follows from the server's name, leave it out"
+        yield f"has {', '.join(sorted(_WHO & set(options)))}: the key is derived from the node name, leave it out"
 
 
 def _text(key: str, value: Any) -> str:
@@ -138,17 +138,17 @@ def _text(key: str, value: Any) -> str:
 
 
 def devices_of(raw: Sequence[Mapping[str, Any]]) -> list[Device]:
-    """Read all devices; their names must differ."""
+    """Parse all devices; their names must be unique."""
     devices = [device_of(one) for one in raw]
     names = [device.name for device in devices]
     twice = sorted({name for name in names if names.count(name) > 1})
     if twice:
-        raise PghaError(f"The fence device {twice[0]} is described twice.", next_step="correct the inventory")
+        raise PghaError(f"The fence device {twice[0]} is defined twice.", next_step="correct the inventory")
     return devices
 
 
 def reservation_key(server: str) -> str:
-    """Return the key by which a disk knows a server. Its first digit is no zero, which the agent would drop."""
+    """Return a node's reservation key. It never starts with a zero, which fence_scsi would drop."""
     return "a" + hashlib.sha256(server.encode()).hexdigest()[:7]
 
 
@@ -158,7 +158,7 @@ def off_means_no_power(agent: str) -> bool:
 
 
 def uses_ipmitool(device: Device, ipmitool_agents: Sequence[str]) -> bool:
-    """Whether the device's password would end on ipmitool's command line."""
+    """Whether the device's password would end up on ipmitool's command line."""
     return device.agent in ipmitool_agents and "password" in device.secrets
 
 
@@ -180,15 +180,15 @@ def _pacemaker_defaults(device: Device) -> dict[str, str]:
 
 
 def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) -> dict[str, Any]:
-    """The device as the cluster's configuration needs it, without any secret."""
+    """Return the device as it is configured in the CIB, without secrets."""
     defaults = _pacemaker_defaults(device)
     params = {**device.options, **defaults}
     if device.agent in ipmitool_agents:
-        # The agent sleeps this long after each of its six commands of a reboot: 12 seconds with its default of 2, in
-        # which nobody takes writes. It asks for the state after each switch anyway, and that is the proof.
+        # The fence agent sleeps this long after each of the six commands of a reboot: 12 seconds of write outage at its
+        # default of 2. It verifies the power state after each switch anyway.
         params.setdefault("power_wait", "0")
     if device.agent == RESERVING:
-        # It can bar a server and let it in again, and not start it anew.
+        # fence_scsi can fence and unfence a node, but not reboot it.
         params |= {"key": reservation_key(device.server), "pcmk_reboot_action": "off"}
     for key in device.secrets:
         if key == "password" and uses_ipmitool(device, ipmitool_agents):
@@ -209,7 +209,7 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
 
 
 def files(device: Device, directory: str, ipmitool_agents: Sequence[str], ipmitool: str) -> list[dict[str, str]]:
-    """The files that the agent needs on a server that may fence with this device: path, mode and content."""
+    """Return path, mode and content of the files that the fence agent needs on a node that may use this device."""
     placed: list[dict[str, str]] = []
     for key, value in device.secrets.items():
         secret = f"{directory}/{device.name}.{key}"
@@ -218,8 +218,8 @@ def files(device: Device, directory: str, ipmitool_agents: Sequence[str], ipmito
             if len(value.encode()) > IPMI_PASSWORD_BYTES:
                 raise PghaError(
                     f"The password of the fence device '{device.name}' is longer than the {IPMI_PASSWORD_BYTES} bytes "
-                    "that IPMI knows.",
-                    next_step="give the management controller a shorter one",
+                    "that IPMI allows.",
+                    next_step="set a shorter password on the BMC",
                 )
             program = _IPMITOOL.format(secret=secret, ipmitool=ipmitool)
             placed.append({"path": f"{directory}/{device.name}.ipmitool", "mode": "0700", "content": program})
@@ -230,9 +230,9 @@ def files(device: Device, directory: str, ipmitool_agents: Sequence[str], ipmito
 
 
 _IPMITOOL = """#!/bin/sh
-# Placed by pgha.cluster. Stands in ipmitool's place, because the fence agent would pass the password on the command
-# line, where every user can read it. The agent knows no password and passes an empty one; ipmitool reads the real one
-# from a file.
+# Managed by pgha.cluster. Wraps ipmitool, because the fence agent would pass the password on the command line,
+# where every user can read it. The fence agent has no password and passes an empty one; ipmitool reads the real
+# one from a file.
 count=$#
 while [ "$count" -gt 0 ]; do
     if [ "$1" = "-P" ]; then

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking fence devices. Only asks; nothing here switches power, except the one test that says so.
+"""Runs fence agents: status queries, power switching, and the fence test.
 
 This module util is private to the collection.
 """
@@ -19,15 +19,15 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Completed, Runner
 from ..common.wait import wait_until
-from .check import Asked, addressed, stays_off
+from .check import DeviceStatus, addressed, stays_off
 from .device import RESERVING, off_means_no_power
 
 ANSWER_SECONDS = 20.0
 SWITCH_SECONDS = 60.0
 LOOK_SECONDS = 0.2
-# These agents speak lanplus unless they are told otherwise; fence_ipmilan does not.
+# These fence agents default to lanplus; fence_ipmilan does not.
 _LANPLUS = frozenset({"fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_ipmilanplus"})
-# The fence agents' interface: anything else is no answer.
+# Exit statuses of the status action; any other is an error.
 _POWER = {0: "on", 2: "off"}
 _TIMEOUTS = ("login_timeout", "power_timeout", "shell_timeout")
 MAY_BE_SUSPENDED = (
@@ -42,12 +42,12 @@ def _last(text: str) -> str:
 
 
 def agent_params(params: Mapping[str, str]) -> dict[str, str]:
-    """Return what the agent itself understands; the rest is for the cluster."""
+    """Return the fence agent's own parameters, without Pacemaker's."""
     return {key: value for key, value in params.items() if not key.startswith("pcmk_")}
 
 
 def guid(agent: str, params: Mapping[str, str], runner: Runner) -> str:
-    """Ask a management controller whose it is; empty when it does not say."""
+    """Return the system GUID that a BMC reports; empty if it reports none."""
     program = params.get("ipmitool_path")
     if not program:
         return ""
@@ -59,14 +59,14 @@ def guid(agent: str, params: Mapping[str, str], runner: Runner) -> str:
     try:
         done = runner([*argv, "mc", "guid"], timeout=ANSWER_SECONDS)
     except PghaError:
-        # It has just told its power state. Not to tell whose it is makes it unproven, and no error.
+        # The BMC has just reported its power state. A missing GUID leaves it unverified, and is not an error.
         return ""
     found = re.search(r"System GUID\s*:\s*([0-9A-Fa-f-]{36})", done.stdout)
     return found.group(1) if done.rc == 0 and found else ""
 
 
 def names(agent: str, params: Mapping[str, str], runner: Runner) -> frozenset[str]:
-    """Ask a device with several plugs what it calls ours; nothing when it names none."""
+    """Return the names that a multi-plug device has for our plug; empty if it has none."""
     plug = params.get("plug") or params.get("port")
     if not plug:
         return frozenset()
@@ -97,25 +97,25 @@ def _run(agent: str, params: Mapping[str, str], action: str, runner: Runner, sec
     return runner([f"/usr/sbin/{agent}"], timeout=seconds, stdin=stdin)
 
 
-def ask(agent: str, params: Mapping[str, str], runner: Runner) -> Asked:
-    """Ask a device for the power state and for whose it is."""
+def query_status(agent: str, params: Mapping[str, str], runner: Runner) -> DeviceStatus:
+    """Query a device's power state and identity."""
     began = time.monotonic()
     try:
         done = _run(agent, params, "status", runner, ANSWER_SECONDS)
     except PghaError as silent:
-        return Asked("", silent.message, time.monotonic() - began, "")
+        return DeviceStatus("", silent.message, time.monotonic() - began, "")
     seconds = time.monotonic() - began
     state = _POWER.get(done.rc, "")
     if not state:
-        return Asked("", _last(done.stderr or done.stdout), seconds, "")
+        return DeviceStatus("", _last(done.stderr or done.stdout), seconds, "")
     if agent == RESERVING:
-        return Asked(state, "", seconds, "", disk=True)
+        return DeviceStatus(state, "", seconds, "", disk=True)
     identity = guid(agent, params, runner)
-    return Asked(state, "", seconds, identity, frozenset() if identity else names(agent, params, runner))
+    return DeviceStatus(state, "", seconds, identity, frozenset() if identity else names(agent, params, runner))
 
 
 def switch(agent: str, params: Mapping[str, str], action: str, runner: Runner, timeout: float) -> str:
-    """Let a device switch the power (``on``, ``off``); return its complaint, nothing when it says that it did."""
+    """Switch the power ``on`` or ``off``; return the error message, or an empty string on success."""
     done = _run(agent, params, action, runner, timeout)
     return "" if done.rc == 0 else _last(done.stderr or done.stdout)
 
@@ -147,12 +147,12 @@ def switch_without_resuming(
 
 
 def power(agent: str, params: Mapping[str, str], runner: Runner, timeout: float = ANSWER_SECONDS) -> str:
-    """Return what a device says of the power, ``on`` or ``off``; nothing when it does not say."""
+    """Return the power state, ``on`` or ``off``; empty if the device reports neither."""
     return _POWER.get(_run(agent, params, "status", runner, timeout).rc, "")
 
 
 def power_cycle(target: str, runner: Runner, timeout: float) -> None:
-    """Really fence a server, through the cluster."""
+    """Fence a node through Pacemaker."""
     argv = ["stonith_admin", "--reboot", target, f"--timeout={int(timeout)}"]
     done = runner(argv, timeout=timeout + 10)
     if done.rc != 0:
@@ -162,7 +162,7 @@ def power_cycle(target: str, runner: Runner, timeout: float) -> None:
 def _must_switch(agent: str, params: Mapping[str, str], action: str, runner: Runner) -> None:
     complaint = switch(agent, params, action, runner, SWITCH_SECONDS)
     if complaint:
-        raise PghaError(f"The device did not switch {action}.", ran=[agent], said=complaint)
+        raise PghaError(f"The fence device could not switch the power {action}.", ran=[agent], said=complaint)
 
 
 def _addressed(device: Mapping[str, Any]) -> dict[str, str]:
@@ -173,12 +173,16 @@ def power_on_after_test(devices: Sequence[Mapping[str, Any]], runner: Runner) ->
     """Power on what Pacemaker leaves off. The node was a running member just before, so it is not suspended."""
     for device in devices:
         params = _addressed(device)
-        if device["agent"] != RESERVING and stays_off(params) and ask(device["agent"], params, runner).power == "off":
+        if (
+            device["agent"] != RESERVING
+            and stays_off(params)
+            and query_status(device["agent"], params, runner).power == "off"
+        ):
             _must_switch(device["agent"], params, "on", runner)
 
 
 def _level(devices: Sequence[Mapping[str, Any]], runner: Runner) -> None:
-    """All devices of a level off, seen off, and on again: a server with two power supplies runs on one of them."""
+    """Switch all devices of a level off, verify, and switch them on: one of two power supplies keeps a node up."""
     parts = [(one["agent"], _addressed(one)) for one in devices]
 
     def off() -> bool:
@@ -188,7 +192,7 @@ def _level(devices: Sequence[Mapping[str, Any]], runner: Runner) -> None:
         for agent, params in parts:
             _must_switch(agent, params, "off", runner)
         deadline = time.monotonic() + SWITCH_SECONDS
-        wait_until(off, deadline, f"the devices of {devices[0]['server']} say that it is off", LOOK_SECONDS)
+        wait_until(off, deadline, f"the fence devices of {devices[0]['server']} report off", LOOK_SECONDS)
     finally:
         # Whatever was switched off is switched on again, also when another device has failed.
         for agent, params in parts:
@@ -196,7 +200,7 @@ def _level(devices: Sequence[Mapping[str, Any]], runner: Runner) -> None:
 
 
 def power_cycle_directly(devices: Sequence[Mapping[str, Any]], runner: Runner) -> None:
-    """Really fence a server by its devices themselves, the lowest level that can do it."""
+    """Fence a node by running its fence agents directly, using the lowest level that works."""
     failures: list[str] = []
     for number in sorted({int(one["level"]) for one in devices}):
         try:
@@ -205,4 +209,7 @@ def power_cycle_directly(devices: Sequence[Mapping[str, Any]], runner: Runner) -
             failures.append(f"level {number}: {failed.message} {failed.said or ''}".strip())
         else:
             return
-    raise PghaError("No level of devices could switch the power.", said="; ".join(failures))
+    raise PghaError("No fencing level could switch the power.", said="; ".join(failures))
+
+
+ask = query_status  # old name

@@ -33,7 +33,7 @@ def fence_delay(primitives: Sequence[Mapping[str, Any]]) -> int:
 
 
 def race(status_seconds: Mapping[str, float], delay: float) -> list[Reason]:
-    """Judge the level that would fence a node.
+    """Check that the level which would fence a node is fast enough.
 
     :param status_seconds: how long each of its devices took to report the power state.
     :param delay: the fence delay in effect; 0 where no race is possible.

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Changed parameters that an agent reads anew at each operation, put in force without a restart of the resource.
+"""Applies changed parameters that a resource agent rereads at each operation, without restarting the resource.
 
-The cluster restarts a resource whose parameters changed, on all servers at once. For a database that is an outage, and
-its agent then guards the old primary as one that did not stop in order. So the cluster rests while they are written,
-and forgets what it knew of the resource: it looks anew, with the new parameters, and finds it running.
+Pacemaker restarts a resource whose parameters changed, on all nodes at once. For a database that is an outage, and
+PGSQL.lock then keeps the old primary from starting. So the parameters are written in maintenance mode and the resource
+is refreshed: Pacemaker probes it with the new parameters and finds it running.
 
 This module util is private to the collection.
 """
@@ -25,7 +25,7 @@ from .plan import Plan
 from .switchover_steps import Window
 
 REST_SECONDS = 90.0
-"""The longest that the cluster rests, for whoever dies in the middle; it takes a few seconds."""
+"""Maintenance mode expires after this long if the caller dies; the change itself takes a few seconds."""
 
 
 def _primitive(root: ET.Element | None, name: str) -> ET.Element | None:
@@ -44,9 +44,9 @@ def _agent(primitive: ET.Element) -> tuple[str | None, ...]:
 
 
 def adopted(plan: Plan, without_restart: Mapping[str, Sequence[str]]) -> list[str]:
-    """Return the resources of which only such parameters change; any other one needs its restart.
+    """Return the resources in which only such parameters change; any other change needs a restart.
 
-    :param without_restart: by primitive, the parameters that its agent reads anew at each operation.
+    :param without_restart: for each primitive, the parameters that its resource agent rereads at each operation.
     """
     found = []
     for name, allowed in without_restart.items():
@@ -61,7 +61,7 @@ def adopted(plan: Plan, without_restart: Mapping[str, Sequence[str]]) -> list[st
 
 
 def without(plan: Plan, resources: Sequence[str]) -> Plan:
-    """Return the plan with the old parameters of these resources: what the cluster itself does because of the rest."""
+    """Return the plan with the old parameters of these resources, to simulate the effect of the other changes."""
     desired = copy.deepcopy(plan.desired)
     for name in resources:
         before = _primitive(cib.configuration(plan.live), name)
@@ -75,7 +75,7 @@ def without(plan: Plan, resources: Sequence[str]) -> Plan:
 
 
 def at_rest(gateway: Gateway, run: Runner, resources: Sequence[str], write: Callable[[], None]) -> None:
-    """Let the cluster rest, write, let it look anew at these resources, and let it go on."""
+    """Enter maintenance mode, write, refresh these resources, and leave maintenance mode."""
     window = Window(gateway, run, resources)
     window.open(REST_SECONDS)
     try:

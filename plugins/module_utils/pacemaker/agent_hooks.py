@@ -20,14 +20,14 @@ FUNCTION = re.compile(r"^(\w+) ?\(\)\s*\{$(.*?)^\}", re.MULTILINE | re.DOTALL)
 
 @dataclass(frozen=True)
 class Hook:
-    """One thing that the resource agent has to do.
+    """One behaviour that the resource agent must have.
 
     :ivar what: completes "it no longer ...".
     :ivar needed_by: our program that relies on it, and for what.
     :ivar pattern: a regular expression for its code, in which one space stands for any white space.
     :ivar function: where the pattern has to be; empty for anywhere.
     :ivar outline: the pattern is matched against the function's whole :func:`outline` instead.
-    :ivar always: it also counts without replication.
+    :ivar always: it is also required without replication.
     """
 
     what: str
@@ -46,7 +46,7 @@ PGCTL, PSQL, TMPDIR = _param("pgctl"), _param("psql"), _param("tmpdir")
 SKIPS = "the wrapper ocf:pgha:pgsql, which skips notifications that did nothing"
 SYNC_GATE = "pgha-pg-ctl, which keeps an isolated primary from dropping its synchronous standby"
 COMPLETE = "pgha-psql, which keeps a standby from counting as synchronous before it has every commit"
-LOCK = "the wrapper ocf:pgha:pgsql, which keeps a former primary out"
+LOCK = "the wrapper ocf:pgha:pgsql, which keeps a former primary from starting"
 RECORD = "pgha-guard and the constraints, which promote only a node with every commit"
 # fmt: off
 HOOKS = (
@@ -60,7 +60,7 @@ HOOKS = (
          rf"{PGCTL} [^\n]*-m fast\b", "pgsql_real_stop", always=True),
     Hook("runs its monitor query through psql", "pgha-psql, which pins the settings of that session",
          PSQL, "pgsql_real_monitor", always=True),
-    Hook("keeps the standby's settings in recovery.conf", "pgha-pg-ctl, which lets your restore_command count",
+    Hook("keeps the standby's settings in recovery.conf", "pgha-pg-ctl, which applies your restore_command",
          rf"RECOVERY_CONF={TMPDIR}/recovery\.conf\b"),
     Hook("gets its node name from ocf_local_nodename", "our ocf-shellfuncs, for a fast promotion",
          r"NODENAME=[^\n]*\bocf_local_nodename\b"),
@@ -100,7 +100,7 @@ HOOKS = (
     Hook("appends primary_conninfo_opt to primary_conninfo", "the TLS and timeout options of the standbys",
          rf"primary_conninfo = [^\n]*{_param('primary_conninfo_opt')}", "make_recovery_conf"),
     Hook("writes its parameter restore_command to recovery.conf",
-         "pgha-pg-ctl, which lets your restore_command count",
+         "pgha-pg-ctl, which applies your restore_command",
          rf"restore_command = '{_param('restore_command')}'", "make_recovery_conf"),
     Hook("ignores pre-start, pre-stop and pre-demote, and post-start and post-stop on a standby", SKIPS,
          r"is_replication pre\) promote\) pgsql_pre_promote post\) promote\) [\w $]*demote\) pgsql_post_demote "
@@ -114,7 +114,7 @@ HOOKS = (
 
 
 def _code(text: str) -> str:
-    """Return a script without comment lines, continuations and the white space that means nothing."""
+    """Return a script without comment lines, line continuations and insignificant white space."""
     lines = (" ".join(line.split()) for line in text.replace("\\\n", " ").splitlines())
     return "\n".join(line for line in lines if line and not line.startswith("#"))
 
@@ -128,7 +128,7 @@ def outline(body: str, functions: frozenset[str]) -> str:
 
 def missing(text: str, *, replication: bool = True) -> list[Hook]:
     """Return the hooks that the text of a resource agent lacks."""
-    # Functions end at a brace in the first column, so they are found before the indentation goes.
+    # Functions end at a brace in the first column, so find them before indentation is stripped.
     bodies = {name: _code(body) for name, body in FUNCTION.findall(text)}
     whole = _code(text)
 
@@ -141,8 +141,8 @@ def missing(text: str, *, replication: bool = True) -> list[Hook]:
     return [hook for hook in HOOKS if (replication or hook.always) and not has(hook)]
 
 
-def complaints(agent: Path = AGENT, *, replication: bool = True) -> list[str]:
-    """Say what the installed resource agent lacks."""
+def problems(agent: Path = AGENT, *, replication: bool = True) -> list[str]:
+    """Return a message for each hook that the installed resource agent lacks."""
     try:
         text = agent.read_text(encoding="utf-8", errors="replace")
     except OSError as unreadable:
@@ -151,3 +151,6 @@ def complaints(agent: Path = AGENT, *, replication: bool = True) -> list[str]:
         f"the resource agent ocf:heartbeat:pgsql no longer {hook.what}; that is needed by {hook.needed_by}"
         for hook in missing(text, replication=replication)
     ]
+
+
+complaints = problems  # old name

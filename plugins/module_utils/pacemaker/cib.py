@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The configuration half of a CIB as XML: its objects by key, their meaning without generated ids, who owns them.
+"""The configuration section of a CIB: its objects by key, their canonical form, and their ownership.
 
 This module util is private to the collection.
 """
@@ -20,7 +20,7 @@ from .crmtext import is_secret
 SET_SECTIONS = ("crm_config", "rsc_defaults", "op_defaults")
 OBJECT_SECTIONS = ("resources", "constraints", "fencing-topology", "tags", "alerts")
 RESOURCE_TAGS = frozenset({"primitive", "group", "clone", "master", "bundle", "template"})
-# The order of these children says nothing, and tools write them in different orders.
+# The order of these elements' children is insignificant, and tools write them in different orders.
 _UNORDERED = frozenset(
     {"instance_attributes", "meta_attributes", "utilization", "operations", "cluster_property_set", "tag"}
 )
@@ -33,7 +33,7 @@ Canonical = tuple[str, tuple[tuple[str, str], ...], tuple["Canonical", ...]]
 
 
 class Key(NamedTuple):
-    """Names one object: its section, and its id (``set/name`` for a property, ``target:index`` for a level)."""
+    """Identifies an object by section and ID (``set/name`` for a property, ``target:index`` for a fencing level)."""
 
     section: str
     id: str
@@ -47,7 +47,7 @@ def read(text: str) -> ET.Element:
         line, column = error.position
         raise ParseError("The CIB is not XML", where=f"line {line}, column {column}") from error
     if root.tag != "cib" or root.find("configuration") is None:
-        raise ParseError("This is not a CIB: no configuration in it", where=f"/{root.tag}")
+        raise ParseError("This is not a CIB: it has no configuration section", where=f"/{root.tag}")
     return root
 
 
@@ -60,12 +60,12 @@ def configuration(root: ET.Element) -> ET.Element:
     """Return the configuration of a CIB that :func:`read` accepted."""
     found = root.find("configuration")
     if found is None:
-        raise ParseError("This is not a CIB: no configuration in it", where=f"/{root.tag}")
+        raise ParseError("This is not a CIB: it has no configuration section", where=f"/{root.tag}")
     return found
 
 
 def version(root: ET.Element) -> tuple[int, int]:
-    """Return what changes with the configuration, and not with the status: admin_epoch and epoch."""
+    """Return admin_epoch and epoch, which change with the configuration but not with the status."""
     try:
         return int(root.attrib["admin_epoch"]), int(root.attrib["epoch"])
     except (KeyError, ValueError) as error:
@@ -73,14 +73,14 @@ def version(root: ET.Element) -> tuple[int, int]:
 
 
 def is_registry(element: ET.Element) -> bool:
-    """Tell whether a property set is one of our lists of managed objects."""
+    """Return whether a property set is one of our lists of managed objects."""
     return element.get("id", "").endswith(REGISTRY_SUFFIX) and all(
         pair.get("name", "").startswith(_REGISTRY_NAME) for pair in element
     )
 
 
 def level_id(element: ET.Element) -> str:
-    """Name a fencing level by what it means; its XML id is generated and drifts."""
+    """Identify a fencing level by target and index; its XML ID is generated and unstable."""
     target = (
         element.get("target")
         or element.get("target-pattern")
@@ -95,7 +95,7 @@ def in_one_piece(attributes: ET.Element) -> bool:
 
 
 def objects(root: ET.Element) -> dict[Key, ET.Element]:
-    """Return every object by its key, in document order; nodes and our own registries are no objects."""
+    """Return every object by its key, in document order, except nodes and our registries."""
     found: dict[Key, ET.Element] = {}
     for section in configuration(root):
         if section.tag in SET_SECTIONS:
@@ -116,7 +116,7 @@ def objects(root: ET.Element) -> dict[Key, ET.Element]:
 
 
 def canonical(element: ET.Element, keep_ids: bool = False) -> Canonical:
-    """Reduce an object to what it means.
+    """Return an object in a canonical form for comparison.
 
     :param keep_ids: keep generated ids too, needed where something refers to them by ``id-ref``.
     """
@@ -129,7 +129,7 @@ def canonical(element: ET.Element, keep_ids: bool = False) -> Canonical:
 
 
 def refers_by_id(root: ET.Element) -> bool:
-    """Tell whether anything in the configuration refers to a generated id."""
+    """Return whether anything in the configuration refers to a generated ID."""
     return any(element.get("id-ref") is not None for element in configuration(root).iter())
 
 
@@ -139,18 +139,18 @@ def resource_ids(element: ET.Element) -> frozenset[str]:
 
 
 def references(constraint: ET.Element) -> frozenset[str]:
-    """Return the ids of resources that a constraint speaks of."""
+    """Return the IDs of the resources that a constraint refers to."""
     found = {constraint.get(name, "") for name in _REFERRING}
     found |= {part.get("id", "") for part in constraint.iter("resource_ref")}
     return frozenset(found - {""})
 
 
 def leave_out_unreadable(root: ET.Element, needed: Collection[str]) -> None:
-    """Take out what crmsh need not see, and what would refer to nothing then, which the schema forbids.
+    """Remove what crmsh need not see, and the references that would then dangle, which the schema forbids.
 
-    Version 4.4 reads no configuration with one of podman's bundles in it.
+    crmsh 4.4 cannot read a configuration that contains a podman bundle.
 
-    :param needed: ids that the text, or what is shown, speaks of.
+    :param needed: IDs that the text or the diff refers to.
     """
     whole, gone = configuration(root), set[str]()
     for resources in whole.iterfind("resources"):
@@ -180,7 +180,7 @@ def registries(root: ET.Element) -> dict[str, frozenset[Key]]:
 
 
 def set_registry(root: ET.Element, name: str, keys: frozenset[Key]) -> None:
-    """Write down what a managed set owns; kept in the CIB itself, so that it changes together with the objects."""
+    """Record what a managed set owns. It is stored in the CIB, so that it changes atomically with the objects."""
     section = configuration(root).find("crm_config")
     if section is None:
         section = ET.SubElement(configuration(root), "crm_config")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the safety rules need in the CIB, and where it has been changed since the deploy.
+"""Detects changes since the deploy to the parts of the CIB that the safety rules depend on.
 
 Pure. This module util is private to the collection.
 """
@@ -38,7 +38,7 @@ LEFT_ON = {
     "startup-fencing": "a node that has not been seen counts as off without being fenced",
     "enable-startup-probes": "a primary that is already running goes unnoticed",
 }
-"""Properties that no deploy sets, and what it costs when they are false."""
+"""Properties that a deploy never sets, and the consequence of setting them to false."""
 FALSE = ("false", "no", "n", "off", "0")
 
 
@@ -84,7 +84,7 @@ def _postgresql(cib: ET.Element, mode: str) -> Iterator[str]:
 
 
 def drift(cib: ET.Element, *, stack: str, mode: str, fenced: bool) -> Iterator[tuple[str, str]]:
-    """Yield what differs, each with the command that undoes it; without one where a deploy does."""
+    """Yield each difference with the command that reverts it; the command is empty if a deploy reverts it."""
     properties = parse_properties(cib)
     fencing = properties.get("stonith-enabled", "true").lower() not in FALSE
     if fenced and not fencing:

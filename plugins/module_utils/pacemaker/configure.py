@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A configuration from text to cluster: read, plan, verify, apply to an unchanged base, and what a person sees of it.
+"""Applies crmsh text to the cluster: read, plan, verify, write to an unchanged CIB, and render the diff.
 
 This module util is private to the collection.
 """
@@ -23,7 +23,7 @@ from .plan import Plan, make_plan, scratch
 
 # A busy cluster updates its status often; each attempt takes well under a tenth of a second.
 _ATTEMPTS = 20
-# What keeps the cluster from acting: on everything, on a server (for good or until it boots), or on a resource.
+# Settings that suspend Pacemaker's actions: for the cluster, for a node (permanent or transient), or for a resource.
 _PAUSING = frozenset({"maintenance-mode", "maintenance", "is-managed"})
 _PAUSING_PLACES = (
     "configuration/crm_config/cluster_property_set",
@@ -35,9 +35,9 @@ _PAUSING_PLACES = (
 
 @dataclass(frozen=True)
 class Wanted:
-    """What the operator wants.
+    """The desired configuration.
 
-    :ivar name: of the managed set that owns these objects.
+    :ivar name: the managed set that owns these objects.
     """
 
     text: str
@@ -45,7 +45,7 @@ class Wanted:
 
     @property
     def statements(self) -> tuple[crmtext.Statement, ...]:
-        """The text's statements; a refusal quotes no secret, for it names places only."""
+        """The parsed statements. Parse errors give line numbers only, so they quote no secret."""
         return crmtext.parse_text(self.text)
 
 
@@ -56,7 +56,7 @@ def look(gateway: Gateway, wanted: Wanted) -> Plan:
     text, said = gateway.load(cib.write(base), crmtext.portable(wanted.text))
     hidden = crmtext.secret_values(wanted.text)
     found = tuple(crmtext.without_secrets(line, hidden) for line in crmtext.complaints(said, wanted.statements))
-    # crmsh takes a group with a missing member for valid, and quietly leaves the member out.
+    # crmsh accepts a group with a missing member, and silently drops the member.
     missing = [line for line in found if "refers to missing object" in line]
     if text is None and not any(line.startswith("line ") for line in found):
         found = _with_place(gateway, cib.write(base), wanted, found)
@@ -64,15 +64,15 @@ def look(gateway: Gateway, wanted: Wanted) -> Plan:
         raise PghaError(
             "The configuration is not valid; nothing was changed.",
             said="\n".join(missing or found) or crmtext.without_secrets(said, hidden),
-            next_step="correct the text at the place named",
+            next_step="correct the configuration at the line shown",
         )
     return make_plan(live, base, cib.read(text), name=wanted.name)
 
 
 def _with_place(gateway: Gateway, base: str, wanted: Wanted, found: Sequence[str]) -> tuple[str, ...]:
-    """Find the statement behind complaints that name none, as those of pacemaker's schema do.
+    """Find the statement that causes errors without a line number, such as schema violations.
 
-    The shortest beginning of the text that draws the same first complaint ends with it.
+    It is the last statement of the shortest prefix of the text that gives the same first error.
     """
     statements, hidden = wanted.statements, crmtext.secret_values(wanted.text)
 
@@ -92,8 +92,8 @@ def _with_place(gateway: Gateway, base: str, wanted: Wanted, found: Sequence[str
 
 
 def check(gateway: Gateway, wanted: Wanted, plan: Plan) -> None:
-    """Let pacemaker judge the desired CIB before anything changes."""
-    # Judged without status: that a removed clone still runs is no fault of the configuration.
+    """Validate the desired CIB with crm_verify before anything changes."""
+    # Without the status section: a removed clone that is still running is not a configuration error.
     alone = copy.deepcopy(plan.desired)
     for status in alone.findall("status"):
         status.clear()
@@ -106,7 +106,7 @@ def check(gateway: Gateway, wanted: Wanted, plan: Plan) -> None:
         "Pacemaker would not accept the configuration; nothing was changed.",
         ran=["crm_verify", "--xml-file", "<the desired configuration>", "--verbose"],
         said="\n".join(found),
-        next_step="correct the text at the place named; what is named without a line is configured elsewhere",
+        next_step="correct the configuration at the line shown; errors without a line concern other CIB objects",
     )
 
 
@@ -116,9 +116,9 @@ def effect(gateway: Gateway, plan: Plan) -> tuple[Action, ...]:
 
 
 def resumed(plan: Plan) -> Plan:
-    """Return the plan for a cluster in which no maintenance keeps anything from being done: what waits for its end.
+    """Return the plan with all maintenance settings removed, to simulate what happens when maintenance ends.
 
-    A resource's own parameters stay as they are, whatever they are called.
+    A resource's own parameters are kept, even if they have the same names.
     """
     desired = copy.deepcopy(plan.desired)
     for place in _PAUSING_PLACES:
@@ -129,27 +129,27 @@ def resumed(plan: Plan) -> Plan:
 
 
 def apply(gateway: Gateway, plan: Plan) -> None:
-    """Write the plan in one step, and only onto the configuration that it was made from."""
+    """Write the plan atomically, and only if the configuration has not changed since it was read."""
     for _attempt in range(_ATTEMPTS):
         if gateway.patch(cib.write(plan.live), cib.write(plan.desired)) is Patched.APPLIED:
             return
         plan = rebase(plan, cib.read(gateway.query_cib()))
     raise PghaError(
-        f"The cluster's status changed under each of {_ATTEMPTS} attempts to write the configuration.",
-        next_step="wait until the cluster comes to rest (crm_mon), then run again",
+        f"The CIB status changed during each of {_ATTEMPTS} attempts to write the configuration.",
+        next_step="wait until the cluster is idle (crm_mon), then run again",
     )
 
 
 def _stale(said: str | None = None) -> PghaError:
     return PghaError(
-        "Somebody changed the cluster's configuration after it was read here; nothing was written.",
+        "The CIB configuration changed after it was read; nothing was written.",
         said=said,
-        next_step="run again: the new plan will start from what is there now",
+        next_step="run again to plan against the current CIB",
     )
 
 
 def rebase(plan: Plan, fresh: ET.Element) -> Plan:
-    """Carry a plan over to a newer status; a newer configuration was not what the plan, or its diff, is about."""
+    """Rebase a plan onto a newer status. A newer configuration is refused: it would invalidate the plan and diff."""
     same = ET.tostring(cib.configuration(fresh)) == ET.tostring(cib.configuration(plan.live))
     if cib.version(fresh) != cib.version(plan.live) or not same:
         who = f"{fresh.get('update-user')} with {fresh.get('update-client')} on {fresh.get('update-origin')}"
@@ -163,9 +163,9 @@ def rebase(plan: Plan, fresh: ET.Element) -> Plan:
 
 
 def same_change(judged: Plan, now: Plan) -> Plan:
-    """Return the newer plan, if it changes just what the judged one does.
+    """Return the newer plan if it makes the same changes as the one that was checked.
 
-    :raises PghaError: somebody changed one of these objects since: what would be written is not what was shown.
+    :raises PghaError: one of these objects has changed since, so the write would differ from the diff shown.
     """
     if _written(judged) != _written(now):
         raise _stale()
@@ -186,7 +186,7 @@ def difference(gateway: Gateway, wanted: Wanted, plan: Plan) -> dict[str, str]:
     values = {pair.get("id"): pair.get("value") for pair in cib.secrets(plan.live)}
     after = _render(gateway, plan.desired, [(c.key, c.after) for c in plan.changes], values)
     before = _render(gateway, plan.live, [(c.key, c.before) for c in plan.changes], values)
-    # An object whose own change is shown needs no such line.
+    # An object whose change is shown needs no "managed" line.
     shown = {change.key for change in plan.changes}
     forgotten = [key.id for key in plan.no_longer_managed if key not in shown]
     taken = [key.id for key in plan.newly_managed if key not in shown]
@@ -210,7 +210,7 @@ def _render(
         return ""
     root = copy.deepcopy(root)
     for key, element in cib.objects(root).items():
-        # Of a set of properties only the changed ones are shown.
+        # Show only the changed properties of a set.
         if element.tag == "nvpair" and key not in keys:
             parent = next(part for part in root.iter() if any(child is element for child in part))
             parent.remove(element)
@@ -230,12 +230,12 @@ def _render(
 
 
 def must_be_empty(plan: Plan) -> None:
-    """The plan made after applying has to be empty, else the cluster is not what was asked for."""
+    """Check that the plan made after applying is empty, so the cluster has the desired configuration."""
     if not plan.empty:
         left = sorted({c.key.id for c in plan.changes} | {k.id for k in plan.newly_managed})
         raise PghaError(
             "The configuration was written, but reading it again shows differences.",
             said=", ".join(left),
             expected="no difference",
-            next_step="somebody else may be writing to the same objects: see 'journalctl -u pacemaker'",
+            next_step="another client may be writing to the same objects: see 'journalctl -u pacemaker'",
         )

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The mend for a ``crm_attribute`` that misreads ``-p -v -INFINITY``, as PostgreSQL's resource agent calls it.
+"""Workaround for a ``crm_attribute`` that misparses ``-p -v -INFINITY``, which the pgsql resource agent runs.
 
-Such a tool takes the score apart into options, among them ``-N FINITY``, and answers that it knows no such node. The
-agent repeats the call until its start times out. Whether a tool is broken is asked of the tool, never of its version.
+An affected version parses the score as options, including ``-N FINITY``, and reports an unknown node. The resource
+agent retries until its start times out. The bug is detected by running the tool, not by its version number.
 
-The package's tool is diverted, so that an upgrade replaces the real tool and never the wrapper in front of it.
+The packaged tool is diverted, so that a package upgrade replaces the real tool and not the wrapper.
 
 This module util is private to the collection.
 """
@@ -25,8 +25,8 @@ from ..common.runner import Runner
 
 _PROBE_NODE = "pgha-probe"
 _WRAPPER = """#!/bin/sh
-# Placed by pgha.cluster. This crm_attribute takes "-p -v -INFINITY" for "-N FINITY"; the long option it reads rightly.
-# Only that one form is rewritten, everything else goes to the real tool as it came.
+# Managed by pgha.cluster. This crm_attribute parses "-p -v -INFINITY" as "-N FINITY"; the long option works.
+# Only that form is rewritten. All other arguments are passed to the real tool unchanged.
 if [ "$1" = "-p" ] && [ "$2" = "-v" ] && [ "$3" = "-INFINITY" ]; then
     shift
     set -- --promotion "$@"
@@ -36,7 +36,7 @@ exec {real} "$@"
 
 
 class Reading(enum.Enum):
-    """How a tool reads the agent's arguments."""
+    """How a tool parses the resource agent's arguments."""
 
     RIGHT = "right"
     WRONG = "wrong"
@@ -54,12 +54,12 @@ class Step(enum.Enum):
 
 @dataclass(frozen=True)
 class State:
-    """What was found.
+    """The current state of the tool.
 
-    :ivar reading: how the real tool reads the agent's arguments.
-    :ivar diverted: whether dpkg knows the diversion.
-    :ivar real_kept: whether the real tool stands under its new name.
-    :ivar wrapped: whether the wrapper, as it is today, stands in the tool's place.
+    :ivar reading: how the real tool parses the resource agent's arguments.
+    :ivar diverted: whether dpkg has the diversion.
+    :ivar real_kept: whether the real tool exists under its new name.
+    :ivar wrapped: whether the current version of the wrapper is installed.
     """
 
     reading: Reading
@@ -69,7 +69,7 @@ class State:
 
 
 def plan_mend(state: State) -> tuple[Step, ...]:
-    """Steps that leave a working tool in its place after each one, so that an interruption harms nothing."""
+    """Return the steps to take. A working tool is in place after each one, so an interruption is harmless."""
     if state.reading is Reading.WRONG:
         wanted = ((Step.DIVERT, state.diverted), (Step.KEEP_REAL, state.real_kept), (Step.WRAP, state.wrapped))
         return tuple(step for step, done in wanted if not done)
@@ -78,7 +78,7 @@ def plan_mend(state: State) -> tuple[Step, ...]:
 
 
 class MendGateway:
-    """The tool, its diversion and its wrapper on this server."""
+    """The tool, its diversion and its wrapper on this node."""
 
     def __init__(self, run: Runner, tool: str) -> None:
         self._run = run
@@ -88,11 +88,11 @@ class MendGateway:
 
     @property
     def installed(self) -> bool:
-        """Whether there is a tool at all."""
+        """Whether the tool is installed."""
         return self._tool.exists()
 
     def state(self) -> State:
-        """Look at everything."""
+        """Read the current state."""
         listed = self._run(["dpkg-divert", "--list", str(self._tool)], timeout=60).stdout
         text = self._tool.read_bytes()
         return State(
@@ -103,7 +103,7 @@ class MendGateway:
         )
 
     def reading(self, tool: Path | None = None) -> Reading:
-        """Ask a tool about an empty configuration, on behalf of a node that does not exist: whom does it miss?"""
+        """Run the tool on an empty CIB for a node that does not exist, and check which node name it reports."""
         empty = self._run(["cibadmin", "--empty"], timeout=60).stdout
         argv = [str(tool or self._tool), "-p", "-v", "-INFINITY"]
         env = {
@@ -117,15 +117,15 @@ class MendGateway:
         if f"name={_PROBE_NODE}" in said:
             return Reading.RIGHT
         raise PghaError(
-            "Nobody can tell how this crm_attribute reads a promotion score of -INFINITY.",
+            "Could not determine how this crm_attribute parses a promotion score of -INFINITY.",
             ran=argv,
             said=said,
-            expected=f"that it misses the node {_PROBE_NODE} or, when it is broken, the node FINITY",
-            next_step="a standby would not start with a broken tool: try `crm_attribute -p -v -INFINITY` by hand",
+            expected=f"an error about the node {_PROBE_NODE} or, from an affected version, the node FINITY",
+            next_step="a standby cannot start with an affected version: try `crm_attribute -p -v -INFINITY` by hand",
         )
 
     def take(self, step: Step) -> None:
-        """Take one step."""
+        """Perform one step."""
         divert = ["dpkg-divert", "--local", "--no-rename", "--divert", str(self._real)]
         attributes = (os.geteuid(), os.getegid(), 0o755)
         if step is Step.DIVERT:

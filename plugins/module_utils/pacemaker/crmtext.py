@@ -4,7 +4,7 @@
 
 """The operator's crmsh text: which objects it names, on which line, and which of its values are secret.
 
-crmsh itself turns the text into XML; here only as much is read as is needed to own objects and to name places.
+crmsh converts the text to XML. This parser reads only enough to track ownership and to give line numbers in errors.
 
 This module util is private to the collection.
 """
@@ -39,16 +39,16 @@ SETS = {"property": "crm_config", "rsc_defaults": "rsc_defaults", "op_defaults":
 TOPOLOGY = "fencing_topology"
 _ALIASES = {"master": "ms", "collocation": "colocation", "fencing-topology": TOPOLOGY}
 
-# The cluster writes these by itself: whoever owned them would fight with it for ever.
+# Pacemaker writes these itself, so managing them would never converge.
 CLUSTERS_OWN = frozenset({"dc-version", "cluster-infrastructure", "have-watchdog", "last-lrm-refresh"})
 
 SECRET_NAME = re.compile(r"passw|secret|community|credential|api[_-]?key|(^|[_-])token$", re.IGNORECASE)
-# Files and scripts that hold a secret are no secret themselves, and an operator has to see which one is used.
+# The path of a file or script that holds a secret is not secret, and the operator needs to see it.
 SECRET_PLACE = re.compile(r"(script|file|path)$", re.IGNORECASE)
 _PAIR = re.compile(r"""(?<!\S)(?P<name>[\w.:#-]+)=(?P<value>"(?:[^"\\]|\\.)*"|'[^']*'|\S+)""")
 _WORD_PAIR = re.compile(r"(\$[^:=]+:)?(?P<name>[\w.:#-]+)=(?P<value>.*)")
 _ANSI = re.compile(r"\x1b\[[0-9;]*m")
-# crmsh checks the text in a file that has no nodes up and no quorum; what pacemaker says of that is no news.
+# crmsh checks the text in a file without online nodes or quorum; Pacemaker's warnings about that are noise.
 _NOISE = re.compile(r"\(cluster_status\)|\(unpack_config\)|Blind faith|got no meta-data|Cluster is not running")
 
 
@@ -70,7 +70,7 @@ class Statement:
 
 
 def is_secret(name: str) -> bool:
-    """Tell whether a parameter of this name holds a secret."""
+    """Return whether a parameter of this name holds a secret."""
     return bool(SECRET_NAME.search(name)) and not SECRET_PLACE.search(name)
 
 
@@ -88,7 +88,7 @@ def _logical_lines(text: str) -> Iterable[tuple[int, str]]:
         if logical and not logical.startswith("#"):
             yield start, logical
     if parts and not parts[0].startswith("#"):
-        raise ParseError("The text ends after a backslash, which promises one more line", where=f"line {start}")
+        raise ParseError("The text ends after a line continuation (backslash)", where=f"line {start}")
 
 
 def _words(logical: str, where: str) -> list[str]:
@@ -115,7 +115,7 @@ def _set_name(words: list[str]) -> str:
 
 
 def parse_text(text: str) -> tuple[Statement, ...]:
-    """Read the statements; refuse what is not configuration or is not ours to set."""
+    """Parse the statements; refuse unsupported commands and properties that Pacemaker sets itself."""
     statements: list[Statement] = []
     seen: dict[str, int] = {}
     for line, logical in _logical_lines(portable(text)):
@@ -145,12 +145,12 @@ def parse_text(text: str) -> tuple[Statement, ...]:
 
 
 def secret_values(text: str) -> frozenset[str]:
-    """Return the values that must not be shown, as they stand in the text and without their quotes."""
+    """Return the values that must not be shown, both as written and without their quotes."""
     values = set()
     for match in _PAIR.finditer(text):
         if is_secret(match["name"]):
             values.update({match["value"], match["value"].strip("\"'")})
-    # And as crmsh reads them, which differs with quotes inside a word. parse_text refuses what cannot be read.
+    # Also as crmsh parses them, which differs for quotes inside a word. parse_text reports syntax errors.
     with contextlib.suppress(ParseError):
         for _line, logical in _logical_lines(text):
             values.update(value for name, value in _pairs(_words(logical, "")) if is_secret(name))
@@ -158,26 +158,26 @@ def secret_values(text: str) -> frozenset[str]:
 
 
 def without_secrets(text: str, secrets: Iterable[str]) -> str:
-    """Blank secrets out, longest first so that no tail of one stays."""
+    """Mask secrets, longest first so that no part of one remains."""
     for secret in sorted(secrets, key=len, reverse=True):
         text = text.replace(secret, "(hidden)")
     return text
 
 
 def _nearness(message: str, statement: Statement) -> tuple[int, int] | None:
-    """Rank how surely a message is about a statement (the least is the surest), or tell that it is not."""
+    """Rank how well a message matches a statement (lowest is best); None if it does not match."""
     if statement.text in message:
         return 0, 0
     named = statement.name and re.search(rf"(?<![\w.-]){re.escape(statement.name)}(?![\w.-])", message)
     if named:
         return 1, named.start()
-    # An agent that does not exist is complained of by its own name.
+    # An error about a missing resource agent names the agent, not the resource.
     agent = next((word for word in statement.text.split()[2:3] if statement.kind == "primitive" and ":" in word), None)
     return (2, 0) if agent and f"{agent}:" in message else None
 
 
 def place(message: str, statements: Iterable[Statement]) -> str:
-    """Put the line of the operator's text before a message that names an object, or quotes a line, of it."""
+    """Prefix a message with the line number of the statement that it names or quotes."""
     ranked = [(rank, s) for s in statements if (rank := _nearness(message, s)) is not None]
     if not ranked:
         return message
@@ -187,11 +187,11 @@ def place(message: str, statements: Iterable[Statement]) -> str:
 
 
 def complaints(output: str, statements: Iterable[Statement]) -> tuple[str, ...]:
-    """Return what a tool complained of, each with its place, without colours, noise and repetitions."""
+    """Return a tool's error messages with line numbers, without colours, noise and duplicates."""
     found: dict[str, None] = {}
     traceback = False
     for raw in output.splitlines():
-        # Some mistakes make crmsh stumble; where in its own code is of no use to the operator.
+        # Some errors crash crmsh; its traceback is of no use to the operator.
         traceback = raw.startswith("Traceback") or (traceback and raw.startswith(" "))
         if traceback:
             continue

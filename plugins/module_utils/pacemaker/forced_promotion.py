@@ -1,14 +1,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is recorded when a person makes a server primary: that its data counts, and no other server's.
+"""The CIB change for a forced promotion: one node has the latest data, and no other node does.
 
-A lost server comes back with its own copy of the cluster's configuration, in which its own data may be the ones that
-count, and wherever it has counted more changes, that copy wins. So this one is given a number that outranks every other
-copy (``admin_epoch``). A primary raises it by itself, too, as it goes on without others (see ``guard``), but by one at
-a time: what a person decides goes before that.
+A lost node returns with its own copy of the CIB, which may mark its data as the latest, and which wins if it has more
+changes. So ``admin_epoch`` is raised above that of every other copy. pgha-guard also raises it when the primary loses a
+peer, but only by one, so the operator's decision takes precedence.
 
-Pure: the configuration in, the change to it out.
+Pure: takes the CIB and returns the change.
 
 This module util is private to the collection.
 """
@@ -23,28 +22,28 @@ from .switchover_steps import BEHIND, DATA, LATEST
 
 READY = "pgha-data"
 RANK = "pgha-rank"
-"""With which number a server has made its copy win: its guard need not do it again (see ``guard``)."""
+"""The ``admin_epoch`` that a node set last, so that its pgha-guard need not raise it again."""
 WORD = 1000
-"""What a person's word counts. No primary loses its standbys as often before its copy meets the others again."""
+"""The increment for a forced promotion. No primary loses its standbys this often before it rejoins its peers."""
 
 
 def outranking(cib: ET.Element) -> ET.Element:
-    """Return the beginning of a change that makes this copy of the configuration win over every other one."""
+    """Return the root of a change that makes this copy of the CIB win over every other one."""
     return ET.Element("cib", {"admin_epoch": str(int(cib.get("admin_epoch", "0")) + WORD)})
 
 
 def claim(text: str, resource: str, node: str) -> str:
-    """Return what to change, as one piece for `cibadmin --modify`; empty when it is so already.
+    """Return the change as one XML document for `cibadmin --modify`; empty if nothing has to change.
 
-    :param text: the whole configuration.
-    :param resource: the primitive that is PostgreSQL.
-    :param node: the server whose data counts.
-    :raises PghaError: the cluster does not know the server.
+    :param text: the CIB.
+    :param resource: the PostgreSQL primitive.
+    :param node: the node to promote.
+    :raises PghaError: the node is not in the CIB.
     """
     cib, record = read(text), f"{resource}-{DATA}"
     servers = {one.get("uname", ""): one for one in configuration(cib).iterfind("nodes/node")}
     if node not in servers:
-        raise PghaError(f"The cluster knows no server {node}.", said=f"it knows {', '.join(servers) or 'none'}")
+        raise PghaError(f"The CIB has no node {node}.", said=f"its nodes: {', '.join(servers) or 'none'}")
     change = outranking(cib)
     nodes = ET.SubElement(ET.SubElement(change, "configuration"), "nodes")
     differs = False
@@ -53,7 +52,7 @@ def claim(text: str, resource: str, node: str) -> str:
             {READY: "ready", record: LATEST, RANK: change.get("admin_epoch", "")} if name == node else {record: BEHIND}
         )
         number = known.get("id", "")
-        # What is there is named by its ids: a second value of the same name would stand beside it.
+        # Reuse existing IDs, or cibadmin would add a second attribute with the same name.
         kept = next(known.iterfind("instance_attributes"), ET.Element("none"))
         pairs = {one.get("name"): one for one in kept.iterfind("nvpair")}
         set_id = kept.get("id", f"nodes-{number}")

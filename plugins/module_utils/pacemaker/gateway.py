@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Pacemaker's tools: the only input and output of this subject. Secrets travel by file or standard input.
+"""Runs Pacemaker's command-line tools. Secrets are passed by file or standard input.
 
 This module util is private to the collection.
 """
@@ -25,26 +25,26 @@ from .parse import parse_actions, parse_controller, parse_monitor, parse_votes
 
 # Exit statuses of pacemaker's tools (crm_exit_t), the same in 2.1 and 3.0.
 DISCONNECTED, UNAVAILABLE, OLD = 102, 113, 103
-# States of a DC that has finished the election and the joining of the members.
+# States of a DC after the election and the join of all members.
 _DECIDING = ("S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
 _DOWN = (DISCONNECTED, UNAVAILABLE)
-# crm_verify gives warnings the exit status of errors; 2.1 says the first, 3.0 the second.
+# crm_verify exits with the same status for warnings as for errors; 2.1 prints the first text, 3.0 the second.
 _ONLY_WARNINGS = re.compile(r"Warnings found during check|\(with warnings\)")
 _QUICK, _SLOW = 30.0, 120.0
 
 
 class Patched(enum.Enum):
-    """What became of a patch."""
+    """The result of applying a patch."""
 
     APPLIED = "applied"
     STALE = "stale"
 
 
 class Gateway:
-    """Asks and tells pacemaker through an injected runner.
+    """Queries and changes Pacemaker through an injected runner.
 
     :param clock: monotonic seconds.
-    :param pause: waits between two looks at a condition.
+    :param pause: sleeps between two polls.
     """
 
     def __init__(
@@ -67,26 +67,26 @@ class Gateway:
 
     def query_cib(self) -> str:
         """Return the live CIB."""
-        return self._must(["cibadmin", "--query"], "The cluster's configuration could not be read.").stdout
+        return self._must(["cibadmin", "--query"], "The CIB could not be read.").stdout
 
     def monitor(self) -> str | None:
-        """Return crm_mon's XML, or nothing where the cluster is stopped."""
+        """Return crm_mon's XML; None if the cluster is stopped."""
         argv = ["crm_mon", "--one-shot", "--inactive", "--output-as=xml"]
         done = self._run(argv, timeout=_QUICK)
         if done.rc in _DOWN:
             return None
         if done.rc != 0:
             raise PghaError("The state of the cluster could not be read.", ran=argv, said=done.stderr or done.stdout)
-        # A cluster that is just starting gives an empty answer with success (seen in 3.0).
+        # While the cluster is starting, crm_mon succeeds with an empty result (seen in 3.0).
         return done.stdout if "<summary>" in done.stdout else None
 
     def votes(self) -> dict[str, int]:
-        """Return corosync's expected and total votes; empty where corosync does not tell."""
+        """Return Corosync's expected and total votes; empty if it does not report them."""
         done = self._run(["corosync-quorumtool", "-s"], timeout=_QUICK)
         return parse_votes(done.stdout)
 
     def is_member(self, node: str) -> bool:
-        """Tell whether this server sees another one in the cluster."""
+        """Return whether a node is in this node's partition."""
         return (
             node in self._must(["crm_node", "--partition"], "The cluster's members could not be read.").stdout.split()
         )
@@ -99,11 +99,11 @@ class Gateway:
         return text
 
     def wait_until(self, condition: Callable[[], bool], timeout: float, otherwise: Callable[[], PghaError]) -> None:
-        """Look until the condition holds; raise what the caller knows best when time is up."""
+        """Poll until the condition holds; on timeout, raise the caller's error."""
         look_until(condition, self._clock() + timeout, otherwise, 0.2, clock=self._clock, pause=self._pause)
 
     def load(self, base: str, text: str) -> tuple[str | None, str]:
-        """Let crmsh load an operator's text into a CIB file; return the file then, or nothing, and what it said."""
+        """Load crmsh text into a CIB file; return the resulting CIB (None on failure) and crmsh's output."""
         with _files(base=base) as paths:
             argv = ["crm", "--display", "plain", "configure", "load", "update", "-"]
             done = self._run(argv, timeout=_SLOW, stdin=text, env=offline(paths["base"]))
@@ -111,7 +111,7 @@ class Gateway:
             return (paths["base"].read_text(encoding="utf-8") if done.rc == 0 else None), said
 
     def show(self, xml: str, ids: Sequence[str]) -> str:
-        """Render objects of a CIB as crmsh text; the caller has taken the secrets out already."""
+        """Render objects of a CIB as crmsh text; the caller must have masked the secrets."""
         with _files(cib=xml) as paths:
             argv = ["crm", "--display", "plain", "--opt", "core.obscure_pattern=-", "configure", "show", *ids]
             done = self._run(argv, timeout=_SLOW, env=offline(paths["cib"]))
@@ -120,7 +120,7 @@ class Gateway:
         return done.stdout
 
     def verify(self, xml: str) -> str | None:
-        """Return what makes a CIB unusable for pacemaker, or nothing."""
+        """Return crm_verify's errors; None if the CIB is valid."""
         with _files(cib=xml) as paths:
             done = self._run(["crm_verify", "--xml-file", str(paths["cib"]), "--verbose"], timeout=_SLOW)
         said = done.stderr + "\n" + done.stdout
@@ -133,11 +133,11 @@ class Gateway:
             return self._must(argv, "The effect of the change could not be computed.", timeout=_SLOW).stdout
 
     def patch(self, live: str, desired: str) -> Patched:
-        """Apply the difference in one step, if the live CIB is still the one that was read, to the last update."""
+        """Apply the difference atomically, if the live CIB still has exactly the version that was read."""
         with _files(live=live, desired=desired) as paths:
             argv = ["crm_diff", "--original", str(paths["live"]), "--new", str(paths["desired"]), "--cib"]
             difference = self._run(argv, timeout=_QUICK)
-        # 0 means "no difference" and 1 means "here it is".
+        # 0 means no difference; 1 means that the difference was printed.
         if difference.rc != 1:
             raise PghaError("The difference could not be computed.", ran=argv, said=difference.stderr)
         argv = ["cibadmin", "--patch", "--sync-call", "--xml-pipe"]
@@ -153,39 +153,39 @@ class Gateway:
         return Patched.APPLIED
 
     def modify(self, change: str) -> None:
-        """Change what a piece of a CIB names, by its ids, and add what of it is not there; all of it or nothing."""
+        """Modify or create the elements of a CIB fragment by their IDs, atomically."""
         argv = ["cibadmin", "--modify", "--allow-create", "--sync-call", "--xml-pipe"]
         self._must(argv, "The cluster refused the change; nothing was changed.", stdin=change)
 
     def controller(self, node: str) -> str:
-        """Return the state of a node's controller; the DC is S_IDLE when no transition is under way."""
-        # Without a timeout of its own crmadmin waits for an answer for ever.
+        """Return the state of a node's controller; the DC is S_IDLE when no transition is in progress."""
+        # Without --timeout, crmadmin waits forever.
         argv = ["crmadmin", f"--status={node}", "--timeout=5s", "--output-as=xml"]
         done = self._run(argv, timeout=_QUICK)
-        # A controller that is being elected or stopped right now does not answer: it is not idle, that is all.
+        # A controller does not answer during an election or shutdown. That only means that it is not idle.
         return parse_controller(done.stdout) if done.rc == 0 else ""
 
     def started(self) -> bool:
-        """Tell whether pacemaker is started, though it may not answer yet: its daemons need some seconds."""
+        """Return whether the pacemaker unit is active; its daemons need a few more seconds to answer."""
         return self._run(["systemctl", "is-active", "--quiet", "pacemaker"], timeout=_QUICK).rc == 0
 
     def ready(self, timeout: float) -> None:
-        """Wait until the cluster has a DC that has taken the members in, for until then it writes to the CIB."""
+        """Wait until a DC is elected and the members have joined; until then Pacemaker itself writes to the CIB."""
 
         def decides() -> bool:
             text = self.monitor()
             if text is None and not self.started():
-                self.query_cib()  # says in its error that the cluster is stopped
+                self.query_cib()  # raises the error for a stopped cluster
             name = "" if text is None else parse_monitor(text).dc
             return bool(name) and self.controller(name) in _DECIDING
 
         self.wait_until(decides, timeout, lambda: no_dc(timeout))
 
     def settle(self, timeout: float) -> None:
-        """Wait until the cluster has nothing left to do.
+        """Wait until the cluster is idle.
 
-        ``crm_resource --wait`` needs two seconds even for a cluster at rest, so the same two questions are asked
-        here: is a transition under way, and would the scheduler do anything now?
+        ``crm_resource --wait`` takes two seconds even on an idle cluster, so its two checks are made here: no
+        transition is in progress, and the scheduler has no pending actions.
         """
         left: tuple[Action, ...] = ()
 
@@ -196,14 +196,14 @@ class Gateway:
             if not name or self.controller(name) != "S_IDLE":
                 return False
             left = parse_actions(self.simulate(self.query_cib()))
-            # Asked again: a transition that began in between hides what it is already doing from the simulation.
+            # Check again: the simulation omits the actions of a transition that started in between.
             return not left and self.controller(name) == "S_IDLE"
 
         def still() -> PghaError:
             return PghaError(
-                f"The cluster did not come to rest within {timeout:g} seconds.",
-                said="still to be done: " + "; ".join(map(str, left)) if left else "a transition is under way",
-                next_step="see 'crm_mon -1rf' for failures; a node that has to be fenced first holds everything up",
+                f"The cluster did not become idle within {timeout:g} seconds.",
+                said="pending actions: " + "; ".join(map(str, left)) if left else "a transition is in progress",
+                next_step="see 'crm_mon -1rf' for failures; pending fencing blocks all other actions",
             )
 
         self.wait_until(at_rest, timeout, still)
@@ -211,54 +211,54 @@ class Gateway:
     def set_attribute(self, node: str, name: str, value: str | None, lifetime: str) -> None:
         """Set or delete an attribute of a node.
 
-        The value goes in one word with its option: pacemaker 2.1.5 reads a separate ``-INFINITY`` as options.
+        The value is joined to its option, because Pacemaker 2.1.5 parses a separate ``-INFINITY`` as options.
         """
         action = "--delete" if value is None else f"--update={value}"
         argv = ["crm_attribute", f"--node={node}", f"--name={name}", action, f"--lifetime={lifetime}"]
         self._must(argv, f"The attribute {name} of {node} could not be set.")
 
     def remove_node(self, node: str) -> None:
-        """Let the cluster forget a node that has left, in its configuration and in the memory of its daemons."""
-        self._must(["crm_node", "--force", f"--remove={node}"], f"The cluster did not forget {node}.")
+        """Remove a node that has left from the CIB and from the daemons' node caches."""
+        self._must(["crm_node", "--force", f"--remove={node}"], f"{node} could not be removed from the cluster.")
 
     def clean(self, resource: str | None, node: str | None, *, refresh: bool) -> None:
-        """Forget failures, or with refresh the whole history, so that the cluster looks and decides anew."""
+        """Clear failures, or with ``refresh`` the whole operation history, so that Pacemaker probes again."""
         argv = ["crm_resource", "--refresh" if refresh else "--cleanup"]
         argv += [f"--resource={resource}"] if resource else []
         argv += [f"--node={node}"] if node else []
-        self._must(argv, "The history could not be cleaned.", timeout=_SLOW)
+        self._must(argv, "The operation history could not be cleaned up.", timeout=_SLOW)
 
     def move(self, resource: str, node: str, seconds: int) -> None:
-        """Let a resource run on a node; the constraint ends by itself if nobody clears it."""
+        """Move a resource to a node; the constraint expires if it is not cleared."""
         argv = ["crm_resource", "--move", f"--resource={resource}", f"--node={node}", f"--lifetime=PT{2 * seconds}S"]
         self._must(argv, f"{resource} could not be moved to {node}.", timeout=_SLOW)
 
     def check(self, resource: str) -> None:
-        """Let a resource's agent look at it on this server. What it finds is for the agent, its status for nobody."""
+        """Run a resource's monitor on this node, only for its side effects on node attributes."""
         self._run(["crm_resource", "--force-check", f"--resource={resource}"], timeout=_SLOW)
 
     def shown(self) -> str:
-        """Return what a person would be shown: resources, failures, and what each server is given or denied for."""
+        """Return crm_mon's text output with resources, fail counts and node attributes."""
         return self._run(["crm_mon", "--one-shot", "--inactive", "--failcounts", "-A"], timeout=_QUICK).stdout
 
     def clear(self, resource: str, node: str) -> None:
-        """Take back the constraint that moved a resource to a node, and no operator's ban on another one."""
+        """Remove the constraint that moved a resource to a node, but no operator's ban on another node."""
         argv = ["crm_resource", "--clear", f"--resource={resource}", f"--node={node}"]
         self._must(argv, f"The constraint that moved {resource} could not be cleared.", timeout=_SLOW)
 
 
 def no_dc(timeout: float) -> PghaError:
-    """The error for a cluster that runs and has nobody who decides."""
+    """Return the error for a running cluster without a DC."""
     return PghaError(
         f"The cluster has elected no DC within {timeout:g} seconds.",
-        next_step="see 'corosync-quorumtool' and 'journalctl -u pacemaker': do the servers see each other?",
+        next_step="check with 'corosync-quorumtool' and 'journalctl -u pacemaker' that the nodes see each other",
     )
 
 
 def not_running(argv: Sequence[str], done: Completed) -> PghaError:
     """The error for a stopped cluster."""
     return PghaError(
-        "The cluster is not running on this server.",
+        "The cluster is not running on this node.",
         ran=list(argv),
         said=(done.stderr or done.stdout).strip().partition("\n")[0],
         next_step="start it (systemctl start corosync pacemaker) and see 'journalctl -u corosync -u pacemaker'",
@@ -266,7 +266,7 @@ def not_running(argv: Sequence[str], done: Completed) -> PghaError:
 
 
 def offline(path: Path) -> Mapping[str, str]:
-    """Environment that keeps crmsh and pacemaker's tools away from the cluster."""
+    """Return the environment that makes crmsh and Pacemaker's tools work on a file instead of the cluster."""
     return {"CIB_file": str(path), "TERM": "dumb"}
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a pacemaker cluster is, as values.
+"""Data classes for the state of a Pacemaker cluster.
 
 This module util is private to the collection.
 """
@@ -13,17 +13,17 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 PRIMARY = frozenset({"postgresql", "disk"})
-"""Where one of these is promoted is the primary. What else an operator has the cluster promote says nothing of it."""
+"""The primary is the node on which one of these is promoted. Other promotable resources do not count."""
 
 
 @dataclass(frozen=True)
 class Node:
-    """A server as the cluster sees it.
+    """A cluster node.
 
     :ivar pending: a member, but its controller has not joined yet.
-    :ivar unclean: nobody knows what still runs there; it has to be fenced, or seen to be off.
-    :ivar attributes: set to stay (in the configuration).
-    :ivar transient: gone with the node's next restart (in the status).
+    :ivar unclean: its state is unknown; it must be fenced or confirmed to be off.
+    :ivar attributes: permanent node attributes (in the configuration section).
+    :ivar transient: node attributes that a restart clears (in the status section).
     """
 
     name: str
@@ -41,12 +41,12 @@ class Node:
 
 @dataclass(frozen=True)
 class Resource:
-    """One instance of a primitive: clones have one per server.
+    """One instance of a primitive; a clone has one per node.
 
     :ivar parents: ids of the groups, clones and bundles around it, outermost first.
-    :ivar role: Promoted, Unpromoted, Started, Stopped, or a step between, such as Starting.
+    :ivar role: Promoted, Unpromoted, Started, Stopped, or a transitional role such as Starting.
     :ivar orphan: still running, but no longer in the configuration.
-    :ivar target_role: what somebody has told the cluster that it is to be, such as Stopped; empty when nobody has.
+    :ivar target_role: the ``target-role`` meta attribute, such as Stopped; empty if it is not set.
     """
 
     id: str
@@ -78,7 +78,7 @@ class Failure:
 
 @dataclass(frozen=True)
 class FenceEvent:
-    """A fencing action that is under way, failed or done."""
+    """A pending, failed or completed fencing action."""
 
     action: str
     target: str
@@ -103,11 +103,11 @@ class Constraint:
 
 @dataclass(frozen=True)
 class Monitor:
-    """What crm_mon tells.
+    """The output of crm_mon.
 
     :ivar fencing: the newest first.
-    :ivar unfencing: what let servers back to a disk that bars them, the newest first. It is no fencing: it powers
-        nobody off, and its failure leaves nobody's state unknown.
+    :ivar unfencing: unfencing actions, the newest first. They are kept apart because they power no node off, and a
+    failed one leaves no node unclean.
     """
 
     dc: str
@@ -120,9 +120,9 @@ class Monitor:
 
     @property
     def promoted(self) -> frozenset[str]:
-        """The servers with the role of the primary. Of two that share a disk that is the one which has it mounted.
+        """The nodes that have the primary role. With a shared disk, that is the node that has it mounted.
 
-        One whose promotion has only begun counts: it must not be fenced for a test, nor another one promoted beside it.
+        A pending promotion counts: that node must not be fenced for a test, and no other node may be promoted.
         """
         ours = (one for one in self.resources if one.role == "Promoted" and one.id in PRIMARY)
         active = frozenset(name for one in ours for name in one.nodes)
@@ -131,7 +131,7 @@ class Monitor:
 
 @dataclass(frozen=True)
 class Action:
-    """One thing that the cluster would do: start, stop, move, restart, promote, demote, recover, fence, …"""
+    """A scheduled action: start, stop, move, restart, promote, demote, recover, fence, …"""
 
     action: str
     target: str

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""XML of pacemaker's tools to values, for pacemaker 2.1 and 3.0; errors name the place.
+"""Parsers for the XML output of Pacemaker 2.1 and 3.0; errors give the location.
 
 This module util is private to the collection.
 """
@@ -17,7 +17,7 @@ from ..common.errors import ParseError
 from ..fencing.properties import effective
 from .model import Action, Constraint, Failure, FenceEvent, Monitor, Node, Resource
 
-# pacemaker 2.1 may be built with the old names.
+# Pacemaker 2.1 may be built with the legacy role names.
 _ROLES = {"Master": "Promoted", "Slave": "Unpromoted"}
 # Pacemaker's "unfencing" is the action "on" of a fence device.
 UNFENCE = "on"
@@ -122,7 +122,7 @@ def _failure(element: ET.Element, where: str) -> Failure:
     task = element.get("task") or (key.split("_")[-2] if key.count("_") >= 2 else "")
     rc = _text(element, "exitcode", where)
     if not rc.lstrip("-").isdigit():
-        raise ParseError(f"The attribute exitcode is no number but {rc!r}", where=where)
+        raise ParseError(f"The attribute exitcode is not a number: {rc!r}", where=where)
     return Failure(
         resource=key.rsplit("_", 2)[0] if key.count("_") >= 2 else key,
         task=task,
@@ -147,14 +147,14 @@ def _fence_event(element: ET.Element, where: str) -> FenceEvent:
 
 
 def _states(cib: ET.Element) -> Iterator[tuple[str, ET.Element]]:
-    """Yield what the cluster keeps of each node that it has seen since it was started."""
+    """Yield the ``node_state`` of each node seen since the cluster started."""
     names = {node.get("id", ""): node.get("uname", "") for node in cib.iterfind("configuration/nodes/node")}
     for state in cib.iterfind("status/node_state"):
         yield state.get("uname") or names.get(state.get("id", ""), ""), state
 
 
 def parse_attributes(cib: ET.Element) -> dict[str, tuple[dict[str, str], dict[str, str]]]:
-    """Return per node name its lasting and its transient attributes."""
+    """Return the permanent and the transient attributes of each node, by name."""
     found: dict[str, tuple[dict[str, str], dict[str, str]]] = {}
     for node in cib.iterfind("configuration/nodes/node"):
         found[node.get("uname", "")] = (_pairs(node, "instance_attributes/nvpair"), {})
@@ -164,7 +164,7 @@ def parse_attributes(cib: ET.Element) -> dict[str, tuple[dict[str, str], dict[st
 
 
 def parse_off(cib: ET.Element) -> frozenset[str]:
-    """Return the nodes that are proven to be off: fenced, left in order, or a person has said so."""
+    """Return the nodes that are proven to be off: fenced, shut down cleanly, or confirmed by the operator."""
     return frozenset(name for name, state in _states(cib) if state.get("expected") == "down")
 
 
@@ -208,7 +208,7 @@ def _rule_score(element: ET.Element) -> str:
 
 
 def parse_actions(text: str) -> tuple[Action, ...]:
-    """Read what ``crm_simulate --run --output-as=xml`` would do; what is blocked is left out, for it is not done."""
+    """Parse the actions from ``crm_simulate --run --output-as=xml``, omitting blocked ones, which do not run."""
     root = _root(text, "pacemaker-result")
     actions = []
     for index, element in enumerate(root.iterfind("actions/*"), 1):
@@ -219,7 +219,7 @@ def parse_actions(text: str) -> tuple[Action, ...]:
         of_resource = element.tag == "rsc_action"
         target = element.get("resource") if of_resource else node
         action = element.get("action") or _text(element, "task", where)
-        # Written "Fence (reboot)"; how the device does it is not the point here.
+        # Printed as "Fence (reboot)"; the fence action is irrelevant here.
         action = action.partition(" ")[0].lower()
         leaves = of_resource and action in ("stop", "demote")
         actions.append(

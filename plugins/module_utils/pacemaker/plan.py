@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What has to change: the live CIB and the wanted objects in, the desired CIB and its differences out. Pure.
+"""Computes the desired CIB and its differences from the live CIB and the desired objects. Pure.
 
 This module util is private to the collection.
 """
@@ -48,12 +48,12 @@ class Change:
 
 @dataclass(frozen=True)
 class Plan:
-    """The way from the live CIB to the desired one.
+    """The changes from the live CIB to the desired one.
 
     :ivar desired: the whole desired CIB, with the status of the live one.
     :ivar changes: objects that differ.
     :ivar newly_managed: objects that this set owns from now on and did not before.
-    :ivar no_longer_managed: objects that this set forgets.
+    :ivar no_longer_managed: objects that this set no longer owns.
     """
 
     live: ET.Element
@@ -64,15 +64,15 @@ class Plan:
 
     @property
     def empty(self) -> bool:
-        """True when nothing has to be written, not even who owns what."""
+        """Whether nothing has to be written, not even ownership."""
         return not (self.changes or self.newly_managed or self.no_longer_managed)
 
 
 def scratch(live: ET.Element, statements: Sequence[Statement], name: str) -> ET.Element:
-    """Return a CIB with what is foreign only: crmsh loads the operator's text into it, and what it adds is wanted.
+    """Return a CIB with only the objects that this set does not manage. What crmsh then adds to it is desired.
 
-    Constraints of others are left out too: the text can't refer to them, and one that speaks of a resource
-    which is only about to come would make crmsh refuse the file.
+    Unmanaged constraints are removed too: the text cannot refer to them, and one that refers to a resource that the
+    text has yet to create would make crmsh reject the file.
     """
     root = copy.deepcopy(live)
     status = root.find("status")
@@ -87,7 +87,7 @@ def scratch(live: ET.Element, statements: Sequence[Statement], name: str) -> ET.
         if section.tag == "fencing-topology":
             cib.configuration(root).remove(section)
         if section.tag == "crm_config":
-            # Neither our lists nor a rest with its rule: crmsh need not understand what it is not to change.
+            # Drop our registries and rule-based sets such as timed maintenance mode: crmsh need not parse them.
             for attributes in [part for part in section if cib.is_registry(part) or cib.in_one_piece(part)]:
                 section.remove(attributes)
     whole = {(SETS[s.kind], s.name) for s in statements if s.kind in SETS}
@@ -102,12 +102,12 @@ def scratch(live: ET.Element, statements: Sequence[Statement], name: str) -> ET.
 
 
 def _refuse_inside(root: ET.Element, named: set[str]) -> None:
-    """crmsh would quietly change a named resource inside a foreign group or clone, which is not ours to change."""
+    """Refuse a resource that is inside an unmanaged group or clone, which crmsh would silently change."""
     for key, element in cib.objects(root).items():
         taken = sorted(cib.resource_ids(element) & named) if key.section == "resources" else []
         if taken:
             raise PghaError(
-                f"The resource {taken[0]} stands in the text, but in the cluster it is inside {key.id}, "
+                f"The resource {taken[0]} is defined in the text, but in the CIB it is inside {key.id}, "
                 "which this configuration does not manage.",
                 next_step=f"write {key.id} into the text too, or take {taken[0]} out of it with crmsh",
             )
@@ -180,7 +180,7 @@ def _refuse_others(wanted: dict[Key, ET.Element], owners: dict[str, frozenset[Ke
 
 
 def _refuse_dangling(desired: ET.Element, changes: Iterable[Change]) -> None:
-    """A constraint of somebody else must not be left pointing at nothing."""
+    """Refuse to leave an unmanaged constraint with a dangling reference."""
     removed = {part for c in changes if c.before is not None for part in cib.resource_ids(c.before)}
     objects = cib.objects(desired)
     there = {part for key, e in objects.items() if key.section == "resources" for part in cib.resource_ids(e)}
@@ -189,8 +189,8 @@ def _refuse_dangling(desired: ET.Element, changes: Iterable[Change]) -> None:
         if lost:
             clear = f"crm resource clear {lost[0]}" if key.id.startswith("cli-") else f"crm configure delete {key.id}"
             raise PghaError(
-                f"The resource {lost[0]} would be removed, but the constraint {key.id} speaks of it "
-                "and was not made by this configuration.",
+                f"The resource {lost[0]} would be removed, but the constraint {key.id} refers to it "
+                "and is not managed by this configuration.",
                 next_step=f"remove the constraint ({clear}), then run again",
             )
 
@@ -200,17 +200,17 @@ def _refuse_duplicates(desired: ET.Element) -> None:
     twice = sorted(name for name, count in counted.items() if name and count > 1)
     if twice:
         raise PghaError(
-            f"The id {twice[0]} would exist twice in the cluster's configuration.",
+            f"The id {twice[0]} would exist twice in the CIB.",
             next_step="give the object in the text another name",
         )
 
 
-# Whose "id" names another object, or a person, in pacemaker's schemas.
+# Elements whose "id" refers to another object or to a user in Pacemaker's schemas.
 _REFERRING_TAGS = frozenset({"obj_ref", "resource_ref", "role_ref", "role", "acl_target"})
 
 
 def _section(root: ET.Element, tag: str) -> ET.Element:
-    """Return a section, made at the place where the schema expects it."""
+    """Return a section, creating it at the position that the schema requires."""
     parent = cib.configuration(root)
     found = parent.find(tag)
     if found is not None:
@@ -229,7 +229,7 @@ def _parent(root: ET.Element, element: ET.Element) -> ET.Element:
 def _remove(root: ET.Element, key: Key, element: ET.Element) -> None:
     parent = _parent(root, element)
     parent.remove(element)
-    # An emptied set or topology of ours would stay behind as litter; the cluster's own set may stay empty.
+    # Remove a set or topology of ours once it is empty; the cluster's own set may stay empty.
     if len(parent) == 0 and parent.get("id") not in (None, "cib-bootstrap-options"):
         cib.configuration(root).find(key.section).remove(parent)  # type: ignore[union-attr]
     if key.section == "fencing-topology" and len(parent) == 0:
@@ -237,7 +237,7 @@ def _remove(root: ET.Element, key: Key, element: ET.Element) -> None:
 
 
 def _apply(root: ET.Element, change: Change) -> None:
-    """Put one change into the desired CIB, an existing object keeping its place."""
+    """Apply one change to the desired CIB; an existing object keeps its position."""
     old = cib.objects(root).get(change.key)
     if change.after is None:
         if old is not None:

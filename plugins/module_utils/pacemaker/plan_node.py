@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What has to be set on a node, and which failures a cleaning is about. Pure.
+"""Plans changes to node attributes, and selects the failures and locations of a resource. Pure.
 
 This module util is private to the collection.
 """
@@ -25,7 +25,7 @@ _FAIL_COUNT = "fail-count-"
 
 @dataclass(frozen=True)
 class Wanted:
-    """What a node shall be; an attribute with the value ``None`` shall not exist."""
+    """The desired state of a node; an attribute with the value ``None`` must not exist."""
 
     node: str
     state: str
@@ -63,7 +63,7 @@ def make_plan(attributes: Attributes, wanted: Wanted) -> tuple[Step, ...]:
         )
     reserved = sorted(set(wanted.attributes) & set(_STATES))
     if reserved:
-        raise PghaError(f"{reserved[0]} is a state and no attribute to be set freely.", next_step="use state")
+        raise PghaError(f"{reserved[0]} is a node state and cannot be set as an attribute.", next_step="use state")
     return (*_state_steps(attributes[wanted.node], wanted), *_attribute_steps(attributes[wanted.node], wanted))
 
 
@@ -74,7 +74,7 @@ def _state_steps(current: tuple[Mapping[str, str], Mapping[str, str]], wanted: W
         if (old or "").lower() not in _TRUE:
             yield Step(wanted.state, _STATES[wanted.state], wanted.lifetime, old)
     elif wanted.state == "online":
-        # Either lifetime keeps a node out, so that both have to go.
+        # The attribute takes effect with either lifetime, so delete both.
         for lifetime, values in by_lifetime.items():
             for name in _STATES:
                 if values.get(name, "").lower() in _TRUE:
@@ -123,14 +123,14 @@ def failures_of(monitor: Monitor, attributes: Attributes, name: str | None, node
 
 
 def members_of(monitor: Monitor, name: str) -> list[Resource]:
-    """Return the primitives that a resource's name stands for: itself, or what is in the group or clone."""
+    """Return the primitive with this name, or the primitives in the group or clone with this name."""
     return [one for one in monitor.resources if name in (one.id, *one.parents)]
 
 
 def places_of(monitor: Monitor, name: str, node: str) -> list[str]:
-    """Return the servers on which a resource, or any member of it, is active.
+    """Return the nodes on which a resource, or any member of it, is active.
 
-    :raises PghaError: the cluster knows no such resource, or no such server that could run it.
+    :raises PghaError: the resource does not exist, or the node cannot run resources.
     """
     found = members_of(monitor, name)
     if not found:
@@ -142,6 +142,6 @@ def places_of(monitor: Monitor, name: str, node: str) -> list[str]:
         raise PghaError(
             f"{node} cannot run {name} now.",
             expected="one of " + ", ".join(sorted(able)),
-            next_step="run the status playbook: it says what the cluster holds that server for",
+            next_step="run the status playbook to see why that node is unavailable",
         )
     return sorted({place for one in found if one.active for place in one.nodes})

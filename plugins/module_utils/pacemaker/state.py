@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server says of its pacemaker cluster, in one shape for every situation.
+"""The state of the Pacemaker cluster as one node reports it, with the same keys whether or not it is running.
 
 This module util is private to the collection.
 """
@@ -46,7 +46,7 @@ STOPPED: dict[str, Any] = {
 
 
 def configured_nodes(place: Path = Path("/etc/corosync/corosync.conf")) -> dict[str, int]:
-    """Return the numbers that corosync's file on this server gives to the servers of the cluster."""
+    """Return the node IDs in this node's corosync.conf."""
     try:
         return node_ids(place.read_text(encoding="utf-8"))
     except OSError:
@@ -59,7 +59,7 @@ def resources_of(root: ET.Element) -> list[str]:
 
 
 def configured_resources(place: Path = Path("/var/lib/pacemaker/cib/cib.xml")) -> list[str]:
-    """Return what the cluster is going to run when it starts on this server; nothing where it has no configuration."""
+    """Return the primitives in this node's CIB on disk; empty if it has none."""
     try:
         return resources_of(cib.read(place.read_text(encoding="utf-8")))
     except (OSError, ParseError):
@@ -67,14 +67,14 @@ def configured_resources(place: Path = Path("/var/lib/pacemaker/cib/cib.xml")) -
 
 
 def stopped() -> dict[str, Any]:
-    """Return what there is to say where no cluster runs."""
+    """Return the result for a node on which the cluster is not running."""
     known = {"configured_nodes": configured_nodes(), "configured_resources": configured_resources()}
     return {**STOPPED, "hardware": hardware(), **known}
 
 
 @dataclass(frozen=True)
 class Observed:
-    """A cluster that runs, by its tools' answers.
+    """A running cluster, as Pacemaker's tools report it.
 
     :ivar cib: its configuration and status.
     """
@@ -85,20 +85,20 @@ class Observed:
 
 
 def observe(gateway: Gateway) -> Observed | None:
-    """Ask; nothing where no cluster runs."""
+    """Query the cluster; None if it is not running."""
     text = gateway.monitor()
     if text is None:
         return None
     return Observed(parse.parse_monitor(text), cib.read(gateway.query_cib()), gateway.votes())
 
 
-def look(run: Runner) -> Observed | None:
-    """Ask; a server that nothing is installed on yet runs no cluster."""
+def read_state(run: Runner) -> Observed | None:
+    """Query the cluster; None if it is not running or Pacemaker is not installed."""
     return observe(Gateway(run)) if which("crm_mon") else None
 
 
-def described(observed: Observed | None) -> dict[str, Any]:
-    """Return it as data."""
+def as_result(observed: Observed | None) -> dict[str, Any]:
+    """Return the state as plain data for a module's result."""
     if observed is None:
         return stopped()
     monitor, root = observed.monitor, observed.cib
@@ -106,7 +106,7 @@ def described(observed: Observed | None) -> dict[str, Any]:
     nodes = []
     for node in monitor.nodes:
         lasting, transient = attributes.get(node.name, ({}, {}))
-        # Without fencing pacemaker calls a lost server clean: it has no device to ask, and that server may take writes.
+        # Without fencing, Pacemaker reports a lost node as clean, although it may still accept writes.
         unclean = node.unclean or not (node.online or node.pending or node.name in off)
         nodes.append(replace(node, unclean=unclean, attributes=lasting, transient=transient))
     return {
@@ -128,3 +128,6 @@ def described(observed: Observed | None) -> dict[str, Any]:
         "configured_nodes": configured_nodes(),
         "configured_resources": resources_of(root),
     }
+
+
+look, described = read_state, as_result  # old name

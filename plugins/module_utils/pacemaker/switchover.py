@@ -1,11 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both halves of a switchover under pacemaker: what PostgreSQL does, and what the cluster is told and when.
+"""Both sides of a switchover under Pacemaker: the PostgreSQL steps, the CIB updates, and their order.
 
-The danger is a half that dies, or that loses sight of the other one. The old primary is recorded as left behind before
-the new one is promoted, and the old one has said that the record has come to its server: whoever is left of the two
-afterwards, the cluster starts nothing that lacks a commit.
+Left to Pacemaker, the write outage would be a stop, two rounds of promotion notifications and the resource agent's
+whole-second sleeps. So the two nodes switch roles themselves in maintenance mode, and Pacemaker probes them afterwards.
+
+Either side may die or lose contact with the other. Before the standby is promoted, the old primary is marked DISCONNECT
+and confirms that its own CIB has that change. Whichever node survives, Pacemaker then promotes no node that lacks a
+commit.
 
 This module util is private to the collection.
 """
@@ -41,20 +44,20 @@ from .switchover_steps import (
 
 OWNER = "postgres"
 MEET_SECONDS = 60.0
-"""How long each half waits for the other one to begin."""
+"""How long each side waits for the other to start."""
 PROOF_SECONDS = 10.0
-"""How long the standby waits for the end of the log after the stream has ended. It never promotes later than that."""
+"""How long the standby waits for the final WAL after streaming has ended. It never promotes later than that."""
 RELEASE_SECONDS = 3.0
-"""How long the new primary waits for the old one to give its addresses up. It is stopped: no write goes to it."""
+"""How long the new primary waits for the old one to release its VIPs. The old one is stopped and takes no writes."""
 PROMOTED_SECONDS = 30.0
-"""How long the old primary waits for a promotion: longer than the standby may still begin one."""
+"""How long the old primary waits for the promotion: longer than the standby may take to start one."""
 RESERVE_SECONDS = 30.0
-"""What has to be left of the cluster's rest when the primary stops."""
+"""How much maintenance time must remain when the primary stops."""
 
 
 @dataclass(frozen=True)
 class Terms:
-    """What both halves are told."""
+    """The parameters of both sides."""
 
     primary: str
     standby: str
@@ -101,7 +104,7 @@ class Terms:
 
     @property
     def resources(self) -> list[str]:
-        """What the cluster has to look at anew."""
+        """The resources that Pacemaker must probe again."""
         return [self.resource, *(address.resource for address in self.addresses)]
 
 
@@ -112,7 +115,7 @@ def _sessions(terms: Terms) -> Iterator[tuple[Session, Session]]:
 
 
 def give(terms: Terms, run: Runner) -> dict[str, int]:
-    """Be the primary that hands over."""
+    """Run the old primary's side."""
     terms.poolers.check()
     gateway = Gateway(run)
     window = Window(gateway, run, terms.resources)
@@ -130,7 +133,7 @@ def give(terms: Terms, run: Runner) -> dict[str, int]:
             giver.checkpoint(terms.timeout)
             if ends - time.monotonic() < RESERVE_SECONDS:
                 raise PghaError(
-                    "Nothing was stopped: preparing took nearly as long as the cluster rests.",
+                    "Nothing was stopped: the preparation used up most of the maintenance window.",
                     next_step="run the switchover again when there is less load",
                 )
             held = interfaces(run, terms.addresses)
@@ -144,9 +147,9 @@ def give(terms: Terms, run: Runner) -> dict[str, int]:
             _unguard(terms, records)
             window.close()
             raise
-    # The new primary lets the cluster go on. If it has died since, this server does.
+    # The new primary ends maintenance mode. If it has died, this node does.
     try:
-        wait_until(lambda: not window.is_open(), ends, "the cluster goes on", 0.5)
+        wait_until(lambda: not window.is_open(), ends, "maintenance mode has ended", 0.5)
     except PghaError:
         terms.poolers.resume()
         window.close()
@@ -168,14 +171,14 @@ def _hand_over(
 
     def promoted() -> bool:
         nonlocal stopped, informed
-        # What counts is this server's copy: in a cluster that has fallen apart the other one's word does not come here.
+        # Only the local CIB counts: in a partitioned cluster the standby's update does not arrive here.
         with suppress(PghaError):
             informed = informed or records.is_behind(terms.primary)
         if giver.standby_is_promoted(informed):
             return True
         if giver.has_stopped():
             stopped = stopped or time.monotonic()
-            # From its own end on: the other one promotes no later than a while after the last it has heard of this one.
+            # Timed from our own stop: the standby promotes at most PROOF_SECONDS after it last received WAL.
             if time.monotonic() - stopped > PROMOTED_SECONDS:
                 raise _not_promoted(terms)
         return False
@@ -186,27 +189,27 @@ def _hand_over(
         raise _not_promoted(terms) from late
     clock.note("handover")
     give_up(run, terms.addresses, held)
-    # The other half waits for this: never two servers that answer for one address.
+    # The other side waits for this, so that two nodes never hold the same VIP.
     giver.leave()
     clock.note("addresses")
-    # The log's last record has arrived; what may still go on here is the copying of old log to an archive.
+    # The last WAL record has arrived; only WAL archiving may still be running here.
     wait_until(giver.has_stopped, ends, "PostgreSQL has stopped", 0.05)
     clock.note("end")
-    # It stopped in order: nothing here that another one has not.
+    # Clean shutdown: this node has no WAL that the new primary lacks.
     lock_file(terms.state_directory).unlink(missing_ok=True)
 
 
 def _not_promoted(terms: Terms) -> PghaError:
     return PghaError(
         f"Gave up waiting until {terms.standby} was promoted.",
-        next_step="the cluster decides now who becomes primary; run the status playbook",
+        next_step="Pacemaker now chooses the primary; run the status playbook",
     )
 
 
 def _unguard(terms: Terms, records: Records) -> None:
-    """Let the cluster start this server again, if it stopped in order and the other one cannot have gone on.
+    """Remove PGSQL.lock so that Pacemaker can restart this node, if it shut down and the standby was not promoted.
 
-    The other one records that this server is left behind before it promotes, and gives up before this one does.
+    The standby marks this node DISCONNECT before it promotes, and times out before this node does.
     """
     latest = records.is_latest(terms.primary)
     stopped = not (terms.data_directory / "postmaster.pid").exists()
@@ -215,12 +218,12 @@ def _unguard(terms: Terms, records: Records) -> None:
 
 
 def take(terms: Terms, run: Runner) -> dict[str, int]:
-    """Be the standby that takes over."""
+    """Run the candidate's side."""
     terms.poolers.check()
     gateway = Gateway(run)
     records = Records(gateway, terms.resource)
     window = Window(gateway, run, terms.resources)
-    # Before the primary can see this server, and so before it lets the cluster rest.
+    # Read before the primary can see this node, and therefore before it starts maintenance mode.
     before = window.written()
     with _sessions(terms) as (local, peer):
         taker = Candidate(local, terms.data_directory, terms.bin_directory, run)
@@ -236,10 +239,10 @@ def take(terms: Terms, run: Runner) -> dict[str, int]:
             recorded()
             records.latest(terms.primary)
             if not gateway.is_member(terms.primary):
-                # It is dead, and would have ended the cluster's rest.
+                # The old primary is dead and cannot end maintenance mode.
                 window.close()
             raise _kept(unproven) from unproven
-        # Before the promotion: from then on this is a primary whose data only an orderly stop leaves in order.
+        # Before the promotion: from then on, only a clean shutdown leaves this node's data safe to restart.
         begin(terms.state_directory, OWNER)
         taker.promote(time.monotonic() + PROOF_SECONDS)
         clock.note("promotion")
@@ -247,7 +250,7 @@ def take(terms: Terms, run: Runner) -> dict[str, int]:
             wait_until(
                 lambda: not taker.old_primary_is_connected(),
                 time.monotonic() + RELEASE_SECONDS,
-                "the addresses are free",
+                "the VIPs are free",
             )
         take_on(run, terms.addresses)
         terms.poolers.resume()
@@ -261,50 +264,50 @@ def take(terms: Terms, run: Runner) -> dict[str, int]:
 def _kept(unproven: PghaError) -> PghaError:
     return PghaError(
         f"Not promoted: {unproven.message}",
-        expected="the shutdown checkpoint of the old primary as the last record of the log",
-        next_step="the cluster decides who becomes primary; run the status playbook",
+        expected="the old primary's shutdown checkpoint as the last WAL record",
+        next_step="Pacemaker now chooses the primary; run the status playbook",
     )
 
 
 def _wait_for_the_stop(terms: Terms, taker: Candidate, peer: Session) -> None:
-    """Wait until the primary begins to stop: it ends our connection then. Keeps an eye on how far the log has come."""
+    """Wait until the primary starts to shut down, which closes our connection. Tracks WAL streaming meanwhile."""
 
     def begun() -> bool:
         if peer.has_pending_input() or taker.stream_has_ended():
             return True
         if not taker.old_primary_is_connected():
-            raise PghaError(f"{terms.primary} gave up before it stopped.", next_step="see what it says of the reason")
+            raise PghaError(f"{terms.primary} aborted before it stopped.", next_step="see that node's error message")
         return False
 
     wait_until(begun, time.monotonic() + 2 * terms.timeout + terms.rest, f"{terms.primary} stops")
 
 
 def _wait_for_the_proof(terms: Terms, taker: Candidate, recorded: Callable[[], None]) -> None:
-    """Wait until all of the old primary's log is here, and its server knows that it is left behind."""
+    """Wait until all of the old primary's WAL has arrived, and its CIB marks it DISCONNECT."""
     wait_until(taker.stream_has_ended, time.monotonic() + terms.timeout, f"{terms.primary} has stopped")
     deadline = taker.streamed_at + PROOF_SECONDS
-    wait_until(taker.has_shutdown_checkpoint, deadline, f"the shutdown checkpoint of {terms.primary} is here")
+    wait_until(taker.has_shutdown_checkpoint, deadline, f"the shutdown checkpoint of {terms.primary} has arrived")
     recorded()
 
     def informed() -> bool:
-        # Whoever was held up for longer may find that the old primary no longer waits for it.
+        # After a longer stall on this side, the old primary may have stopped waiting.
         return time.monotonic() < deadline and taker.old_primary_is_informed()
 
-    wait_until(informed, deadline, f"{terms.primary} knows that it is left behind")
+    wait_until(informed, deadline, f"{terms.primary} has confirmed its demotion")
 
 
 def _settle_in(terms: Terms, taker: Candidate, records: Records) -> None:
-    """Leave everything as the resource agent does when it promotes."""
+    """Create the slots and set the node attributes, as the resource agent does when it promotes."""
     taker.make_slots(list(terms.slots))
     records.latest(terms.standby)
     records.primary(terms.standby)
 
 
 def _wait_for_the_old_one(terms: Terms, records: Records) -> None:
-    """Wait until the old primary has come to its end: the cluster would take one that still stops for a failure."""
+    """Wait until the old primary has stopped: Pacemaker would treat one that is still stopping as failed."""
 
     deadline = time.monotonic() + PROMOTED_SECONDS
     try:
-        wait_until(lambda: not records.is_primary(terms.primary), deadline, f"{terms.primary} has come to its end", 0.2)
+        wait_until(lambda: not records.is_primary(terms.primary), deadline, f"{terms.primary} has stopped", 0.2)
     except PghaError:
         records.stopped(terms.primary)

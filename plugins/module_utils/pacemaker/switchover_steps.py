@@ -33,20 +33,20 @@ MODE = "rep_mode.in_force"
 ALONE = "synchronous_standby_names = ''\n"
 AGENT = "/usr/lib/ocf/resource.d/heartbeat/IPaddr2"
 CLOCKS = datetime.timedelta(seconds=30)
-"""How far clocks may differ: a rest that is over by this server's may go on by that of the one that decides."""
+"""Tolerated clock skew: a window that has ended by this node's clock may still be open by the DC's."""
 REACH = datetime.timedelta(hours=1)
 SETTLE_SECONDS = 60.0
 QUICK_SECONDS = 20.0
-# How the resource agent calls what it records of each server; the first is lasting, the others last until a reboot.
+# The resource agent's node attributes. The first is permanent; the others are transient.
 DATA, STATE, SCORE, BASELINE = "data-status", "status", "master", "master-baseline"
 LATEST, BEHIND, PRIMARY = "LATEST", "DISCONNECT", "PRI"
 
 
 @dataclass(frozen=True)
 class Address:
-    """An address that follows the primary.
+    """A VIP that runs on the primary.
 
-    :ivar resource: the resource that keeps it.
+    :ivar resource: its IPaddr2 resource.
     """
 
     resource: str
@@ -55,7 +55,7 @@ class Address:
 
 
 def window_xml(until: datetime.datetime) -> str:
-    """Return the property that lets the cluster rest until then, and on no server with a clock of years ago."""
+    """Return the property set for maintenance mode until a time. Its start excludes nodes with a clock far behind."""
     times = (until - REACH, until)
     start, end = (one.astimezone(datetime.UTC).strftime("%Y-%m-%d %H:%M:%SZ") for one in times)
     return (
@@ -72,14 +72,14 @@ def _written_end(root: ET.Element) -> str:
 
 
 def window_end(root: ET.Element, now: datetime.datetime) -> str:
-    """Return until when the cluster rests for a switchover; empty when it does not, or does no more."""
+    """Return when timed maintenance mode ends; empty if it is not in effect."""
     end = _written_end(root)
     until = datetime.datetime.fromisoformat(end) if end else now
     return end if until - REACH - CLOCKS <= now <= until + CLOCKS else ""
 
 
 class Clock:
-    """Notes how long each phase took, in milliseconds."""
+    """Records how long each phase took, in milliseconds."""
 
     def __init__(self) -> None:
         self.phases: dict[str, int] = {}
@@ -93,9 +93,9 @@ class Clock:
 
 
 class Window:
-    """The cluster's rest.
+    """Timed maintenance mode.
 
-    :param resources: what the cluster has to look at anew before it goes on.
+    :param resources: the resources that Pacemaker must probe again before maintenance mode ends.
     """
 
     def __init__(self, gateway: Gateway, run: Runner, resources: Sequence[str]) -> None:
@@ -104,19 +104,19 @@ class Window:
         self._resources = resources
 
     def is_open(self) -> bool:
-        """Return whether the cluster rests for a switchover."""
+        """Return whether timed maintenance mode is in effect."""
         return bool(window_end(cib.read(self._gateway.query_cib()), datetime.datetime.now(datetime.UTC)))
 
     def written(self) -> str:
-        """Return the end of the rest that stands in the configuration, be it over or not; empty without one."""
+        """Return the end time stored in the CIB, even if it has passed; empty if there is none."""
         return _written_end(cib.read(self._gateway.query_cib()))
 
     def has_begun(self, before: str) -> bool:
-        """Return whether a rest was begun since that was written. No clock is asked: this server's may be wrong."""
+        """Return whether a window was opened since ``before`` was read. Uses no clock, as this node's may be wrong."""
         return self.written() not in ("", before)
 
     def open(self, seconds: float) -> None:
-        """Let the cluster rest, for so many seconds at most, and wait until it has nothing under way."""
+        """Enter maintenance mode for at most ``seconds``, and wait until the cluster is idle."""
         now = datetime.datetime.now(datetime.UTC)
         self._clear(now)
         until = now + datetime.timedelta(seconds=seconds)
@@ -124,36 +124,36 @@ class Window:
         done = self._run(argv, timeout=QUICK_SECONDS)
         if done.rc != 0:
             raise PghaError(
-                "The cluster did not take the order to rest.",
+                "Could not put Pacemaker into maintenance mode.",
                 ran=argv,
                 said=done.stderr or done.stdout,
-                next_step="is another switchover under way? The status playbook says so",
+                next_step="run the status playbook to see whether another switchover is in progress",
             )
         try:
             self._gateway.settle(SETTLE_SECONDS)
             if 'maintenance-mode="true"' not in self._gateway.must_monitor():
                 raise PghaError(
-                    "The cluster does not rest, though it was told to.",
-                    next_step="compare the clocks of the servers: they differ by more than the rest is long",
+                    "Pacemaker did not enter maintenance mode.",
+                    next_step="the rule is time-limited, so check for clock skew: run `date -u` on each node",
                 )
         except PghaError:
             self._delete()
             raise
 
     def close(self) -> None:
-        """Let the cluster look for itself, and then go on."""
+        """Refresh the resources, wait for the probes, and leave maintenance mode."""
         for resource in self._resources:
             self._gateway.clean(resource, None, refresh=True)
         self._gateway.settle(SETTLE_SECONDS)
         self._delete()
 
     def _clear(self, now: datetime.datetime) -> None:
-        """Take away what is left of a rest that was broken off, and by its end: not one that began a moment ago."""
+        """Delete an expired window. It is matched by its end time, so that one that was just opened is kept."""
         root = cib.read(self._gateway.query_cib())
         end = _written_end(root)
         if end and not window_end(root, now):
             left = f"//cluster_property_set[@id='{WINDOW}'][rule/date_expression/@end='{end}']"
-            # If it stays, the order to rest is refused.
+            # If this fails, creating the new window fails too.
             self._run(["cibadmin", "--delete", f"--xpath={left}"], timeout=QUICK_SECONDS)
 
     def _delete(self) -> None:
@@ -161,12 +161,12 @@ class Window:
         done = self._run(argv, timeout=QUICK_SECONDS)
         if done.rc != 0 and self.is_open():
             raise PghaError(
-                "The cluster's rest could not be ended; it ends by itself.", ran=argv, said=done.stderr or done.stdout
+                "Could not end maintenance mode; it expires by itself.", ran=argv, said=done.stderr or done.stdout
             )
 
 
 class Records:
-    """What the resource agent remembers of each server, in the names that it uses for one resource."""
+    """The node attributes that the resource agent keeps for one resource."""
 
     def __init__(self, gateway: Gateway, resource: str) -> None:
         self._gateway = gateway
@@ -182,51 +182,51 @@ class Records:
         return parse.parse_attributes(cib.read(self._gateway.query_cib())).get(node, ({}, {}))
 
     def is_latest(self, node: str) -> bool:
-        """Return whether a server is recorded as one that has the last commits."""
+        """Return whether a node's data status is LATEST."""
         lasting, _transient = self._read(node)
         return lasting.get(self._full(DATA)) == LATEST
 
     def is_behind(self, node: str) -> bool:
-        """Return whether a server is recorded as one that has not the last commits."""
+        """Return whether a node's data status is DISCONNECT."""
         lasting, _transient = self._read(node)
         return lasting.get(self._full(DATA)) == BEHIND
 
     def is_primary(self, node: str) -> bool:
-        """Return whether a server is recorded as the primary."""
+        """Return whether a node's status is PRI."""
         _lasting, transient = self._read(node)
         return transient.get(self._full(STATE)) == PRIMARY
 
     def behind(self, node: str, window: Window, before: str) -> None:
-        """Record that the primary has not the last commits any more: it must not be promoted by itself.
+        """Mark the primary DISCONNECT, so that Pacemaker does not promote it again.
 
-        A stream that was away before the primary has begun to stop is no stop. The cluster would demote it for that.
-        What was written before is no rest that this primary has begun.
+        Refused unless the primary has opened a new window: if streaming broke before it started to shut down, Pacemaker
+        would demote a running primary. A window that was already in the CIB does not count.
         """
         if not window.has_begun(before):
             raise PghaError(
-                f"The log of {node} ceased to arrive before it had begun to stop. Nothing was changed.",
-                next_step="run the status playbook, and the switchover again when the standby follows",
+                f"WAL streaming from {node} ended before its shutdown had started. Nothing was changed.",
+                next_step="run the status playbook, and repeat the switchover when the standby is streaming",
             )
         self._set(node, DATA, BEHIND, "forever")
 
     def latest(self, node: str) -> None:
-        """Record that a server has the last commits."""
+        """Mark a node LATEST."""
         self._set(node, DATA, LATEST, "forever")
 
     def stopped(self, node: str) -> None:
-        """Record that the old primary is down, as the agent does when it demotes."""
+        """Mark the old primary as stopped, as the resource agent does when it demotes."""
         self._set(node, SCORE, "-INFINITY", "reboot")
         self._set(node, STATE, "STOP", "reboot")
         self._set(node, BASELINE, None, "reboot")
 
     def primary(self, node: str) -> None:
-        """Record who is primary, as the agent does when it promotes."""
+        """Mark a node as the primary, as the resource agent does when it promotes."""
         self._set(node, SCORE, "1000", "reboot")
         self._set(node, STATE, PRIMARY, "reboot")
 
 
 def interfaces(run: Runner, addresses: Sequence[Address]) -> dict[str, str]:
-    """Return on which interface this server holds each address; those that it does not hold are left out."""
+    """Return the interface of each VIP that this node holds."""
     found = {}
     for address in addresses:
         argv = ["ip", "-oneline", "address", "show", "to", address.ip]
@@ -237,20 +237,20 @@ def interfaces(run: Runner, addresses: Sequence[Address]) -> dict[str, str]:
 
 
 def give_up(run: Runner, addresses: Sequence[Address], held: Mapping[str, str]) -> None:
-    """Give addresses up, without the agent's tenth of a second each: clients wait for this.
+    """Remove the VIPs directly: IPaddr2 would add about 0.1 s each to the write outage.
 
-    :param held: on which interface this server holds each of them.
+    :param held: the interface of each VIP that this node holds.
     """
     for address in addresses:
         if address.ip in held:
             argv = ["ip", "address", "delete", f"{address.ip}/{address.prefix}", "dev", held[address.ip]]
             done = run(argv, timeout=QUICK_SECONDS)
             if done.rc != 0:
-                raise PghaError(f"The address {address.ip} could not be given up.", ran=argv, said=done.stderr)
+                raise PghaError(f"The VIP {address.ip} could not be removed.", ran=argv, said=done.stderr)
 
 
 def take_on(run: Runner, addresses: Sequence[Address]) -> None:
-    """Take addresses and announce them, through their own agent, all at once."""
+    """Add and announce the VIPs through IPaddr2, in parallel."""
 
     def one(address: Address) -> None:
         env = {
@@ -258,18 +258,18 @@ def take_on(run: Runner, addresses: Sequence[Address]) -> None:
             "OCF_RESOURCE_INSTANCE": address.resource,
             "OCF_RESKEY_ip": address.ip,
             "OCF_RESKEY_cidr_netmask": str(address.prefix),
-            # As the cluster takes it where it is of IPv6; the agent ignores this for others.
+            # The same as in the CIB for IPv6; IPaddr2 ignores it for IPv4.
             "OCF_RESKEY_preferred_lft": "0",
         }
-        # It goes on announcing in the background for a second, and whoever reads its output waits for the end of that.
+        # IPaddr2 keeps announcing in the background for a second; capturing its output would wait for that.
         argv = ["sh", "-c", 'exec "$0" "$@" >/dev/null 2>&1', AGENT, "start"]
         done = run(argv, timeout=QUICK_SECONDS, env=env)
         if done.rc != 0:
             raise PghaError(
-                f"The address {address.ip} could not be taken.",
+                f"The VIP {address.ip} could not be added.",
                 ran=[AGENT, "start"],
                 said=f"exit status {done.rc}",
-                next_step="the cluster tries it again by itself; see 'journalctl -t IPaddr2'",
+                next_step="Pacemaker retries automatically; see 'journalctl -t IPaddr2'",
             )
 
     with ThreadPoolExecutor(len(addresses) or 1) as pool:
@@ -278,7 +278,7 @@ def take_on(run: Runner, addresses: Sequence[Address]) -> None:
 
 
 def in_background(work: Callable[[], None]) -> Callable[[], None]:
-    """Begin some work now; return what waits for its end and raises its error."""
+    """Start work in a thread; return a function that waits for it and raises its error."""
     pool = ThreadPoolExecutor(1)
     future = pool.submit(work)
     pool.shutdown(wait=False)
@@ -286,13 +286,13 @@ def in_background(work: Callable[[], None]) -> Callable[[], None]:
 
 
 def lock_file(directory: Path) -> Path:
-    """Return the agent's guard: where it lies, the server was primary and did not stop in order."""
+    """Return the path of PGSQL.lock, which marks a former primary that did not shut down cleanly."""
     return directory / LOCK
 
 
 def begin(directory: Path, owner: str) -> None:
-    """Leave a primary's files, as the agent does before it promotes: its guard, and that commits wait for nobody."""
-    # As the owner, whose directory it is: a link that lies there would lead root to any file.
+    """Write PGSQL.lock and an empty ``synchronous_standby_names``, as the resource agent does before it promotes."""
+    # As the directory's owner: a symlink in it could make root write to any file.
     with acting_as(owner):
         for file, text in ((lock_file(directory), ""), (directory / MODE, ALONE)):
             file.unlink(missing_ok=True)

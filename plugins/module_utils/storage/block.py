@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looking at a block device, copying it, and clearing what a person allowed to be overwritten.
+"""Inspects, copies and clears a block device.
 
 This module util is private to the collection.
 """
@@ -23,14 +23,14 @@ from .device import Action, Decision, Device, parse_signatures, preparation
 
 MIB = 1024 * 1024
 READ_WHOLE = 1024 * MIB
-"""Up to this size a device is read from end to end to prove that it is blank. A larger one is copied once instead."""
+"""A device up to this size is read completely to prove that it is blank. A larger one gets a full sync instead."""
 _BLKGETSIZE64 = 0x80081272
 
 
 class Block:
     """A block device, by its path."""
 
-    # What this kernel has read before may be old: another server has written since, or DRBD below the cache.
+    # The page cache may be stale: another node, or DRBD below the cache, may have written since.
     uncached = os.O_DIRECT
 
     def __init__(self, run: Runner, path: str) -> None:
@@ -48,7 +48,7 @@ class Block:
         return int(struct.unpack("Q", answer)[0])
 
     def users(self) -> tuple[str, ...]:
-        """Who uses it: what stands above it, and whether the kernel holds it (mounted, swap, a part of something)."""
+        """Return what uses the device: holders, partitions, an exclusive open (mount, swap), or /etc/fstab."""
         kernel = Path("/sys/class/block") / Path(os.path.realpath(self.path)).name
         holders = kernel / "holders"
         found = sorted(one.name for one in holders.iterdir()) if holders.is_dir() else []
@@ -57,15 +57,15 @@ class Block:
             with self._open(os.O_RDONLY | os.O_EXCL):
                 pass
         except OSError as held:
-            found.append(f"the kernel holds it ({held.strerror})")
-        # Free now, and mounted by the next boot before anybody else has it.
+            found.append(f"opened exclusively ({held.strerror})")
+        # It may be free now, but the next boot would mount it first.
         argv = ["findmnt", "--fstab", "--evaluate", "--noheadings", "--output=SOURCE"]
         listed = self._run(argv, timeout=60).stdout.split()
         found += ["a line in /etc/fstab"] * (os.path.realpath(self.path) in map(os.path.realpath, listed))
         return tuple(found)
 
     def signatures(self) -> tuple[str, ...]:
-        """The types of everything that is recognized on it."""
+        """Return the types of all signatures on the device."""
         argv = ["wipefs", "--no-act", "--json", self.path]
         done = self._run(argv, timeout=60)
         if done.rc != 0:
@@ -73,7 +73,7 @@ class Block:
         return parse_signatures(done.stdout)
 
     def read_now(self, start: int, length: int) -> bytes:
-        """Read from the disk itself. The buffer has to begin where a page does."""
+        """Read without the page cache. O_DIRECT needs a page-aligned buffer."""
         with self._open(os.O_RDONLY | self.uncached) as handle, mmap.mmap(-1, length) as buffer:
             got = os.preadv(handle, [buffer], start)
             return buffer[:got]
@@ -89,13 +89,13 @@ class Block:
     def is_blank(self, end: int | None = None) -> bool:
         """Whether every byte was read and is zero. A device that is too large to be read counts as not blank.
 
-        :param end: where the data ends and the metadata begins; None for the whole device.
+        :param end: the offset at which the data ends and the metadata begins; None for the whole device.
         """
         last = self.size() if end is None else end
         return 0 < last <= READ_WHOLE and self._zero(0, last)
 
     def keep_copy(self, place: str) -> int:
-        """Copy it into a new file, metadata and all; return the bytes. Never over a file that is there."""
+        """Copy the device, including metadata, to a new file; return its size. Never overwrites a file."""
         size, target = self.size(), Path(place)
         partial = target.with_name(f"{target.name}.partial")
         if target.exists():
@@ -103,11 +103,11 @@ class Block:
         free = os.statvfs(target.parent)
         if free.f_bavail * free.f_frsize < size:
             raise PghaError(
-                f"{target.parent} has no room for {size} bytes.",
-                next_step="name a file on a larger file system, or free some room; nothing was discarded",
+                f"{target.parent} has less than {size} bytes free.",
+                next_step="name a file on a larger file system, or free disk space; nothing was discarded",
             )
         handle = os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o600)
-        # From the disk itself: DRBD writes below what the kernel may remember of it.
+        # Bypass the page cache: DRBD writes below it.
         reading = os.O_RDONLY | self.uncached
         with self._open(reading) as source, os.fdopen(handle, "wb") as copy, mmap.mmap(-1, MIB) as buffer:
             copied = 0
@@ -127,7 +127,7 @@ class Block:
         return copied
 
     def clear(self) -> None:
-        """Overwrite what its first and last MiB hold. The kernel refuses while anything holds the device."""
+        """Zero the first and last MiB. The kernel refuses while the device is in use."""
         size = self.size()
         with self._open(os.O_WRONLY | os.O_EXCL) as handle:
             for start in (0, max(size - MIB, 0)):
@@ -161,15 +161,15 @@ def prepare(
     make: Callable[[], None],
     refuse: Callable[[Decision], PghaError],
 ) -> None:
-    """Carry out the decision to prepare a device, and look whether it is prepared then.
+    """Prepare a device as decided, and verify the result.
 
-    :param look: looks at the device anew.
-    :param make: puts the cluster's own on it.
-    :param refuse: the error for a device that turns out to hold something else.
+    :param look: inspects the device again.
+    :param make: writes the cluster's metadata or file system.
+    :param refuse: returns the error for a device that turns out to hold other data.
     """
     if decision.clear:
         disk.clear()
-        # Something else may come to light, such as what lay below: it was not allowed to be overwritten.
+        # Clearing may expose another signature, which the operator has not allowed to be overwritten.
         again = preparation(look(), overwrite)
         if again.action is not Action.CREATE or again.clear:
             raise refuse(again)

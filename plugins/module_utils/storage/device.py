@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a device may be given to the cluster: kept, prepared, or refused because somebody's data stands there.
+"""Decides whether a block device is kept, prepared for the cluster, or refused because it holds data.
 
-Pure. A new file system writes over what lies there, and DRBD's metadata at the end of a device would cut a file system
-that reached to it. So a device is free only when nothing says otherwise, and a person can allow exactly one thing that
-does, by its name.
+Pure. A new file system overwrites existing data, and DRBD's metadata at the end of a device would truncate a file
+system that fills it. So a device counts as free only if nothing indicates otherwise. The operator can allow exactly one
+signature type to be overwritten.
 
 This module util is private to the collection.
 """
@@ -19,9 +19,9 @@ from dataclasses import dataclass
 from ..common.errors import ParseError
 
 SMALLEST = 32 * 1024 * 1024
-"""Below that, nothing is left that could hold a database."""
+"""The minimum size that leaves space for a database."""
 UNNAMED = "unknown"
-"""How a person names bytes that no tool knows."""
+"""The signature type for non-zero data that wipefs does not recognize."""
 
 
 class Action(enum.Enum):
@@ -34,13 +34,13 @@ class Action(enum.Enum):
 
 @dataclass(frozen=True)
 class Device:
-    """A block device as it was found.
+    """The state of a block device.
 
-    :ivar users: who uses it: mount points, swap, devices above it, or that the kernel holds it.
+    :ivar users: what uses it: mount points, swap, stacked devices, or an exclusive open.
     :ivar signatures: types that ``wipefs`` found, such as ``ext4`` or ``drbd``.
     :ivar zero: its first and last MiB are zero; None when they could not be read.
     :ivar taken_by: what else it is configured for, such as another DRBD resource; empty for nothing.
-    :ivar own: it holds what was prepared for this cluster.
+    :ivar own: it has been prepared for this cluster.
     """
 
     path: str
@@ -72,7 +72,7 @@ def _impossible(device: Device) -> Decision | None:
     if not device.exists:
         return _refuse("no_device", f"{device.path} does not exist.")
     if not device.block:
-        return _refuse("no_block_device", f"{device.path} is no block device.")
+        return _refuse("no_block_device", f"{device.path} is not a block device.")
     if device.taken_by:
         return _refuse("taken", f"{device.path} belongs to {device.taken_by}.")
     return None
@@ -81,13 +81,13 @@ def _impossible(device: Device) -> Decision | None:
 def preparation(device: Device, overwrite: str = "") -> Decision:
     """Decide whether a device is prepared.
 
-    :param overwrite: the one type of signature that a person allows to be overwritten; empty for none.
+    :param overwrite: the one signature type that the operator allows to be overwritten; empty for none.
     """
     impossible = _impossible(device)
     if impossible is not None:
         return impossible
     if device.own:
-        return Decision(Action.KEEP, "own", f"{device.path} is prepared already.")
+        return Decision(Action.KEEP, "own", f"{device.path} is already prepared.")
     if device.users:
         return _refuse("in_use", f"{device.path} is in use: {', '.join(device.users)}.")
     if device.size < SMALLEST:
@@ -101,7 +101,7 @@ def preparation(device: Device, overwrite: str = "") -> Decision:
     if found:
         message = f"{device.path} holds {overwrite}, which may be overwritten."
         return Decision(Action.CREATE, "overwrite", message, found)
-    return Decision(Action.CREATE, "free", f"{device.path} holds nothing.")
+    return Decision(Action.CREATE, "free", f"{device.path} is empty.")
 
 
 def parse_signatures(text: str) -> tuple[str, ...]:

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the state that a resource is in to the one that is wanted: which steps, and what must be true before the first.
+"""The steps from a DRBD resource's current state to a desired one, and their preconditions.
 
-Pure. Whatever wipes or promotes asks for its own verdict here, whatever a playbook has found before.
+Pure. Every step that discards data or promotes is checked here again, whatever a playbook checked before.
 
 This module util is private to the collection.
 """
@@ -21,10 +21,10 @@ from .plan import discard, promotion
 
 @dataclass(frozen=True)
 class Situation:
-    """The resource as it is.
+    """The current state of the resource.
 
     :ivar resource: None when it is not up.
-    :ivar adjustments: what differs between the file and the running device.
+    :ivar adjustments: the differences between the resource file and the running device.
     """
 
     resource: Resource | None
@@ -35,31 +35,31 @@ class Situation:
 def _refused(what: str, verdict: Verdict) -> PghaError:
     return PghaError(
         f"The {what} is refused ({verdict.value.value}): " + " ".join(verdict.objections),
-        next_step="see what the other server says (`drbd_info`), and run again when it is known",
+        next_step="check the peer's state (`drbd_info`), and run again once it is known",
     )
 
 
 def _up(now: Situation) -> Resource:
     if now.resource is None:
-        raise PghaError("The device is not up on this server.", next_step="bring it up first (state=up)")
+        raise PghaError("The device is not up on this node.", next_step="bring it up first (state=up)")
     return now.resource
 
 
 def _with_disks(one: Resource) -> Resource:
-    """Refuse to copy, or to wait for a copy, where a server has lost its disk: it would take for ever."""
-    for whose, disk in (("this server's", one.disk), ("the other server's", one.peer_disk)):
+    """Refuse to start or wait for a resync while a node has no disk: it would never finish."""
+    for whose, disk in (("this node's", one.disk), ("the peer's", one.peer_disk)):
         if disk in (Disk.DISKLESS, Disk.FAILED):
             raise PghaError(
-                f"The disks do not become the same: {whose} disk is {disk.value}.",
-                expected="a disk on both servers",
-                next_step="is it well again, `drbdadm attach pgha` on its server: it takes what it lacks by itself. A "
-                "new one: docs/runbooks/disks.md, 'Another disk'",
+                f"The disks cannot be synchronized: {whose} disk is {disk.value}.",
+                expected="a disk on both nodes",
+                next_step="if the disk works again, run `drbdadm attach pgha` on its node; it resyncs automatically. "
+                "To replace it, see docs/runbooks/disks.md",
             )
     return one
 
 
 def _virgin(now: Situation) -> tuple[str, ...] | None:
-    """Return the steps that are left of a first sync: none when both have data; None when both are fresh."""
+    """Return no steps if the initial sync is done, and None if both disks are fresh; refuse anything else."""
     one = _up(now)
     if one.disk is Disk.UP_TO_DATE:
         return ()
@@ -69,9 +69,9 @@ def _virgin(now: Situation) -> tuple[str, ...] | None:
     if fresh and both and secondary and one.connected:
         return None
     raise PghaError(
-        "A first sync is refused: the servers are not both fresh, connected and Secondary "
-        f"(this one {one.disk.value}, the other one {one.peer_disk.value}, {one.connection}).",
-        next_step="a server that has data copies it to a fresh one by itself, as soon as they are connected",
+        "The initial sync is refused: the nodes are not both fresh, connected and Secondary "
+        f"(this node {one.disk.value}, the peer {one.peer_disk.value}, {one.connection}).",
+        next_step="a node that has data syncs a fresh peer automatically as soon as they are connected",
     )
 
 
@@ -88,7 +88,7 @@ def _start(now: Situation) -> tuple[str, ...]:
 def _connect(now: Situation) -> tuple[str, ...]:
     one = _up(now)
     if one.connection == "StandAlone":
-        # What is left of the old connection holds the port. Seen: "Local address(port) already in use".
+        # The remains of the old connection hold the port: "Local address(port) already in use".
         return ("disconnect", "connect")
     return () if one.connection in ("Connected", "Connecting") else ("connect",)
 
@@ -101,15 +101,15 @@ def _promote(now: Situation) -> tuple[str, ...]:
 
 
 def _vouch(now: Situation) -> tuple[str, ...]:
-    """A person has proven, or accepts, that nobody has written since this disk was up to date."""
+    """The operator has proven, or accepts, that no other node has written since this disk was UpToDate."""
     one = _up(now)
     if one.disk is Disk.UP_TO_DATE:
         return ()
     if one.disk not in (Disk.CONSISTENT, Disk.OUTDATED) or one.connected or one.peer_role is Role.PRIMARY:
         raise PghaError(
-            f"Nobody can vouch for this disk: it is {one.disk.value}, {one.connection}.",
-            expected="a disk that was whole once (Consistent, Outdated), and no other server that it is connected to",
-            next_step="a connected disk takes what it lacks from the other server by itself",
+            f"This disk cannot be forced to UpToDate: it is {one.disk.value}, {one.connection}.",
+            expected="a Consistent or Outdated disk that is not connected to its peer",
+            next_step="a connected disk resyncs from its peer automatically",
         )
     return ("force_primary", "secondary")
 
@@ -119,7 +119,7 @@ def _discard(now: Situation) -> tuple[str, ...]:
         return ()
     verdict = discard(now.resource)
     if verdict.blocks:
-        raise _refused("discarding of this server's data", verdict)
+        raise _refused("discarding of this node's data", verdict)
     return ("keep_copy", "disconnect", "discard")
 
 
@@ -132,22 +132,22 @@ def _invalidate(now: Situation) -> tuple[str, ...]:
     one = _with_disks(_up(now))
     verdict = discard(one)
     if verdict.blocks or not one.connected:
-        raise _refused("copying of all data from the other server", verdict)
+        raise _refused("full resync from the peer", verdict)
     running = one.progress is not None and one.progress.kind == "resync"
     return () if running else ("invalidate",)
 
 
 def _repair(now: Situation) -> tuple[str, ...]:
-    """What a verification has marked is copied when the disks meet again, from the one that was Primary meanwhile."""
+    """Blocks that a verification marked are resynced at the next connect, from the node that stayed Primary."""
     one = _up(now)
     if not one.differing:
         return ()
     if one.progress is not None or one.role is not Role.SECONDARY or one.peer_role is not Role.PRIMARY:
         raise PghaError(
-            f"The blocks that differ are not copied now: this server is {one.role.value}, the other one "
+            f"The out-of-sync blocks cannot be resynced now: this node is {one.role.value}, the peer "
             f"{one.peer_role.value} ({one.replication}).",
-            expected="a Secondary that takes the blocks of a Primary, and no verification that still runs",
-            next_step="wait for a verification to end; where no server is Primary, let the cluster start the service",
+            expected="a Secondary whose peer is Primary, and no running verification",
+            next_step="wait for the verification to finish; if no node is Primary, let Pacemaker start the service",
         )
     return ("disconnect", "connect")
 
@@ -155,12 +155,12 @@ def _repair(now: Situation) -> tuple[str, ...]:
 def _adjust(now: Situation) -> tuple[str, ...]:
     if any("detach" in one.split() for one in now.adjustments):
         raise PghaError(
-            "The device is not adjusted to its file: DRBD would let go of the disk that it runs on.",
+            "The device was not adjusted to its resource file: DRBD would detach its backing disk.",
             said="; ".join(now.adjustments),
-            expected="the name of that disk in the file, and no other name for the same one",
-            next_step="name that disk again and run this again, soon: the cluster adjusts devices, too",
+            expected="the attached disk in the resource file, under the same path",
+            next_step="restore that path and run this again soon: the DRBD resource agent also adjusts devices",
         )
-    # The cluster brings a device up; a file that changes while it is down is read then.
+    # Pacemaker brings the device up, and DRBD reads a changed file then.
     return ("adjust",) if now.resource is not None and now.adjustments else ()
 
 
@@ -190,14 +190,14 @@ def steps(state: str, now: Situation) -> tuple[str, ...]:
 
 
 def reached(state: str, one: Resource | None) -> bool:
-    """Tell whether the steps have had their effect; raise where they never will."""
+    """Return whether the steps have taken effect; raise if they never will."""
     if one is None:
         return False
     if state == "synchronized":
         _with_disks(one)
     if state in ("first_sync_skipped", "synchronized"):
         both = one.disk is Disk.UP_TO_DATE and one.peer_disk is Disk.UP_TO_DATE
-        # A comparison takes nothing from them, and may last for hours.
+        # A verification leaves both disks UpToDate, and may take hours.
         return both and one.connected and (one.progress is None or one.progress.kind == "verify")
     return {
         "connected": one.connected,
@@ -206,6 +206,6 @@ def reached(state: str, one: Resource | None) -> bool:
         "vouched": one.disk is Disk.UP_TO_DATE,
         "discarding": one.connection != "StandAlone",
         "invalidated": one.connected and one.disk is not Disk.DISKLESS,
-        # The copying has begun: a caller who wants its end asks for "synchronized".
+        # The resync has started; use "synchronized" to wait for its end.
         "repaired": one.connected and not one.differing,
     }.get(state, one.disk is not Disk.DISKLESS)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What speaks for or against DRBD's metadata on a backing device.
+"""Inspects a DRBD backing device before metadata is written to it.
 
 This module util is private to the collection.
 """
@@ -19,13 +19,13 @@ from ..shared_disk.parse import HEAD, head
 from .gateway import Gateway
 
 METADATA = "drbd"
-"""How ``wipefs`` calls them."""
+"""The signature type that ``wipefs`` reports for DRBD metadata."""
 
 
 class Disk(Block):
     """A backing device.
 
-    :ivar cluster: the name of a cluster that is new; empty for one that runs, which goes on with whatever is on it.
+    :ivar cluster: the name of a new cluster; empty for an existing one, which keeps whatever is on the device.
     """
 
     def __init__(self, run: Runner, path: str, cluster: str = "") -> None:
@@ -34,11 +34,11 @@ class Disk(Block):
 
     @property
     def label(self) -> str:
-        """That of the new cluster's file system, by which it knows the disk again."""
+        """The file system label by which the new cluster recognizes its disk."""
         return label_of(self.cluster) if self.cluster else ""
 
     def look(self, gateway: Gateway) -> Device:
-        """Read everything that speaks for or against metadata on it."""
+        """Collect everything that decides whether metadata may be written."""
         place = Path(self.path)
         if not place.exists():
             return Device(self.path, exists=False)
@@ -48,10 +48,10 @@ class Disk(Block):
         if gateway.name in gateway.resources():
             own = gateway.generations() is not None and self._same(gateway.disk_of(gateway.name))
         else:
-            # Judged before its file is placed. Nothing else tells whose metadata it has: it is looked at again then.
+            # The resource file is not installed yet, so the metadata's owner is unknown. It is checked again later.
             own = METADATA in signatures
         if own and self._foreign(signatures):
-            # One name for all of it: what DRBD has replicated goes with DRBD's metadata, or stays with them.
+            # One signature for both: the replicated data is kept or overwritten together with DRBD's metadata.
             own, signatures = False, (METADATA,)
         return Device(
             path=self.path,
@@ -66,7 +66,7 @@ class Disk(Block):
         )
 
     def _foreign(self, signatures: tuple[str, ...]) -> bool:
-        """Tell whether a new cluster finds data that is not its own. Metadata of 8.4 name no cluster."""
+        """Return whether a new cluster finds data that is not its own. DRBD 8.4 metadata names no cluster."""
         if not self.cluster:
             return False
         found = head(self.read_now(0, HEAD))

@@ -1,15 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps the disk of a lost server from being promoted when that server is back, before it has caught up.
+"""The CIB change that keeps a returning node's disk from being promoted before it has resynced.
 
-A person has made another server primary. The lost one comes back with its own copy of the cluster's configuration, in
-which its own disk is the only one that may be promoted, and wherever it has counted more changes, that copy wins: the
-service would go over to it, away from everything that was committed since. So this server's configuration is given a
-number that outranks every other copy (``admin_epoch``), and the bar that DRBD's fence handler
-would have put up, under the handler's own names: its counterpart takes it away when the other disk has caught up.
+The operator has forced the promotion of another node. The lost node returns with its own copy of the CIB, in which only
+its disk may be promoted, and which wins if it has more changes. The service would move back and lose every commit
+since. So this node's ``admin_epoch`` is raised above that of every other copy, and the constraint of DRBD's fence-peer
+handler is added under the handler's own IDs, so that the unfence handler removes it after the resync.
 
-Pure: the configuration in, the change to it out.
+Pure: takes the CIB and returns the change.
 
 This module util is private to the collection.
 """
@@ -25,10 +24,10 @@ PREFIX = "drbd-fence-by-handler"
 
 
 def _bar(resource: str, clone: str, node: str) -> ET.Element:
-    """Return the constraint as `crm-fence-peer.sh` writes it: not promoted, unless on this server.
+    """Return the constraint as `crm-fence-peer.sh` writes it: promotion is banned except on this node.
 
-    To the attribute: the handler compares, and fails over any other one, so that DRBD promotes nothing. It writes
-    "Master", also with pacemaker 3.0, which takes that for "Promoted".
+    It must match exactly: the handler fails on any difference, and DRBD then promotes nothing. The handler writes
+    "Master" even with Pacemaker 3.0, which treats it as "Promoted".
     """
     name = f"{PREFIX}-{resource}"
     location = ET.Element("rsc_location", {"rsc": clone, "id": f"{name}-{clone}"})
@@ -39,18 +38,18 @@ def _bar(resource: str, clone: str, node: str) -> ET.Element:
 
 
 def barred_for(cib: ET.Element, resource: str, clone: str) -> str:
-    """Return the one server whose disk may be promoted; empty when none is barred."""
+    """Return the only node whose disk may be promoted; empty if there is no such constraint."""
     where = f"./constraints/rsc_location[@id='{PREFIX}-{resource}-{clone}']/rule/expression[@attribute='#uname']"
     found = configuration(cib).find(where)
     return "" if found is None else found.get("value", "")
 
 
 def claim(text: str, resource: str, clone: str, node: str) -> str:
-    """Return what to change, as one piece for `cibadmin --modify`; empty when it is so already.
+    """Return the change as one XML document for `cibadmin --modify`; empty if nothing has to change.
 
-    :param text: the whole configuration.
+    :param text: the CIB.
     :param clone: the promotable clone of the resource.
-    :param node: the server whose disk counts.
+    :param node: the only node that may be promoted.
     """
     cib, wanted = read(text), _bar(resource, clone, node)
     there = configuration(cib).find(f"constraints/rsc_location[@id='{wanted.get('id')}']")

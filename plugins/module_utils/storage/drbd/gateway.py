@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Talking to DRBD on this server: its state, its metadata, and every change of either.
+"""Reads and changes the state and metadata of DRBD on this node.
 
-Nothing here forces anything over data: ``create-md`` runs without ``--force``, so that drbdmeta's own check for a file
-system stands behind ours, and without a terminal it takes its question for a no.
+Nothing here overwrites data by force. ``create-md`` runs without ``--force``, so drbdmeta's own check for a file system
+backs ours up; without a terminal, its confirmation prompt counts as declined.
 
 This module util is private to the collection.
 """
@@ -24,13 +24,13 @@ from .model import Generations, Resource, Verified
 
 PROC = Path("/proc/drbd")
 AWAY_SECONDS = 600.0
-# The device was never given a connection, or has lost it: there is nothing to disconnect.
+# The device has no connection configured, so there is nothing to disconnect.
 _NO_CONNECTION = "(162)"
 _NOT_CONFIGURED = ("(158)", "(127)", "No such resource", "unknown resource")
 
 
 class Gateway:
-    """One DRBD resource on this server."""
+    """One DRBD resource on this node."""
 
     def __init__(self, run: Runner, name: str, proc: Path = PROC, pause: Callable[[float], None] = time.sleep) -> None:
         self._run = run
@@ -39,7 +39,7 @@ class Gateway:
         self.name = name
 
     def loaded_version(self) -> str:
-        """The version of the kernel's module; empty when it is not loaded."""
+        """The version of the kernel module; empty if it is not loaded."""
         try:
             return parse.parse_version(self._proc.read_text(encoding="ascii", errors="replace"))
         except OSError:
@@ -53,24 +53,24 @@ class Gateway:
         return done.stdout.strip() if done.rc == 0 else ""
 
     def resources(self) -> tuple[str, ...]:
-        """The resources that are configured in files; none on a server on which nothing is installed yet."""
+        """The configured resources; none if DRBD is not installed yet."""
         if which("drbdadm") is None:
             return ()
         return tuple(self._must(["drbdadm", "sh-resources"]).stdout.split())
 
     def disk_of(self, resource: str) -> str:
-        """The backing device of a resource on this server."""
+        """The backing device of a resource on this node."""
         return self._must(["drbdadm", "sh-ll-dev", resource]).stdout.strip()
 
     def minor(self) -> int:
-        """The number of the resource's device."""
+        """The minor number of the resource's device."""
         said = self._must(["drbdadm", "sh-minor", self.name]).stdout.strip()
         if not said.isdigit():
-            raise PghaError(f"The resource {self.name} has no single device.", ran=["drbdadm", "sh-minor"], said=said)
+            raise PghaError(f"{self.name} does not have exactly one device.", ran=["drbdadm", "sh-minor"], said=said)
         return int(said)
 
     def status(self) -> Resource | None:
-        """The resource as the kernel has it; None when it is not up."""
+        """The state of the resource in the kernel; None if it is not up."""
         version = self.loaded_version()
         if not version:
             return None
@@ -84,12 +84,12 @@ class Gateway:
         return parse.parse_status(done.stdout, self.name)
 
     def generations(self) -> Generations | None:
-        """The generations of this server's data; None when its device holds no metadata of this resource."""
+        """The generation identifiers of this node's data; None if the device has no metadata of this resource."""
         done = self._run(["drbdadm", "get-gi", self.name], timeout=30)
         return parse.parse_generations(done.stdout) if done.rc == 0 and done.stdout.strip() else None
 
     def data_end(self) -> int | None:
-        """Where the data ends and the internal metadata begins, in bytes; None when nobody tells."""
+        """The offset in bytes at which the internal metadata begins; None if unknown."""
         kernel = Path(f"/sys/class/block/drbd{self.minor()}/size")
         if self.status() is not None and kernel.exists():
             return int(kernel.read_text(encoding="ascii")) * 512 or None
@@ -97,79 +97,79 @@ class Gateway:
         return parse.parse_data_end(done.stdout) if done.rc == 0 else None
 
     def split_brain_seen(self, minor: int) -> float | None:
-        """When the kernel last found a split brain, in seconds since 1970; None when the journal does not know."""
+        """When the kernel last detected a split brain, as a Unix time; None if the journal has no such entry."""
         argv = ["journalctl", "--dmesg", "--quiet", "--output=json", "--lines=20", "--grep=Split-Brain detected"]
         done = self._run(argv, timeout=60)
-        # Status 1 is the journal's word for "no such line".
+        # Exit status 1 means no matching entry.
         return parse.parse_split_brain_time(done.stdout, minor, self.name) if done.rc == 0 else None
 
     def verified(self, minor: int) -> Verified | None:
-        """The last verification that came to its end; None when the journal does not know of one.
+        """The last completed verification; None if the journal has none.
 
-        Whoever began it, and on whichever server: both kernels say what came of it. Looked for in all boots.
+        Both kernels log the result, whichever node started it. All boots are searched.
         """
         argv = ["journalctl", "--quiet", "--output=json", "--reverse", "--lines=20", "_TRANSPORT=kernel"]
         done = self._run([*argv, "--grep=Online verify +(done|found)"], timeout=60)
         return parse.parse_verified(done.stdout, minor, self.name) if done.rc == 0 else None
 
     def create_metadata(self) -> None:
-        """Write empty metadata. DRBD asks, and with nobody to answer refuses, where it finds data."""
+        """Write empty metadata. If DRBD finds data, it prompts, gets no answer, and refuses."""
         self._must(
             ["drbdadm", "create-md", self.name],
-            next_step="look at what is on the device with `wipefs --no-act` and `blkid -p`; nothing was overwritten",
+            next_step="inspect the device with `wipefs --no-act` and `blkid -p`; nothing was overwritten",
         )
 
     def up(self) -> None:
-        """Attach the disk and look for the peer."""
+        """Attach the disk and start connecting to the peer."""
         self._must(["drbdadm", "up", self.name])
 
     def adjust(self) -> None:
-        """Make the running device what its file says."""
+        """Apply the resource file to the running device."""
         self._must(["drbdadm", "adjust", self.name])
 
     def adjustments(self) -> tuple[str, ...]:
-        """What an adjustment would do. A shared secret stands in it: only the words up to the first option are kept."""
+        """The commands that ``adjust`` would run, without their options, which include the shared secret."""
         said = self._must(["drbdadm", "--dry-run", "adjust", self.name]).stdout
         return tuple(line.split(" --")[0].strip() for line in said.splitlines() if line.strip())
 
     def primary(self, force: bool = False) -> None:
-        """Let this server write. Forced only to begin a resource whose metadata is fresh on both servers."""
+        """Promote this node. ``force`` is only for the initial sync and for a disk that the operator has accepted."""
         self._must(["drbdadm", "primary", *(["--force"] if force else []), self.name])
 
     def secondary(self) -> None:
-        """Stop writing; refused by the kernel while the device is open."""
+        """Demote this node; the kernel refuses while the device is open."""
         self._must(
             ["drbdadm", "secondary", self.name],
             next_step="stop what uses the device (`findmnt -S /dev/drbd…`, `fuser -vm`), or let pacemaker stop it",
         )
 
     def skip_first_sync(self) -> None:
-        """Declare both servers' data the same. Both are connected, secondary, and fresh."""
+        """Declare both disks identical. Both must be connected, Secondary and fresh."""
         self._must(["drbdadm", "--clear-bitmap", "new-current-uuid", self.name])
 
     def connect(self, discard: bool = False) -> None:
-        """Look for the peer; with ``discard`` give this server's data up for the peer's, when the two went apart."""
+        """Connect to the peer; with ``discard``, resolve a split brain by discarding this node's changes."""
         self._must(["drbdadm", "connect", *(["--discard-my-data"] if discard else []), self.name])
 
     def disconnect(self) -> None:
-        """Stop looking for the peer. A device that has no connection at all is an answer and no failure."""
+        """Disconnect from the peer. A device without a connection is not an error."""
         argv = ["drbdadm", "disconnect", self.name]
         done = self._run(argv, timeout=120)
         if done.rc != 0 and _NO_CONNECTION not in done.stderr + done.stdout:
             self._check(done, argv)
 
     def invalidate(self) -> None:
-        """Give this server's data up and copy all of the peer's."""
+        """Discard this node's data and start a full resync from the peer."""
         self._must(["drbdadm", "invalidate", self.name])
 
     def verify(self) -> None:
-        """Begin to compare every block with the peer's: without a start it would go on where one was broken off."""
+        """Start an online verification. Without ``--start=0`` it would resume where one was interrupted."""
         self._must(["drbdadm", "--", "--start=0", "verify", self.name])
 
     def until_verified(self, minor: int, before: Verified | None, wait: float) -> Verified:
-        """Wait for what the kernel says of a verification that runs no more: the journal has it a moment later.
+        """Wait for the result of a verification that has ended, which reaches the journal a moment later.
 
-        :param before: what it had said before; the same again means that this one was broken off.
+        :param before: the previous result; if no newer one appears, this verification was interrupted.
         """
         found: list[Verified] = []
 
@@ -180,17 +180,17 @@ class Gateway:
 
         def broken() -> PghaError:
             return PghaError(
-                "The verification was broken off: the kernel does not say that it is done.",
-                next_step="look at `journalctl --dmesg --grep=drbd` for why; then run this again, it begins anew",
+                "The verification was interrupted: the kernel did not log its completion.",
+                next_step="see `journalctl --dmesg --grep=drbd` for the reason, then run this again to start over",
             )
 
         look_until(look, time.monotonic() + wait, broken, 0.5, clock=time.monotonic, pause=self._pause)
         return found[0]
 
     def until(self, reached: Callable[[Resource | None], bool], what: str, wait: float) -> Resource | None:
-        """Look again and again until the resource is as wanted; what it was instead stands in the error.
+        """Poll until the resource reaches the desired state; the error shows the last state.
 
-        A copy may take a day. A server that dies in the middle of it, and stays away, is waited for for minutes.
+        A resync may take a day, but the wait for a peer that has disconnected is limited to minutes.
         """
         last: list[Resource | None] = [None]
         met = time.monotonic()
@@ -202,8 +202,8 @@ class Gateway:
                 met = time.monotonic()
             elif time.monotonic() - met > AWAY_SECONDS and not reached(last[0]):
                 raise PghaError(
-                    f"{self.name} was not {what}: the other server has been away for {AWAY_SECONDS / 60:g} minutes.",
-                    next_step="bring it back, or see why DRBD does not reach it; then run this again",
+                    f"{self.name} was not {what}: the peer has been disconnected for {AWAY_SECONDS / 60:g} minutes.",
+                    next_step="start the peer, or find out why DRBD cannot reach it; then run this again",
                 )
             return reached(last[0])
 
@@ -211,7 +211,7 @@ class Gateway:
             return PghaError(
                 f"{self.name} was not {what} within {wait:g} seconds.",
                 said="not up" if last[0] is None else str(last[0].as_result()),
-                next_step="look at `cat /proc/drbd`, `drbdadm status` and `journalctl --dmesg --grep=drbd`",
+                next_step="see `cat /proc/drbd`, `drbdadm status` and `journalctl --dmesg --grep=drbd`",
             )
 
         look_until(look, time.monotonic() + wait, late, 0.5, clock=time.monotonic, pause=self._pause)
@@ -225,11 +225,11 @@ class Gateway:
     @staticmethod
     def _check(done: Completed, argv: list[str], next_step: str | None = None) -> None:
         if done.rc != 0:
-            # DRBD repeats the whole command with the shared secret in it when it fails.
+            # On failure, drbdadm prints the whole command line, including the shared secret.
             said = "\n".join(line for line in (done.stderr + done.stdout).splitlines() if "--shared-secret" not in line)
             raise PghaError(
                 f"{argv[0]} {argv[1]} failed with status {done.rc}.",
                 ran=argv,
                 said=said,
-                next_step=next_step or "look at `cat /proc/drbd` and `journalctl --dmesg --grep=drbd`",
+                next_step=next_step or "see `cat /proc/drbd` and `journalctl --dmesg --grep=drbd`",
             )

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What DRBD says of itself, as values: roles, disks, the connection, a running resync, generations of data.
+"""Data classes for DRBD's state: roles, disk states, connection, resync progress, generation identifiers.
 
-DRBD 8.4 has one word for the connection and what runs over it, DRBD 9 has two. The model has two, as DRBD 9.
+DRBD 8.4 has one state for connection and replication; DRBD 9 has two. The model follows DRBD 9.
 
 This module util is private to the collection.
 """
@@ -17,16 +17,16 @@ from datetime import UTC, datetime
 from typing import Any
 
 JUST_CREATED = 4
-"""The current generation of metadata that was made and never used."""
+"""The current UUID of metadata that was created and never used."""
 
 
-def moment(at: float) -> str:
-    """Return a time, in seconds since 1970, for a person."""
+def format_time(at: float) -> str:
+    """Format a Unix time for messages."""
     return datetime.fromtimestamp(at, UTC).strftime("%Y-%m-%d %H:%M UTC")
 
 
 class Role(enum.Enum):
-    """Who may write. Only the primary's device can be opened for writing."""
+    """A node's DRBD role. Only the Primary's device can be opened for writing."""
 
     PRIMARY = "Primary"
     SECONDARY = "Secondary"
@@ -34,7 +34,7 @@ class Role(enum.Enum):
 
 
 class Disk(enum.Enum):
-    """What a server's copy of the data is worth."""
+    """A DRBD disk state."""
 
     DISKLESS = "Diskless"
     ATTACHING = "Attaching"
@@ -50,11 +50,11 @@ class Disk(enum.Enum):
 
 @dataclass(frozen=True)
 class Progress:
-    """A resync or a verification that runs.
+    """A running resync or verification.
 
     :ivar kind: ``resync`` or ``verify``.
-    :ivar direction: ``source`` or ``target``: whether this server's data counts.
-    :ivar seconds_left: DRBD's own guess; None when it has none.
+    :ivar direction: whether this node is the ``source`` or the ``target``.
+    :ivar seconds_left: DRBD's estimate; None if it has none.
     """
 
     kind: str
@@ -65,12 +65,12 @@ class Progress:
 
 @dataclass(frozen=True)
 class Resource:
-    """One resource with its one device, as this server sees it.
+    """A resource with one device, as this node sees it.
 
     :ivar connection: ``Connected``, ``Connecting``, ``StandAlone``, …
     :ivar replication: ``Off``, ``Established``, ``SyncSource``, ``SyncTarget``, ``VerifyS``, …
-    :ivar out_of_sync: bytes that this server knows to differ on the peer.
-    :ivar suspended: writes are held back, for as long as the peer's fate is open.
+    :ivar out_of_sync: bytes that this node has marked as different on the peer.
+    :ivar suspended: I/O is suspended until the peer has been fenced.
     """
 
     minor: int
@@ -86,12 +86,12 @@ class Resource:
 
     @property
     def connected(self) -> bool:
-        """Both servers talk, and know each other's state."""
+        """Whether the nodes are connected and know each other's state."""
         return self.connection == "Connected"
 
     @property
     def differing(self) -> int:
-        """Bytes that a verification has marked: both disks count as whole, and nothing copies what differs."""
+        """Bytes that a verification marked out of sync. Both disks stay UpToDate, and no resync starts."""
         whole = self.disk is Disk.UP_TO_DATE and self.peer_disk is Disk.UP_TO_DATE
         return (self.out_of_sync or 0) if self.connected and whole else 0
 
@@ -121,7 +121,7 @@ class Resource:
 
 @dataclass(frozen=True)
 class Verified:
-    """A verification that came to its end.
+    """A completed verification.
 
     :ivar at: seconds since 1970.
     :ivar seconds: how long it took.
@@ -139,9 +139,9 @@ class Verified:
 
 @dataclass(frozen=True)
 class Generations:
-    """The generations of a server's data: the current one, the one its bitmap counts from, and two older ones.
+    """A node's generation identifiers: the current UUID, the bitmap UUID, and two history UUIDs.
 
-    The lowest bit of each only says whether its server was primary, and is left out of every comparison.
+    The lowest bit of each only records whether the node was Primary, and is ignored in comparisons.
     """
 
     current: int
@@ -179,12 +179,12 @@ class Generations:
 
     @property
     def past(self) -> frozenset[int]:
-        """What came before the current generation, as far as it is remembered."""
+        """The earlier generations that the metadata still records."""
         return frozenset(one & ~1 for one in (self.bitmap, *self.history) if one)
 
     def related(self, other: Generations) -> bool:
-        """Tell whether both remember a generation in common."""
-        # The first one of every disk has the same number.
+        """Return whether both have a generation in common."""
+        # Every disk starts with the same UUID.
         return bool(({self.present, *self.past} & {other.present, *other.past}) - {0, JUST_CREATED})
 
     @property
@@ -206,3 +206,6 @@ class Generations:
             "peer_outdated": self.peer_outdated,
             "crashed_primary": self.crashed_primary,
         }
+
+
+moment = format_time  # old name

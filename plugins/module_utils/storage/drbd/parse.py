@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Text to model: ``/proc/drbd`` of DRBD 8.4, ``drbdsetup status --json`` of DRBD 9, ``drbdadm get-gi`` of both.
+"""Parsers for ``/proc/drbd`` (DRBD 8.4), ``drbdsetup status --json`` (DRBD 9) and ``drbdadm get-gi`` (both).
 
-A word that is not known becomes "unknown" and never something better: a newer DRBD may have states that nobody here has
-thought of, and unknown blocks.
+An unrecognized state is parsed as unknown, which blocks operations: a newer DRBD may have additional states.
 
 This module util is private to the collection.
 """
@@ -27,7 +26,7 @@ _STATES = re.compile(
 _OUT_OF_SYNC = re.compile(r"\boos:(?P<kib>\d+)")
 _DONE = re.compile(r"(?:sync'ed|verified):\s*(?P<percent>[\d.]+)%")
 _FINISH = re.compile(r"finish: (?P<hours>\d+):(?P<minutes>\d\d):(?P<seconds>\d\d)")
-# What 8.4 says where no connection is up. Everything else means one that is.
+# The states of DRBD 8.4 without a connection. All others imply one.
 _NO_CONNECTION = {
     "StandAlone",
     "Disconnecting",
@@ -68,7 +67,7 @@ def parse_version(text: str) -> str:
 
 
 def _split(word: str) -> tuple[str, str]:
-    """Return 8.4's one word as a connection and what runs over it."""
+    """Split a DRBD 8.4 connection state into connection and replication state."""
     if word == "WFConnection":
         return "Connecting", "Off"
     if word in _NO_CONNECTION:
@@ -82,7 +81,7 @@ def _progress(replication: str, percent: float | None, seconds: int | None) -> P
 
 
 def _lines_of(text: str, minor: int) -> tuple[int, list[str]]:
-    """Return where a device stands in ``/proc/drbd``, and its lines without the number."""
+    """Return the line number of a device in ``/proc/drbd``, and its lines without the minor number."""
     place, mine = 0, []
     for number, line in enumerate(text.splitlines(), start=1):
         match = _DEVICE.match(line)
@@ -147,7 +146,7 @@ def parse_status(text: str, name: str) -> Resource | None:
         return None
     where = f"drbdsetup status: {name}"
     device = _one(mine[0], "devices", where)
-    # A resource whose connection was taken away altogether has none.
+    # A resource whose connection was deleted has no such entry.
     link = _one(mine[0], "connections", where) if mine[0].get("connections") else {}
     peer = _one(link, "peer_devices", f"{where}, connections") if link else {}
     replication = str(peer.get("replication-state", "Off"))
@@ -199,39 +198,39 @@ def parse_generations(text: str) -> Generations:
 
 
 def parse_data_end(text: str) -> int | None:
-    """Read from ``drbdadm dump-md`` where the bitmap begins, the first of the internal metadata behind the data."""
+    """Parse from ``drbdadm dump-md`` the offset of the bitmap, where the internal metadata begins."""
     match = re.search(r"^# bm_offset (?P<offset>\d+)$", text, re.MULTILINE)
     return None if match is None else int(match["offset"])
 
 
 def _kernel_said(text: str, minor: int, name: str) -> Iterator[tuple[float, str]]:
-    """Yield when the kernel said what of a device, from lines of ``journalctl --output=json`` in their order."""
+    """Yield time and text of the kernel's messages about a device, from ``journalctl --output=json`` lines."""
     device = re.compile(rf"\bdrbd{minor}\b|\bdrbd {re.escape(name)}\b")
     for line in text.splitlines():
         try:
             entry = json.loads(line)
             said, when = str(entry["MESSAGE"]), int(entry["__REALTIME_TIMESTAMP"]) / 1_000_000
         except (ValueError, KeyError, TypeError):
-            continue  # the journal holds other people's lines, too
+            continue  # not a usable journal entry
         if device.search(said):
             yield when, said
 
 
 def parse_split_brain_time(text: str, minor: int, name: str) -> float | None:
-    """Find when the kernel last said that it found a split brain, in ``journalctl --output=json`` lines.
+    """Find when the kernel last logged a split brain, in ``journalctl --output=json`` lines.
 
-    :return: seconds since 1970; None when the journal does not know.
+    :return: a Unix time; None if there is no such entry.
     """
-    # The newest: journalctl turns its order round when it searches and counts.
+    # Take the newest: journalctl reverses its order with --grep and --lines.
     times = [when for when, said in _kernel_said(text, minor, name) if "Split-Brain detected but unresolved" in said]
     return max(times, default=None)
 
 
 def parse_verified(text: str, minor: int, name: str) -> Verified | None:
-    """Find the last verification that came to its end, in ``journalctl --output=json --reverse`` lines.
+    """Find the last completed verification, in ``journalctl --output=json --reverse`` lines.
 
-    The kernel says that it is done, and right after that how much differs, if anything does. Of one that was broken off
-    it says neither, and one that has left blocks out counts as little.
+    The kernel logs the completion and then, if any blocks differ, their number. It logs neither for an interrupted
+    verification, and one that skipped blocks does not count either.
     """
     blocks = 0
     for when, said in _kernel_said(text, minor, name):

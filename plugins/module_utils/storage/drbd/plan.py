@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What may be done with a DRBD resource: promote it, wipe its data for the peer's, leave out its first sync.
+"""Decides whether a DRBD resource may be promoted, discard its data, or skip its initial sync.
 
-Pure. DRBD itself promotes an inconsistent disk when it is told to force it, and throws a server's data away when it is
-told to; nothing here ever does either on a server whose state is not proven.
+Pure. DRBD promotes an inconsistent disk or discards a node's data whenever it is told to. These checks allow neither on
+a node whose state is not proven.
 
 This module util is private to the collection.
 """
@@ -19,66 +19,66 @@ from typing import Any
 from ...common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from .model import Disk, Generations, Resource, Role
 
-# What runs over a connection while this server's data is the data that counts.
+# Replication states in which this node has the current data.
 _LEADING = frozenset({"Established", "SyncSource", "PausedSyncS", "VerifyS", "VerifyT", "Ahead"})
 
 
 def _local(resource: Resource) -> Iterator[Reason]:
     disk = resource.disk
     if disk is Disk.UP_TO_DATE:
-        yield safe("up_to_date", "this server's disk is UpToDate.")
+        yield safe("up_to_date", "this node's disk is UpToDate.")
     elif disk is Disk.NEGOTIATING:
-        yield unsafe("negotiating", "both servers are still finding out whose data counts.")
+        yield unsafe("negotiating", "the nodes are still negotiating which one has the current data.")
     elif disk in (Disk.CONSISTENT, Disk.UNKNOWN, Disk.ATTACHING):
-        yield unknown("disk_unknown", f"nobody knows whether this server's data is the latest ({disk.value}).")
+        yield unknown("disk_unknown", f"it is not known whether this node has the latest data ({disk.value}).")
     else:
-        yield unsafe(f"disk_{disk.name.lower()}", f"this server's disk is {disk.value}.")
+        yield unsafe(f"disk_{disk.name.lower()}", f"this node's disk is {disk.value}.")
 
 
 def _peer(resource: Resource) -> Iterator[Reason]:
     if resource.peer_role is Role.PRIMARY:
-        yield unsafe("peer_primary", "the other server is Primary.")
+        yield unsafe("peer_primary", "the peer is Primary.")
     elif resource.connected:
         if resource.peer_role is not Role.SECONDARY:
-            yield unknown("peer_role_unknown", "the other server is connected, and its role is not known.")
+            yield unknown("peer_role_unknown", "the peer is connected, but its role is not known.")
         elif resource.replication not in _LEADING:
-            yield unsafe("not_leading", f"this server is about to take the other one's data ({resource.replication}).")
+            yield unsafe("not_leading", f"this node is about to resync from the peer ({resource.replication}).")
         else:
-            yield safe("peer_secondary", "the other server is connected and Secondary.")
+            yield safe("peer_secondary", "the peer is connected and Secondary.")
     elif resource.peer_disk in (Disk.OUTDATED, Disk.INCONSISTENT):
-        yield safe("peer_outdated", f"the other server's disk is known to be {resource.peer_disk.value}.")
+        yield safe("peer_outdated", f"the peer's disk is known to be {resource.peer_disk.value}.")
     else:
         yield unknown(
             "peer_unknown",
-            f"the other server is not connected ({resource.connection}) and not known to be outdated: it may be "
+            f"the peer is not connected ({resource.connection}) and not known to be outdated: it may be "
             "Primary, and have newer data.",
         )
 
 
 def promotion(resource: Resource | None) -> Verdict:
-    """Judge whether this server may become primary without losing what the other one has acknowledged."""
+    """Decide whether this node may be promoted without losing writes that the peer has acknowledged."""
     if resource is None:
-        return judge([unknown("not_up", "the device is not up on this server.")])
+        return judge([unknown("not_up", "the device is not up on this node.")])
     reasons = [*_local(resource), *_peer(resource)]
     if resource.suspended:
-        reasons.append(unknown("suspended", "writes are held back until the other server's fate is known."))
+        reasons.append(unknown("suspended", "I/O is suspended until the peer has been fenced."))
     return judge(reasons)
 
 
 def discard(resource: Resource | None) -> Verdict:
-    """Judge whether this server's data may be given up for the other server's: a person has chosen it."""
+    """Decide whether this node's data may be discarded for the peer's, as the operator has chosen."""
     if resource is None:
-        return judge([unknown("not_up", "the device is not up on this server.")])
-    reasons = [safe("chosen", "a person named this server.")]
+        return judge([unknown("not_up", "the device is not up on this node.")])
+    reasons = [safe("chosen", "the operator named this node.")]
     if resource.role is not Role.SECONDARY:
-        reasons.append(unsafe("not_secondary", f"this server is {resource.role.value}: its data is in use."))
+        reasons.append(unsafe("not_secondary", f"this node is {resource.role.value}: its data is in use."))
     if resource.connected and resource.peer_disk is not Disk.UP_TO_DATE:
-        reasons.append(unsafe("peer_not_up_to_date", f"the other server's disk is {resource.peer_disk.value}."))
+        reasons.append(unsafe("peer_not_up_to_date", f"the peer's disk is {resource.peer_disk.value}."))
     return judge(reasons)
 
 
 class Sync(enum.Enum):
-    """What the first meeting of two servers needs."""
+    """The kind of initial sync that two nodes need."""
 
     SKIP = "skip"
     FULL = "full"
@@ -87,11 +87,11 @@ class Sync(enum.Enum):
 
 @dataclass(frozen=True)
 class Pristine:
-    """What is known of one server before its device was ever used.
+    """One node's backing device before the initial sync.
 
     :ivar blank: every byte of the data area was read, and was zero.
     :ivar generations: None when they could not be read.
-    :ivar room: bytes for data: what the device has of them, or the disk could take; None when nobody tells.
+    :ivar room: the size of the data area in bytes; None if unknown.
     """
 
     name: str
@@ -102,13 +102,13 @@ class Pristine:
 
     @property
     def used(self) -> bool:
-        """Data was written on it under DRBD."""
+        """Whether data has been written to it through DRBD."""
         return self.generations is not None and not self.generations.fresh
 
 
 @dataclass(frozen=True)
 class FirstSync:
-    """The decision: ``primary`` is the server whose data counts, empty when none is copied."""
+    """The initial sync decision; ``primary`` is the sync source, empty if nothing is copied."""
 
     action: Sync
     primary: str
@@ -123,31 +123,31 @@ def _takes_the_data(servers: Sequence[Pristine]) -> Iterator[Reason]:
     needed = max((one.room or 0 for one in servers if one.used), default=0)
     small = [one for one in servers if not one.used and one.room is not None and one.room < needed]
     for one in small:
-        room = f"it has room for {one.room} bytes, and the other server's data take {needed}"
+        room = f"it has room for {one.room} bytes, but the peer's data needs {needed}"
         yield unsafe("too_small", f"the disk of {one.name} is too small: {room}.")
     if not small:
         yield safe("data_fits", "no disk is known to be too small for the data.")
 
 
 def _one_history(servers: Sequence[Pristine]) -> Iterator[Reason]:
-    """Refuse a disk that has served elsewhere: DRBD connects it to no other, and may call it UpToDate all the same."""
+    """Refuse a disk from another cluster: DRBD does not connect it, but may still report it as UpToDate."""
     used = [one for one in servers if one.used]
     known = [one.generations for one in used if one.generations is not None]
     if len(known) == 2 and not known[0].related(known[1]):
         yield unsafe(
             "unrelated",
-            f"the disks of {' and '.join(one.name for one in used)} are of different clusters. Where the data of one "
-            "may go for good, on its server, while the cluster does not use it: drbdadm create-md pgha.",
+            f"the disks of {' and '.join(one.name for one in used)} belong to different clusters. To erase one of "
+            "them permanently, run on its node while the cluster is not using it: drbdadm create-md pgha.",
         )
 
 
 def fit(servers: Sequence[Pristine], has_data: bool = False) -> Verdict:
-    """Judge whether the backing devices fit together.
+    """Decide whether the backing devices are compatible.
 
-    DRBD takes the smaller one. Metadata stands at the end of a device, so that the larger one wastes its rest: two new
-    ones have to be equal. One that joins a disk with data may be larger, and cannot take the data if it is smaller.
+    DRBD uses the smaller size and wastes the remainder of the larger device, so two new devices must be equal. A new
+    device that joins one with data may be larger, but not smaller.
 
-    :param has_data: the cluster remembers data: it must be on one of them, as nothing promotes two new ones.
+    :param has_data: the CIB records existing data. One device must hold it, because two new ones are never promoted.
     """
     listed = ", ".join(f"{one.name} {one.size}" for one in sorted(servers, key=lambda one: one.name))
     if any(one.size <= 0 for one in servers):
@@ -155,24 +155,24 @@ def fit(servers: Sequence[Pristine], has_data: bool = False) -> Verdict:
     if any(one.used for one in servers):
         return judge([*_one_history(servers), *_takes_the_data(servers)])
     if has_data and all(one.generations for one in servers):
-        lost = "Where the disks with it are lost: docs/runbooks/disks.md, at its end."
+        lost = "If the disks with its data are lost, see docs/runbooks/disks.md."
         return judge([unsafe("no_data", f"this cluster has data, and both disks are new. {lost}")])
     if len({one.size for one in servers}) > 1:
         return judge([unsafe("sizes_differ", f"the backing devices differ in size (bytes: {listed}).")])
-    return judge([safe("sizes_equal", f"the backing devices are of one size (bytes: {listed}).")])
+    return judge([safe("sizes_equal", f"the backing devices have the same size (bytes: {listed}).")])
 
 
 def first_sync(servers: Sequence[Pristine], primary: str) -> FirstSync:
-    """Decide how the servers' data becomes the same.
+    """Decide how the two devices are synchronized initially.
 
-    Only what is known to be zero on every server is the same without a copy: a skipped sync over anything else would
-    leave blocks that differ for ever and that no later resync repairs.
+    The sync is skipped only if both are proven to be all zeros. Skipping it otherwise would leave differing blocks that
+    no later resync repairs.
     """
     if any(one.generations is None for one in servers) or len(servers) < 2:
-        return FirstSync(Sync.NONE, "", "not every server has metadata that can be read.")
+        return FirstSync(Sync.NONE, "", "not every node has readable metadata.")
     used = [one.name for one in servers if one.used]
     if used:
-        return FirstSync(Sync.NONE, "", f"there is data on {' and '.join(sorted(used))}; DRBD copies it by itself.")
+        return FirstSync(Sync.NONE, "", f"there is data on {' and '.join(sorted(used))}; DRBD syncs it automatically.")
     if all(one.blank for one in servers):
         return FirstSync(Sync.SKIP, "", "every byte of both devices was read and is zero.")
     unread = " and ".join(sorted(one.name for one in servers if not one.blank))

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether two servers' data went different ways, how much each has that the other lacks, and what a choice throws away.
+"""Detects a DRBD split brain, and reports how much data each node would lose as the victim.
 
-Pure. Each server alone calls the other one's data divergent; only both answers together tell a split brain from a
-server that is merely behind.
+Pure. On its own, each node reports only that its peer's data differs. It takes both nodes' generation identifiers to
+distinguish a split brain from a node that is merely behind.
 
 This module util is private to the collection.
 """
@@ -16,27 +16,27 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .model import Generations, moment
+from .model import Generations, format_time
 
 
 class Relation(enum.Enum):
-    """How the data of two servers stands to each other."""
+    """How the data of two nodes is related."""
 
     SAME = "same"
     BEHIND = "behind"
     SPLIT = "split_brain"
     UNRELATED = "unrelated"
-    """Of different clusters: the kernel says "Unrelated data" and connects them on no condition."""
+    """From different clusters: the kernel logs "Unrelated data" and never connects them."""
     FRESH = "fresh"
     UNKNOWN = "unknown"
 
 
 @dataclass(frozen=True)
 class Copy:
-    """One server's data.
+    """One node's copy of the data.
 
-    :ivar written: bytes that it has changed and the other lacks, in blocks of 4 KiB; None when it does not tell.
-    :ivar detected: seconds since 1970 when its kernel found the split brain; None when it does not know.
+    :ivar written: bytes that it has changed and the peer lacks, in blocks of 4 KiB; None if unknown.
+    :ivar detected: the Unix time at which its kernel detected the split brain; None if unknown.
     """
 
     name: str
@@ -48,11 +48,11 @@ class Copy:
 
 @dataclass(frozen=True)
 class Report:
-    """What both servers together say.
+    """The comparison of both nodes.
 
-    :ivar behind: the server that lacks the other one's writes, when only one does.
-    :ivar since: the first that either kernel said of it.
-    :ivar copies: the servers by name.
+    :ivar behind: the node that lacks its peer's writes, if only one does.
+    :ivar since: the earliest time at which either kernel logged the split brain.
+    :ivar copies: the nodes, sorted by name.
     """
 
     relation: Relation
@@ -73,20 +73,20 @@ class Report:
         }
 
     def as_victim(self, victim: Copy) -> str:
-        """Say what it throws away when this server takes the other one's data."""
+        """Describe what is lost if this node is chosen as the split brain victim."""
         if self.relation is not Relation.SPLIT:
             return ""
         lost = "an unknown amount" if victim.written is None else f"up to {victim.written} bytes (in blocks of 4 KiB)"
         return f"{victim.name} loses {lost} that it wrote and {self._other(victim)} never had."
 
     def evidence(self) -> str:
-        """Say when a split brain was found, and each server's generation and the one before, as DRBD names them."""
-        found = "When it was found, neither server's journal knows."
+        """Describe when the split brain was detected, and each node's current and bitmap UUID."""
+        found = "Neither node's journal records when it was detected."
         if self.since is not None:
-            found = f"It was found {moment(self.since)}."
+            found = f"It was found {format_time(self.since)}."
         told = ((one.name, one.generations.as_result()) for one in self.copies if one.generations is not None)
         listed = ", ".join(f"{name} {said['current']}:{said['bitmap']}" for name, said in told)
-        return f"{found} Generations of the data (drbdadm get-gi): {listed}."
+        return f"{found} Generation identifiers (drbdadm get-gi): {listed}."
 
     def _other(self, victim: Copy) -> str:
         return " and ".join(one.name for one in self.copies if one.name != victim.name)
@@ -98,7 +98,7 @@ def _relation(one: Generations | None, other: Generations | None) -> tuple[Relat
         return Relation.UNKNOWN, -1
     if one.fresh or other.fresh:
         return Relation.FRESH, -1
-    # Two histories that are not full yet have an empty place in common: for the kernel that is a split brain.
+    # Two histories that are not full yet share an empty slot, which the kernel treats as a split brain.
     if not one.related(other) and not (0 in one.history and 0 in other.history):
         return Relation.UNRELATED, -1
     if one.present == other.present:
@@ -106,12 +106,12 @@ def _relation(one: Generations | None, other: Generations | None) -> tuple[Relat
     ahead = (other.present in one.past, one.present in other.past)
     if ahead[0] != ahead[1]:
         return Relation.BEHIND, 1 if ahead[0] else 0
-    # Each in the other's past is as little one history as neither.
+    # Each is in the other's history, or neither is: both cases have diverged.
     return Relation.SPLIT, -1
 
 
 def report(servers: Sequence[Copy]) -> Report:
-    """Compare two servers. The order in which they are given makes no difference."""
+    """Compare two nodes, in either order."""
     copies = tuple(sorted(servers, key=lambda one: one.name))
     if len(copies) != 2:
         return Report(Relation.UNKNOWN, "", None, copies)

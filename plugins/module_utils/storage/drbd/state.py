@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server says of its DRBD resource.
+"""The state of a DRBD resource as one node reports it.
 
 This module util is private to the collection.
 """
@@ -18,7 +18,7 @@ from .plan import promotion
 
 
 def read(gateway: Gateway, installed: bool) -> dict[str, Any]:
-    """Read."""
+    """Return the state of the resource as plain data for a module's result."""
     loaded = gateway.loaded_version()
     resources = gateway.resources() if installed else ()
     configured = gateway.name in resources
@@ -41,6 +41,9 @@ def read(gateway: Gateway, installed: bool) -> dict[str, Any]:
     }
 
 
-def look(run: Runner, resource: str) -> dict[str, Any]:
-    """Read; a server on which nothing is installed says so."""
+def read_state(run: Runner, resource: str) -> dict[str, Any]:
+    """Return the state of a resource, also on a node where DRBD is not installed."""
     return read(Gateway(run, resource), which("drbdadm") is not None)
+
+
+look = read_state  # old name

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The door to a shared disk.
+"""Reads and formats a shared disk.
 
 This module util is private to the collection.
 """
@@ -16,13 +16,13 @@ from ...common.errors import PghaError
 from ...common.runner import Runner
 from ..block import Block
 from ..device import Device
-from .model import MARK_EVERY, FileSystem, Look, label_of
+from .model import MMP_INTERVAL, DiskView, FileSystem, label_of
 from .parse import HEAD, head, holder, identity, mounted
 from .plan import is_own
 
 
 class SharedDisk(Block):
-    """A block device that another server reaches as well."""
+    """A block device that another node can access too."""
 
     mountinfo = Path("/proc/self/mountinfo")
 
@@ -30,15 +30,15 @@ class SharedDisk(Block):
         super().__init__(run, path)
         self.node = os.uname().nodename
 
-    def look(self) -> Look:
-        """Return what this server sees of it; that it sees nothing is an answer, too."""
-        nothing = Look(self.path, self.node, seen=False)
+    def probe(self) -> DiskView:
+        """Return what this node sees of the disk; a missing or unreadable disk is a result, not an error."""
+        nothing = DiskView(self.path, self.node, seen=False)
         if not Path(self.path).exists():
             return replace(nothing, problem=f"{self.path} does not exist")
         if not self.is_block():
-            return replace(nothing, problem=f"{self.path} is no block device")
+            return replace(nothing, problem=f"{self.path} is not a block device")
         try:
-            return Look(
+            return DiskView(
                 device=self.path,
                 node=self.node,
                 seen=True,
@@ -52,8 +52,8 @@ class SharedDisk(Block):
         except OSError as broken:
             return replace(nothing, problem=f"{self.path} cannot be read ({broken.strerror})")
 
-    def for_preparation(self, look: Look, cluster: str) -> Device:
-        """Return everything that speaks for or against a file system on it."""
+    def for_preparation(self, look: DiskView, cluster: str) -> Device:
+        """Collect everything that decides whether a file system may be created."""
         if not look.seen:
             return Device(self.path, exists=Path(self.path).exists(), block=look.seen)
         return Device(
@@ -68,17 +68,17 @@ class SharedDisk(Block):
         )
 
     def make(self, cluster: str) -> None:
-        """Make the file system. An error makes it read-only: that also holds for the mark of another server on it."""
+        """Create the file system. It turns read-only on errors, which includes finding another node's MMP update."""
         argv = [
             *("mke2fs", "-q", "-F", "-t", "ext4", "-L", label_of(cluster), "-O", "mmp"),
-            *("-E", f"mmp_update_interval={MARK_EVERY}", "-e", "remount-ro", self.path),
+            *("-E", f"mmp_update_interval={MMP_INTERVAL}", "-e", "remount-ro", self.path),
         ]
         done = self._run(argv, timeout=3600)
         if done.rc != 0:
-            raise PghaError(f"No file system could be made on {self.path}.", ran=argv, said=done.stderr)
+            raise PghaError(f"Could not create a file system on {self.path}.", ran=argv, said=done.stderr)
 
     def numbers(self) -> str:
-        """By which the kernel tells it apart."""
+        """Return the device's ``major:minor`` numbers."""
         number = Path(self.path).stat().st_rdev
         return f"{os.major(number)}:{os.minor(number)}"
 
@@ -91,3 +91,5 @@ class SharedDisk(Block):
         if found is None or not found.mark:
             return None if found is None else found.filesystem
         return replace(found.filesystem, holder=holder(self.read_now(found.mark * found.block, found.block)))
+
+    look = probe  # old name

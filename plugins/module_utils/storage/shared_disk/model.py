@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A disk that two servers reach, as one of them sees it.
+"""A shared disk as one node sees it.
 
 This module util is private to the collection.
 """
@@ -13,22 +13,22 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
-# Seconds. The kernel asks for five at least before it believes that nobody else writes; the packaged five seconds
-# between two writes would make that ten, and a takeover after a power cut last twice as long.
-MARK_EVERY = 1
+# Seconds between multi-mount protection (MMP) updates. The kernel waits at least five seconds before it assumes that no
+# other node writes. The default interval of five would make that ten, and double the failover time after a power loss.
+MMP_INTERVAL = 1
 
 
 def label_of(cluster: str) -> str:
-    """Return the label of a cluster's file system, of 16 characters at most; no other cluster has the same."""
+    """Return a file system label of at most 16 characters that is unique to the cluster."""
     return f"pgha-{hashlib.sha256(cluster.encode()).hexdigest()[:11]}"
 
 
 @dataclass(frozen=True)
 class FileSystem:
-    """An ext4 file system, by what stands on the disk.
+    """An ext4 file system, as read from the disk.
 
-    :ivar protected: whether it has multi-mount protection: a second mount is refused by the disk itself.
-    :ivar holder: the kernel (C(uname -n)) that has it mounted, or had when it lost its power; empty after an unmount.
+    :ivar protected: whether it has multi-mount protection, which prevents a second mount.
+    :ivar holder: the node (``uname -n``) that has it mounted, or had when it lost power; empty after an unmount.
     """
 
     uuid: str
@@ -38,14 +38,14 @@ class FileSystem:
 
 
 @dataclass(frozen=True)
-class Look:
-    """What one server sees of the disk.
+class DiskView:
+    """What one node sees of the disk.
 
-    :ivar node: what C(uname -n) says there.
-    :ivar seen: it is there, and was read just now, past every cache.
+    :ivar node: the node's ``uname -n``.
+    :ivar seen: the disk exists and was just read, bypassing the page cache.
     :ivar problem: why it could not be read.
-    :ivar identity: by which its hardware tells it apart, empty where that has none.
-    :ivar mounted: where this server has it mounted.
+    :ivar identity: its WWN or serial number; empty if it has none.
+    :ivar mounted: its mount points on this node.
     """
 
     device: str
@@ -58,12 +58,12 @@ class Look:
     mounted: tuple[str, ...] = ()
 
     def as_result(self) -> dict[str, Any]:
-        """Return plain data for a module's result; the mark tells it from a disk of another kind."""
+        """Return plain data for a module's result; ``shared`` distinguishes it from a DRBD result."""
         return {**asdict(self), "mounted": list(self.mounted), "shared": True}
 
     @classmethod
-    def of(cls, data: Mapping[str, Any]) -> Look:
-        """Read what a module returned; what it did not say counts as not seen."""
+    def of(cls, data: Mapping[str, Any]) -> DiskView:
+        """Read a module's result; missing data counts as not seen."""
         found = data.get("filesystem") or None
         return cls(
             device=str(data.get("device") or ""),
@@ -75,3 +75,6 @@ class Look:
             filesystem=None if found is None else FileSystem(**found),
             mounted=tuple(data.get("mounted") or ()),
         )
+
+
+Look = DiskView  # old name

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A changed corosync.conf: reloaded, restarted or refused, and never half in force without a word."""
+"""A changed corosync.conf is reloaded, restarted or refused, and never silently half applied."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _SHOWN = (
 
 @pytest.fixture(name="server")
 def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakePrograms:
-    """A server whose corosync runs with a token of 1000 and takes 1500 when it is reloaded or restarted."""
+    """A node whose Corosync runs with a token of 1000, and with 1500 after a reload or restart."""
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     running = tmp_path / "running"
     running.write_text("totem.cluster_name (str) = demo\ntotem.token (u32) = 1000\n")
@@ -46,21 +46,21 @@ def test_no_difference_touches_nothing(server: FakePrograms) -> None:
     assert server.calls("corosync-cfgtool") == []
 
 
-def test_check_mode_says_what_would_happen(server: FakePrograms) -> None:
+def test_check_mode_reports_the_changes(server: FakePrograms) -> None:
     result = _apply(_CONFIG % 1500, check_mode=True)
     assert (result["changed"], result["effort"]) == (True, "reload")
     assert result["changes"] == ["totem.token: 1000 -> 1500"]
     assert server.calls("corosync-cfgtool") == []
 
 
-def test_what_can_be_reloaded_is_reloaded_and_then_in_force(server: FakePrograms) -> None:
+def test_a_reloadable_setting_is_reloaded(server: FakePrograms) -> None:
     assert _apply(_CONFIG % 1500)["effort"] == "reload"
     assert server.calls("corosync-cfgtool") == ["-R"]
     assert "restart corosync" not in server.calls("systemctl")
     assert _apply(_CONFIG % 1500)["changed"] is False
 
 
-def test_a_setting_read_only_at_start_restarts_the_server(server: FakePrograms, tmp_path: Path) -> None:
+def test_a_setting_read_only_at_startup_restarts_corosync(server: FakePrograms, tmp_path: Path) -> None:
     running = tmp_path / "running"
     server.add(
         "systemctl",
@@ -77,10 +77,10 @@ def test_a_setting_read_only_at_start_restarts_the_server(server: FakePrograms, 
 
 @pytest.mark.parametrize("check_mode", [True, False])
 @pytest.mark.parametrize(("situation", "refused"), [("healthy", True), ("starting", True), ("no-quorum", False)])
-def test_nothing_that_runs_is_stopped_for_a_setting(
+def test_a_restart_is_refused_while_resources_run(
     server: FakePrograms, situation: str, refused: bool, check_mode: bool
 ) -> None:
-    """Its own restart is corosync's: of two database servers, one after the other would go."""
+    """Restarting Corosync stops PostgreSQL, on one database node after the other."""
     server.add("systemctl", f'case "$*" in {_SHOWN} *corosync-qdevice) exit 3;; esac')
     server.add("crm_mon", f"cat {FIXTURES}/3.0/crm_mon-{situation}.xml")
     result = _apply(_CONFIG % 1000 + "quorum {\n    wait_for_all: 1\n}\n", check_mode=check_mode or not refused)
@@ -93,7 +93,7 @@ def test_nothing_that_runs_is_stopped_for_a_setting(
 
 
 @pytest.mark.parametrize(("node", "refused"), [("pm-t1", False), ("pm-t2", True), ("", True)])
-def test_a_server_on_which_nothing_runs_is_restarted_alone(server: FakePrograms, node: str, *, refused: bool) -> None:
+def test_a_node_without_resources_is_restarted(server: FakePrograms, node: str, *, refused: bool) -> None:
     server.add("systemctl", f'case "$*" in {_SHOWN} *corosync-qdevice) exit 3;; esac')
     server.add("crm_mon", f"cat {FIXTURES}/3.0/crm_mon-standby.xml")
     given = {"content": _CONFIG % 1000 + "quorum {\n    wait_for_all: 1\n}\n", "key_file": "/nonexistent", "node": node}
@@ -106,7 +106,7 @@ def test_a_change_that_would_split_the_cluster_is_refused(server: FakePrograms) 
     result = _apply((_CONFIG % 1000).replace("demo", "other"))
     assert result["failed"] is True
     assert "totem.cluster_name: demo -> other" in str(result["msg"])
-    assert "stop pacemaker and corosync on every server" in str(result["msg"])
+    assert "stop Pacemaker and Corosync on every node" in str(result["msg"])
     assert server.calls("corosync-cfgtool") == []
 
 
@@ -114,18 +114,16 @@ def test_a_reload_that_changes_nothing_fails(server: FakePrograms) -> None:
     server.add("corosync-cfgtool", "exit 0")
     result = _apply(_CONFIG % 1500)
     assert result["failed"] is True
-    assert "did not take: totem.token" in str(result["msg"])
+    assert "did not apply: totem.token" in str(result["msg"])
 
 
-def test_a_corosync_that_does_not_run_reads_its_file_when_it_starts(server: FakePrograms) -> None:
+def test_nothing_is_done_while_corosync_is_stopped(server: FakePrograms) -> None:
     server.add("systemctl", "exit 3")
     assert _apply(_CONFIG % 1500)["changed"] is False
 
 
-def test_the_device_daemon_restarts_only_where_the_servers_have_the_majority_without_it(
-    server: FakePrograms, tmp_path: Path
-) -> None:
-    """A third server was added and is not there yet: two servers and no vote host would be two votes of four."""
+def test_qdevice_restarts_only_if_the_nodes_are_quorate_without_it(server: FakePrograms, tmp_path: Path) -> None:
+    """A third node was added but has not joined: two nodes without the witness have two of four votes."""
     server.add("systemctl", f'case "$*" in {_SHOWN} esac')
     server.add("corosync-quorumtool", 'printf "Quorate: Yes\\nNodes: 2\\nQuorum: 3\\n"')
     config = tmp_path / "corosync.conf"
@@ -133,7 +131,7 @@ def test_the_device_daemon_restarts_only_where_the_servers_have_the_majority_wit
     arguments = {"content": _CONFIG % 1000, "key_file": "/nonexistent", "qdevice_files": [str(config)], "wait": 0}
     result = run_module("corosync_apply", arguments)
     assert result["failed"] is True
-    assert "majority without the vote host" in str(result["msg"])
+    assert "majority without the witness" in str(result["msg"])
     assert "restart corosync-qdevice" not in server.calls("systemctl")
     server.add("corosync-quorumtool", 'printf "Quorate: Yes\\nNodes: 3\\nQuorum: 3\\n 1 1 A,V,NMW n1 (local)\\n"')
     assert run_module("corosync_apply", arguments)["qdevice_restarted"] is True
@@ -145,8 +143,8 @@ def _complete(config: str, *, check_mode: bool = False) -> dict[str, object]:
     return run_module("corosync_apply", arguments, check_mode=check_mode)
 
 
-def test_servers_that_do_not_reach_each_other_are_no_cluster(server: FakePrograms, tmp_path: Path) -> None:
-    """A firewall between them: the manager of one would cut the power of the other, which it has never seen."""
+def test_nodes_that_cannot_reach_each_other_are_refused(server: FakePrograms, tmp_path: Path) -> None:
+    """With a firewall between them, Pacemaker on one node would fence the other, which it has never seen."""
     config = _CONFIG % 1000 + "nodelist {\n"
     for number in (1, 2):
         config += f"    node {{\n        name: n{number}\n        nodeid: {number}\n    }}\n"
@@ -158,6 +156,6 @@ def test_servers_that_do_not_reach_each_other_are_no_cluster(server: FakeProgram
     server.add("corosync-quorumtool", 'printf "Quorate: Yes\\nNodes: 1\\n"')
     refused = _complete(config)
     assert refused["failed"] is True
-    assert "all 2 servers" in str(refused["msg"])
+    assert "all 2 nodes" in str(refused["msg"])
     assert "UDP 5405 to 5412" in str(refused["msg"])
     assert _complete(config, check_mode=True)["changed"] is False

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of the package's own cluster goes aside once, and nobody else's does."""
+"""The state of the package's default cluster is moved aside once, and no other cluster's is."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _CIB = "<cib><configuration><nodes><node uname='{node}'/></nodes><resources/><co
 
 @pytest.fixture(name="arguments")
 def _arguments(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
-    """A server as the package leaves it."""
+    """A node just after package installation."""
     config, state = tmp_path / "corosync.conf", tmp_path / "cib"
     config.write_text(_CONFIG)
     state.mkdir()
@@ -31,7 +31,7 @@ def _arguments(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any
     return {"config": str(config), "directories": [str(state)]}
 
 
-def test_it_goes_once(arguments: dict[str, Any], tmp_path: Path) -> None:
+def test_the_state_is_moved_once(arguments: dict[str, Any], tmp_path: Path) -> None:
     assert run_module("corosync_leftover", arguments)["moved"] == [str(tmp_path / "cib")]
     assert list((tmp_path / "cib").iterdir()) == []
     (aside,) = tmp_path.glob("cib.package-default-*")
@@ -44,13 +44,13 @@ def test_check_mode_moves_nothing(arguments: dict[str, Any], tmp_path: Path) -> 
     assert (tmp_path / "cib" / "cib.xml").exists()
 
 
-def test_with_a_configuration_of_somebody_s_nothing_moves(arguments: dict[str, Any], tmp_path: Path) -> None:
+def test_nothing_is_moved_with_a_changed_configuration(arguments: dict[str, Any], tmp_path: Path) -> None:
     (tmp_path / "corosync.conf").write_text(_CONFIG + "# ours\n")
     assert run_module("corosync_leftover", arguments)["changed"] is False
     assert (tmp_path / "cib" / "cib.xml").exists()
 
 
-def test_a_cib_of_other_servers_is_refused(arguments: dict[str, Any], tmp_path: Path) -> None:
+def test_a_cib_with_other_nodes_is_refused(arguments: dict[str, Any], tmp_path: Path) -> None:
     (tmp_path / "cib" / "cib.xml").write_text(_CIB.format(node="db7"))
     result = run_module("corosync_leftover", arguments)
     assert result["failed"] is True

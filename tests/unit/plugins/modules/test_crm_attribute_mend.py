@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The mend of crm_attribute as Ansible runs it: check, change, nothing, and away again."""
+"""The crm_attribute workaround as a module: check mode, change, idempotence."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def _tool(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tool
 
 
-def test_check_mode_then_the_mend_then_nothing(tool: Path) -> None:
+def test_check_mode_change_and_idempotence(tool: Path) -> None:
     arguments = {"path": str(tool)}
     planned = run_module("crm_attribute_mend", arguments, check_mode=True)
     assert (planned["changed"], planned["real_tool"]) == (True, "wrong")
@@ -43,7 +43,7 @@ def test_check_mode_then_the_mend_then_nothing(tool: Path) -> None:
     assert run_module("crm_attribute_mend", arguments, check_mode=True)["changed"] is False
 
 
-def test_a_server_without_the_tool(tmp_path: Path) -> None:
+def test_a_node_without_the_tool(tmp_path: Path) -> None:
     arguments = {"path": str(tmp_path / "none")}
     assert run_module("crm_attribute_mend", arguments, check_mode=True)["real_tool"] == "missing"
     assert "install pacemaker-cli-utils" in run_module("crm_attribute_mend", arguments)["msg"]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A claim is made in one piece, and not in check mode."""
+"""A forced promotion is recorded atomically, and not in check mode."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ CIB = '<cib><configuration><nodes><node id="1" uname="n1"/></nodes></configurati
 
 
 @pytest.mark.parametrize("check_mode", [True, False])
-def test_it_is_recorded_in_one_piece(check_mode: bool) -> None:
+def test_it_is_recorded_atomically(check_mode: bool) -> None:
     given: list[str] = []
 
     def run(

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""crm_config: the quartet, what it owned, a moved base, and no secret in what it returns."""
+"""crm_config: idempotence, ownership, concurrent changes, and no secret in its result."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def _run(cluster: FakePacemaker, config: str = TEXT, *, check_mode: bool = False
     return crm_config.work(module_with(check_mode, **arguments), Gateway(cluster), cluster)
 
 
-def test_the_quartet(cluster: FakePacemaker) -> None:
+def test_check_mode_change_and_idempotence(cluster: FakePacemaker) -> None:
     cluster_before = cluster.cib
     foretold = _run(cluster, check_mode=True)
     assert foretold["changed"] and 'id="extra"' in foretold["diff"]["after"]
@@ -58,7 +58,7 @@ def test_the_quartet(cluster: FakePacemaker) -> None:
     assert len([argv for argv in cluster.calls if "--patch" in argv]) == 1
 
 
-def test_a_diff_that_nobody_reads_is_not_made(cluster: FakePacemaker) -> None:
+def test_the_diff_is_rendered_only_in_diff_mode(cluster: FakePacemaker) -> None:
     module = module_with(config=TEXT, name="demo", without_restart={}, keep_running=[], wait=10)
     module._diff = False
     done = crm_config.work(module, Gateway(cluster), cluster)
@@ -75,14 +75,14 @@ def test_only_what_it_owned_is_removed(cluster: FakePacemaker) -> None:
     assert "managed" not in cluster.cib
 
 
-def test_what_the_cluster_would_do_is_told(cluster: FakePacemaker) -> None:
+def test_the_predicted_actions_are_returned(cluster: FakePacemaker) -> None:
     cluster.actions = fixture("3.0", "crm_simulate-standby.xml")
     lines = _run(cluster, check_mode=True)["lines"]
     assert {"move", "stop", "promote"} <= {line.split()[0] for line in lines}
     assert "move write-address pm-t1 -> pm-t2" in lines
 
 
-def test_a_change_that_would_restart_what_must_go_on_is_refused(cluster: FakePacemaker) -> None:
+def test_a_change_that_would_restart_a_protected_resource_is_refused(cluster: FakePacemaker) -> None:
     cluster.effect = fixture("2.1", "crm_simulate-restart.xml")
     before, said = cluster.cib, "would restart postgresql on n1 and postgresql on n2, all at once"
     with pytest.raises(PghaError, match=said):
@@ -106,10 +106,10 @@ def test_a_change_that_would_restart_what_must_go_on_is_refused(cluster: FakePac
         ("configuration/rsc_defaults/meta_attributes", "is-managed", "false"),
     ],
 )
-def test_a_restart_that_waits_for_the_end_of_a_maintenance_is_refused_as_well(
+def test_a_restart_deferred_by_maintenance_mode_is_refused_too(
     cluster: FakePacemaker, monkeypatch: pytest.MonkeyPatch, place: str, name: str, value: str
 ) -> None:
-    """Until then pacemaker foretells nothing, and then it restarts all at once."""
+    """Pacemaker predicts no action until maintenance mode ends, and then restarts all instances at once."""
     root, mark = cib.read(cluster.cib), f'name="{name}"'
     attributes = root.find(place)
     assert attributes is not None, place
@@ -120,25 +120,27 @@ def test_a_restart_that_waits_for_the_end_of_a_maintenance_is_refused_as_well(
         return REST if mark in text else fixture("2.1", "crm_simulate-restart.xml")
 
     monkeypatch.setattr(Gateway, "simulate", simulate)
-    with pytest.raises(PghaError, match="all at once, when the maintenance ends"):
+    with pytest.raises(PghaError, match="all at once, when maintenance mode ends"):
         _run(cluster, keep_running=["postgresql"])
     assert KEY not in cib.objects(cib.read(cluster.cib))
 
 
-def test_a_restart_is_foretold_once_the_cluster_knows_what_runs(cluster: FakePacemaker) -> None:
+def test_restarts_are_predicted_after_the_probes_have_finished(cluster: FakePacemaker) -> None:
     cluster.effect = fixture("2.1", "crm_simulate-restart.xml")
     cluster.pending = 2
     with pytest.raises(PghaError, match="would restart postgresql"):
         _run(cluster, keep_running=["postgresql"])
 
 
-def test_a_cluster_that_never_rests_may_be_changed(cluster: FakePacemaker, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_cluster_that_never_becomes_idle_may_be_changed(
+    cluster: FakePacemaker, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(crm_config, "_PATIENCE", 0.1)
     warned: list[str] = []
     cluster.pending = 1000
     plan = crm_config.look_at_rest(Gateway(cluster), configure.Wanted(TEXT, "demo"), warned.append)
     assert not plan.empty
-    assert ["did not come to rest" in warning for warning in warned] == [True]
+    assert ["did not become idle" in warning for warning in warned] == [True]
 
 
 def test_a_configuration_that_pacemaker_refuses_changes_nothing(cluster: FakePacemaker) -> None:
@@ -150,36 +152,36 @@ def test_a_configuration_that_pacemaker_refuses_changes_nothing(cluster: FakePac
     assert cluster.cib == before
 
 
-def test_a_change_of_somebody_else_in_between_is_refused(cluster: FakePacemaker) -> None:
+def test_a_concurrent_change_is_refused(cluster: FakePacemaker) -> None:
     def interfere() -> None:
         cluster.cib = bump(cluster.cib, "epoch")
 
     cluster.before_patch = interfere
-    with pytest.raises(PghaError, match="Somebody changed"):
+    with pytest.raises(PghaError, match="CIB configuration changed"):
         _run(cluster)
     assert KEY not in cib.objects(cib.read(cluster.cib))
 
 
-def test_a_cluster_that_does_not_come_to_rest_fails(cluster: FakePacemaker) -> None:
+def test_a_cluster_that_does_not_become_idle_fails(cluster: FakePacemaker) -> None:
     cluster.actions = fixture("3.0", "crm_simulate-fence.xml")
-    with pytest.raises(PghaError, match="did not come to rest within 1 seconds"):
+    with pytest.raises(PghaError, match="did not become idle within 1 seconds"):
         _run(cluster, wait=1)
     assert _run(cluster, wait=0)["changed"] is False
 
 
 def test_a_stopped_cluster_is_an_error_with_a_next_step(cluster: FakePacemaker) -> None:
     cluster.monitor = None
-    with pytest.raises(PghaError, match="not running on this server"):
+    with pytest.raises(PghaError, match="not running on this node"):
         _run(cluster)
 
 
 def test_an_unusable_name_is_refused(cluster: FakePacemaker) -> None:
-    with pytest.raises(PghaError, match="no usable name"):
+    with pytest.raises(PghaError, match="not a valid name"):
         _run(cluster, name="a b")
     assert cluster.calls == []
 
 
-def test_a_mistake_quotes_the_text_without_its_secret(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_error_quotes_the_text_without_its_secret(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "/nowhere")
     text = "primitive f stonith:x params password=s3cret ip=10.0.0.1\n"
     result = run_module("crm_config", {"config": text})
@@ -194,11 +196,11 @@ def _extra(**parameters: str) -> str:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_parameters_that_need_no_restart_are_written_while_the_cluster_rests(version: str) -> None:
+def test_parameters_that_need_no_restart_are_written_in_maintenance_mode(version: str) -> None:
     healthy = fixture(version, "cib-healthy.xml"), fixture(version, "crm_mon-healthy.xml")
     cluster = RestingPacemaker(*healthy, wants=[("resources", _extra(servers="n1 n2"))])
     _run(cluster)
-    assert not cluster.ran("crm_resource"), "a new resource is no reason to rest"
+    assert not cluster.ran("crm_resource"), "a new resource needs no maintenance mode"
     cluster.wants = [("resources", _extra(servers="n1 n2 n3"))]
     gentle: dict[str, Any] = {"without_restart": {"extra": ["servers"]}}
     foretold = _run(cluster, check_mode=True, **gentle)
@@ -218,10 +220,10 @@ def test_parameters_that_need_no_restart_are_written_while_the_cluster_rests(ver
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_what_somebody_changes_before_the_rest_is_not_written_over(
+def test_a_concurrent_change_before_maintenance_mode_is_not_overwritten(
     version: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The rest changes the configuration itself, so that it is read anew: not to write what nobody was shown."""
+    """Maintenance mode changes the CIB, so it is read again; the write must still match the diff that was shown."""
     healthy = fixture(version, "cib-healthy.xml"), fixture(version, "crm_mon-healthy.xml")
     cluster = RestingPacemaker(*healthy, wants=[("resources", _extra(servers="n1 n2"))])
     _run(cluster)
@@ -233,6 +235,6 @@ def test_what_somebody_changes_before_the_rest_is_not_written_over(
 
     monkeypatch.setattr(adopt, "at_rest", after_another)
     cluster.wants = [("resources", _extra(servers="n1 n2 n3"))]
-    with pytest.raises(PghaError, match="Somebody changed"):
+    with pytest.raises(PghaError, match="CIB configuration changed"):
         _run(cluster, without_restart={"extra": ["servers"]})
     assert 'value="n1 n2 n9"' in cluster.cib

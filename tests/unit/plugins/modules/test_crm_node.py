@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""crm_node: the quartet for state and attributes, and attributes of others left alone."""
+"""crm_node: node state, attributes and removal; other attributes are left alone."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def _run(cluster: FakePacemaker, *, check_mode: bool = False, **params: Any) -> 
 
 @pytest.mark.parametrize("lifetime", ["forever", "reboot"])
 @pytest.mark.parametrize("wanted", [{"state": "standby"}, {"state": "maintenance"}, {"attributes": {"w": "-INFINITY"}}])
-def test_the_quartet(cluster: FakePacemaker, wanted: dict[str, Any], lifetime: str) -> None:
+def test_check_mode_change_and_idempotence(cluster: FakePacemaker, wanted: dict[str, Any], lifetime: str) -> None:
     before = cluster.cib
     assert _run(cluster, check_mode=True, lifetime=lifetime, **wanted)["changed"]
     assert cluster.cib == before
@@ -61,7 +61,7 @@ def test_an_attribute_that_does_not_arrive_is_an_error(cluster: FakePacemaker, m
 
 
 class Forgetful(FakePacemaker):
-    """Forgets a node when it is told to."""
+    """A cluster that supports node removal."""
 
     def _crm_node(self, argv: list[str], _stdin: str, _env: Mapping[str, str]) -> Completed:
         root = ET.fromstring(self.cib)
@@ -78,7 +78,7 @@ def _with_a_node_that_left(version: str) -> Forgetful:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_node_that_left_is_forgotten_once(version: str) -> None:
+def test_a_node_that_left_is_removed_once(version: str) -> None:
     cluster = _with_a_node_that_left(version)
     before = cluster.cib
     foretold = _run(cluster, name="n9", state="absent", check_mode=True)
@@ -89,7 +89,7 @@ def test_a_node_that_left_is_forgotten_once(version: str) -> None:
     assert not _run(cluster, name="n9", state="absent")["changed"]
 
 
-def test_a_member_is_not_forgotten(cluster: FakePacemaker) -> None:
+def test_a_member_is_not_removed(cluster: FakePacemaker) -> None:
     with pytest.raises(PghaError, match="is online"):
         _run(cluster, state="absent")
     assert _run(cluster, state="absent", check_mode=True)["changed"], "by then it will have left"
@@ -98,5 +98,5 @@ def test_a_member_is_not_forgotten(cluster: FakePacemaker) -> None:
 def test_a_node_that_comes_back_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = _with_a_node_that_left("3.0")
     monkeypatch.setattr(Gateway, "remove_node", lambda *_args: None)
-    with pytest.raises(PghaError, match="still knows n9"):
+    with pytest.raises(PghaError, match="n9 is still in the CIB"):
         _run(cluster, name="n9", state="absent", wait=1)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""crm_resource: changed only where there was a failure, and no success while one comes back."""
+"""crm_resource: cleanup, move, and waiting for a promotion."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.parametrize("version", VERSIONS)
 
 
 class Mending(FakePacemaker):
-    """A cluster whose failure is gone once it was cleaned, unless its cause stays."""
+    """A cluster whose failure is gone after a cleanup, unless its cause persists."""
 
     def __init__(self, version: str, *, lasting: bool = False) -> None:
         super().__init__(fixture(version, "cib-failed.xml"), fixture(version, "crm_mon-failed.xml"))
@@ -36,7 +36,7 @@ def _run(cluster: FakePacemaker, *, check_mode: bool = False, **params: Any) -> 
     return crm_resource.work(module_with(check_mode, **{**defaults, **params}), Gateway(cluster))
 
 
-def test_the_quartet(version: str) -> None:
+def test_check_mode_change_and_idempotence(version: str) -> None:
     cluster = Mending(version)
     foretold = _run(cluster, check_mode=True, name="pair")
     assert foretold["changed"] and [f["resource"] for f in foretold["failures"]] == ["ga"]
@@ -49,7 +49,7 @@ def test_the_quartet(version: str) -> None:
 
 
 def test_a_failure_that_comes_back_fails(version: str) -> None:
-    with pytest.raises(PghaError, match="cleaned, and came back") as caught:
+    with pytest.raises(PghaError, match="cleaned up, but recurred") as caught:
         _run(Mending(version, lasting=True))
     assert "ga: asyncmon on" in str(caught.value.said)
 
@@ -64,9 +64,9 @@ NODES = {"2.1": ("pm-b1", "pm-b2"), "3.0": ("pm-t2", "pm-t1")}
 
 
 class Moving(FakePacemaker):
-    """A healthy cluster whose group moves when it is told to, unless something keeps it where it is.
+    """A healthy cluster whose group moves on request, unless something prevents it.
 
-    :ivar looks: at the cluster after it was told, until it can.
+    :ivar looks: the number of polls after the request until the group can move.
     """
 
     def __init__(self, version: str, *, looks: int = 0) -> None:
@@ -102,7 +102,7 @@ def test_a_move_leaves_no_constraint_behind(version: str) -> None:
     assert not _move(cluster)["changed"]
 
 
-def test_a_move_waits_until_the_cluster_has_learnt_that_it_can(version: str) -> None:
+def test_a_move_waits_until_the_target_becomes_eligible(version: str) -> None:
     assert _move(Moving(version, looks=20))["changed"]
 
 
@@ -114,7 +114,9 @@ def test_a_move_that_does_not_happen_fails_and_leaves_no_constraint_either(versi
 
 
 @pytest.mark.parametrize(("name", "node", "said"), [("nobody", "", "no resource"), ("pair", "n9", "cannot run")])
-def test_a_move_to_nowhere_is_refused(version: str, name: str, node: str, said: str) -> None:
+def test_a_move_of_an_unknown_resource_or_to_an_unknown_node_is_refused(
+    version: str, name: str, node: str, said: str
+) -> None:
     cluster = Moving(version)
     with pytest.raises(PghaError, match=said):
         _move(cluster, node, name)
@@ -125,7 +127,7 @@ PROMOTED = {"2.1": "pm-b2", "3.0": "pm-t1"}
 
 
 class Looking(FakePacemaker):
-    """A cluster that promotes a resource when its agent has looked often enough."""
+    """A cluster that promotes a resource after enough monitor runs."""
 
     def __init__(self, version: str, looks: int) -> None:
         promoted = fixture(version, "crm_mon-healthy.xml")
@@ -144,7 +146,7 @@ def _see_promoted(cluster: FakePacemaker, name: str, *, check_mode: bool = False
     return crm_resource.see_promoted(module_with(check_mode, name=name, wait=20), gateway)
 
 
-def test_the_agent_looks_until_somebody_is_promoted(version: str) -> None:
+def test_the_monitor_runs_until_an_instance_is_promoted(version: str) -> None:
     cluster = Looking(version, 3)
     name, nodes = "postgresql", [PROMOTED[version]]
     assert _see_promoted(cluster, name, check_mode=True) == {"changed": False, "nodes": []}
@@ -156,7 +158,7 @@ def test_the_agent_looks_until_somebody_is_promoted(version: str) -> None:
 
 
 @pytest.mark.parametrize("state", ['role="Stopped"', 'role="Unpromoted" pending="Starting"'])
-def test_the_agent_does_not_look_at_what_is_still_to_start(version: str, state: str) -> None:
+def test_the_monitor_does_not_run_before_the_start_has_finished(version: str, state: str) -> None:
     cluster = Looking(version, 1)
     cluster.monitor = (cluster.monitor or "").replace('role="Unpromoted"', state)
     with pytest.raises(PghaError, match="was not promoted"):
@@ -164,12 +166,12 @@ def test_the_agent_does_not_look_at_what_is_still_to_start(version: str, state: 
     assert cluster.ran("crm_resource") == []
 
 
-def test_a_promotion_that_has_only_begun_is_none(version: str) -> None:
+def test_a_pending_promotion_does_not_count(version: str) -> None:
     cluster = Looking(version, 1000)
     cluster.monitor = cluster.promoted.replace('role="Promoted"', 'role="Promoted" pending="Promoting"')
     assert _see_promoted(cluster, "postgresql", check_mode=True)["nodes"] == []
 
 
-def test_nobody_is_promoted_for_ever(version: str) -> None:
-    with pytest.raises(PghaError, match="was not promoted on any server within 20 seconds"):
+def test_waiting_for_a_promotion_times_out(version: str) -> None:
+    with pytest.raises(PghaError, match="was not promoted on any node within 20 seconds"):
         _see_promoted(Looking(version, 1000), "postgresql")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around both halves of a switchover."""
+"""The module that runs either side of a switchover."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def test_a_side_that_does_not_exist_is_refused(tmp_path: Path) -> None:
     assert "one of: give, take" in refused["msg"]
 
 
-def test_the_other_server_is_only_believed_with_its_certificate(tmp_path: Path) -> None:
+def test_the_certificate_of_the_peer_is_verified(tmp_path: Path) -> None:
     terms = Terms.of(
         {
             **arguments(tmp_path, "give"),

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both servers' answers together."""
+"""drbd_check compares the results of both nodes."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_a_split_brain_is_reported_with_what_each_choice_costs() -> None:
     assert "n2 loses" in data["servers"][1]["as_victim"]
 
 
-def test_a_server_that_said_nothing_leaves_it_unknown() -> None:
+def test_a_node_without_a_result_gives_unknown() -> None:
     servers = [_server("n1", "connected"), {"name": "n2"}]
     result = run_module("drbd_check", {"servers": servers})
     assert result["data"]["relation"] == "unknown"

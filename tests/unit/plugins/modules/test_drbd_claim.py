@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A disk is claimed when it is UpToDate and alone, and once; until then the lost server's is the one that counts."""
+"""A disconnected UpToDate disk bans its peer, once; until it is UpToDate, it is banned itself."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ALONE = "0: cs:WFConnection ro:Secondary/Unknown ds:{disk}/Outdated C r-----\n  
 
 
 class Cluster:
-    """Pacemaker's cibadmin, which takes a change as it is."""
+    """A fake cibadmin that accepts any change."""
 
     def __init__(self) -> None:
         self.cib = CIB
@@ -45,7 +45,7 @@ def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Server:
 
 
 def alone(server: Server, disk: str) -> None:
-    """Let the other server be away."""
+    """Disconnect the peer."""
     server.proc.write_text("version: 8.4.11 (api:1/proto:86-101)\n " + ALONE.format(disk=disk))
 
 
@@ -55,7 +55,7 @@ def claim(server: Server, cluster: Cluster, *, check_mode: bool = False) -> dict
     return drbd_claim.work(params, server.gateway, Gateway(cluster), check_mode)
 
 
-def test_a_disk_that_is_alone_is_claimed_once(server: Server) -> None:
+def test_a_disconnected_disk_bans_its_peer_once(server: Server) -> None:
     alone(server, "UpToDate")
     cluster = Cluster()
     assert claim(server, cluster, check_mode=True)["changed"]
@@ -68,7 +68,7 @@ def test_a_disk_that_is_alone_is_claimed_once(server: Server) -> None:
     assert len(cluster.changes) == 1
 
 
-def test_of_two_disks_that_meet_none_is_barred(server: Server) -> None:
+def test_no_disk_is_banned_while_both_are_connected(server: Server) -> None:
     server.shows("primary-n1")
     cluster = Cluster()
     done = claim(server, cluster)
@@ -76,8 +76,8 @@ def test_of_two_disks_that_meet_none_is_barred(server: Server) -> None:
 
 
 @pytest.mark.parametrize("disk", ["Consistent", "Outdated"])
-def test_until_somebody_has_vouched_for_it_the_lost_server_s_disk_counts(server: Server, disk: str) -> None:
-    """Vouching alone makes a disk that the cluster promotes; a lost server that is back has to find its own bar."""
+def test_the_local_disk_is_banned_until_it_is_forced_to_up_to_date(server: Server, disk: str) -> None:
+    """Pacemaker promotes a disk as soon as it is forced; a returning node must find the constraint in its favour."""
     alone(server, disk)
     cluster = Cluster()
     assert claim(server, cluster)["barred_for"] == "n1"
@@ -86,7 +86,7 @@ def test_until_somebody_has_vouched_for_it_the_lost_server_s_disk_counts(server:
     assert claim(server, cluster)["barred_for"] == "n2"
 
 
-def test_a_server_that_the_cluster_has_forgotten_does_not_come_back(server: Server) -> None:
+def test_a_peer_that_is_not_in_the_cib_is_not_preferred(server: Server) -> None:
     alone(server, "Consistent")
     cluster = Cluster()
     cluster.cib = CIB.replace('<node id="1" uname="n1"/>', "")
@@ -94,7 +94,7 @@ def test_a_server_that_the_cluster_has_forgotten_does_not_come_back(server: Serv
 
 
 @pytest.mark.parametrize("state", ["inconsistent-n2", "diskless-n2", "syncing-n2"])
-def test_a_disk_that_is_not_whole_cannot_be_the_one_that_counts(server: Server, state: str) -> None:
+def test_an_inconsistent_disk_cannot_be_promoted(server: Server, state: str) -> None:
     server.shows(state)
-    with pytest.raises(PghaError, match="cannot be the one that counts"):
+    with pytest.raises(PghaError, match="cannot be promoted"):
         claim(server, Cluster())

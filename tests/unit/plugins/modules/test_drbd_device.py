@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Metadata on a real file in the place of a device: created once, and never over anything."""
+"""DRBD metadata on a file that stands in for a device: created once, and never over other data."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def prepare(server: Server, *, check_mode: bool = False, **changes: Any) -> dict
     return drbd_device.work(params, server.gateway, server.disk, check_mode)
 
 
-def test_the_quartet(server: Server) -> None:
+def test_check_mode_change_and_idempotence(server: Server) -> None:
     assert prepare(server, check_mode=True)["changed"] is True
     assert server.calls() == []
     created = prepare(server)
@@ -46,10 +46,10 @@ def test_the_quartet(server: Server) -> None:
 
 @pytest.mark.parametrize("installed", [True, False])
 @pytest.mark.parametrize(("signature", "decision"), [("none", "create"), ("drbd", "keep"), ("ext4", "")])
-def test_a_disk_is_judged_before_anything_is_configured(
+def test_a_disk_is_checked_before_anything_is_configured(
     server: Server, monkeypatch: pytest.MonkeyPatch, signature: str, decision: str, installed: bool
 ) -> None:
-    """Whose metadata it has, the file tells that is still to be placed."""
+    """The owner of its metadata is known only once the resource file is installed."""
     server.answers("sh-resources) ;; get-gi*) exit 1;;")
     server.signed(signature)
     if not installed:
@@ -76,7 +76,7 @@ def test_used_metadata_is_kept_and_proves_nothing(server: Server) -> None:
     assert (kept["changed"], kept["decision"], kept["server"]["blank"]) == (False, "keep", False)
 
 
-def test_what_is_there_is_left_alone(server: Server) -> None:
+def test_existing_data_is_left_alone(server: Server) -> None:
     server.signed("ext4")
     before = server.device.read_bytes()
     with pytest.raises(PghaError, match="holds data: ext4") as caught:
@@ -96,25 +96,25 @@ def test_exactly_what_was_named_is_overwritten(server: Server) -> None:
     assert after[MIB : 2 * MIB] == b"y" * MIB
 
 
-def test_what_comes_to_light_below_it_is_kept(server: Server) -> None:
+def test_a_signature_exposed_by_clearing_is_kept(server: Server) -> None:
     """wipefs still finds the file system after the first and last MiB were cleared."""
     server.device.write_bytes(b"x" * 40 * MIB)
     listed = json.loads(server.signatures.read_text())
     listed["signatures"] = [{"type": "xfs"}]
     server.signatures.write_text(json.dumps(listed))
-    with pytest.raises(PghaError, match="No metadata is written"):
+    with pytest.raises(PghaError, match="No metadata was written"):
         prepare(server, overwrite_signature="xfs")
     assert server.calls() == []
 
 
-def test_drbd_s_own_refusal_is_handed_on(server: Server) -> None:
+def test_a_refusal_by_drbd_is_passed_on(server: Server) -> None:
     server.answers("create-md*) echo 'Found some data' >&2; exit 1;;")
     with pytest.raises(PghaError, match="create-md failed with status 1") as caught:
         prepare(server)
     assert caught.value.said == "Found some data"
 
 
-def test_a_device_that_is_held_or_another_resource_s_is_refused(server: Server) -> None:
+def test_a_device_in_use_or_of_another_resource_is_refused(server: Server) -> None:
     disk = server.disk
     disk.held = ("drbd0",)
     params = {"overwrite_signature": ""}
@@ -131,4 +131,4 @@ def test_a_missing_device_is_named(server: Server) -> None:
     assert "/nonexistent does not exist" in result["msg"]
     assert server.calls() == []
     result = run_module("drbd_device", {"device": str(server.device)})
-    assert "is no block device" in result["msg"]
+    assert "is not a block device" in result["msg"]

@@ -23,7 +23,7 @@ PARAMS = {"overwrite_signature": ""}
 
 @pytest.fixture(name="server")
 def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Server:
-    """A server whose disk DRBD has used; the metadata are there as long as the disk's last byte says so."""
+    """A node whose disk DRBD has used; the disk's last byte simulates whether the metadata exists."""
     server = Server(tmp_path, monkeypatch)
     server.shows("ahead-n1")
     last = f"dd if=/dev/stdin of={server.device} bs=1 seek={40 * MIB - 1} conv=notrunc status=none"
@@ -60,12 +60,12 @@ def prepare(server: Server, cluster: str = "orders", **changes: str) -> dict[str
         (OURS, ("drbd", "ext4"), "orders"),
         # Interrupted before there was a file system.
         (None, ("drbd",), "orders"),
-        # A cluster that runs does not ask, whatever is on its disk.
+        # An existing cluster accepts whatever is on its disk.
         ("", ("drbd", "ext4"), ""),
         (label_of("invoices"), ("drbd", "ext4"), ""),
     ],
 )
-def test_the_cluster_s_own_data_is_kept(
+def test_data_of_the_same_cluster_is_kept(
     server: Server, label: str | None, signatures: tuple[str, ...], cluster: str
 ) -> None:
     holds(server, label, *signatures)
@@ -78,7 +78,7 @@ def test_the_cluster_s_own_data_is_kept(
     ("label", "signatures"),
     [("", ("drbd", "ext4")), (label_of("invoices"), ("drbd", "ext4")), (None, ("drbd", "xfs"))],
 )
-def test_a_new_cluster_does_not_go_on_with_another_one_s_data(
+def test_a_new_cluster_refuses_data_of_another_cluster(
     server: Server, label: str | None, signatures: tuple[str, ...]
 ) -> None:
     holds(server, label, *signatures)
@@ -91,15 +91,15 @@ def test_a_new_cluster_does_not_go_on_with_another_one_s_data(
     assert server.calls() == []
 
 
-def test_it_is_seen_before_anything_is_configured(server: Server) -> None:
-    """Else it would be refused at the end of a deploy, with everything installed."""
+def test_foreign_data_is_detected_before_anything_is_configured(server: Server) -> None:
+    """Otherwise it would be refused at the end of a deploy, with everything installed."""
     server.answers("sh-resources) ;; get-gi*) exit 1;;")
     holds(server, "old", "drbd", "ext4")
     with pytest.raises(PghaError, match="holds data: drbd"):
         prepare(server)
 
 
-def test_it_goes_where_a_person_names_it(server: Server) -> None:
+def test_foreign_data_is_overwritten_if_the_operator_allows_it(server: Server) -> None:
     holds(server, "old", "drbd")
     created = prepare(server, overwrite_signature="drbd")
     assert (created["changed"], created["decision"], created["server"]["blank"]) == (True, "create", False)

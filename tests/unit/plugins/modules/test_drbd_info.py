@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server says of its device, installed or not, up or not."""
+"""drbd_info, with DRBD installed or not, and the resource up or down."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Server:
     return Server(tmp_path, monkeypatch)
 
 
-def test_a_server_without_anything_says_so(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_without_drbd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
     result = run_module("drbd_info", {})
     assert result["changed"] is False
@@ -28,7 +28,7 @@ def test_a_server_without_anything_says_so(tmp_path: Path, monkeypatch: pytest.M
     assert result["drbd"]["promotion"]["verdict"] == "unknown"
 
 
-def test_a_device_that_is_up_is_told_whole(server: Server) -> None:
+def test_a_device_that_is_up_is_reported_in_full(server: Server) -> None:
     server.shows("syncing-n1")
     found = state.read(server.gateway, installed=True)
     assert (found["module"], found["configured"], found["up"]) == (
@@ -50,30 +50,30 @@ def test_a_device_that_is_up_is_told_whole(server: Server) -> None:
 @pytest.mark.parametrize(
     ("shown", "attached"), [("syncing-n1", True), ("diskless-n2", False), ("wfconnection-n2", False)]
 )
-def test_the_disk_that_it_runs_on_is_named(server: Server, shown: str, attached: bool) -> None:
+def test_the_attached_disk_is_reported(server: Server, shown: str, attached: bool) -> None:
     server.shows(shown)
     assert state.read(server.gateway, installed=True)["attached"] == (str(server.device) if attached else "")
 
 
-def test_the_last_verification_is_told(server: Server) -> None:
+def test_the_last_verification_is_reported(server: Server) -> None:
     server.shows("differs-n1")
     assert state.read(server.gateway, installed=True)["verified"] is None
     server.compared("verify")
     found = state.read(server.gateway, installed=True)["verified"]
     assert found == {"at": 1795418000.0, "seconds": 41, "bytes_out_of_sync": 65536}
     asked = next(call for call in server.programs.calls("journalctl") if "Online verify" in call)
-    # Of this boot alone it would be forgotten with the next one; and the newest must come first.
+    # All boots are searched, so that the result survives a reboot; and the newest entry must come first.
     assert "_TRANSPORT=kernel" in asked and "--reverse" in asked and "--dmesg" not in asked
 
 
-def test_a_resource_that_is_not_configured_or_not_up_is_an_answer(server: Server) -> None:
+def test_an_unconfigured_or_down_resource_is_not_an_error(server: Server) -> None:
     assert state.read(server.gateway, installed=True)["resource"] is None
     server.answers("sh-resources) echo other;;")
     found = state.read(server.gateway, installed=True)
     assert (found["configured"], found["up"], found["generations"]) == (False, False, None)
 
 
-def test_drbd_9_is_asked_by_its_own_words(server: Server) -> None:
+def test_drbd_9_is_queried_through_drbdsetup(server: Server) -> None:
     server.proc.write_text("version: 9.2.8 (api:2/proto:86-122)\n")
     server.programs.add("drbdsetup", f"cat {Path(__file__).parents[3]}/fixtures/drbd/9/connected.json")
     found = state.read(server.gateway, installed=True)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A resource's states: the steps that are done, the ones that are refused, the copy that is kept first."""
+"""drbd_resource: the steps to each state, the refusals, and the backup copy."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def becomes(server: Server, word: str, state: str) -> None:
     server.answers(f'*"{word}"*) cp {FIXTURES}/{state}.txt {server.proc};;')
 
 
-def test_the_quartet(server: Server) -> None:
+def test_check_mode_change_and_idempotence(server: Server) -> None:
     becomes(server, "up pgha", "wfconnection-n1")
     assert bring(server, "up", check_mode=True)["steps"] == ["up"]
     assert server.calls() == []
@@ -65,7 +65,7 @@ def test_the_first_sync_is_skipped_once(server: Server) -> None:
     assert server.calls() == ["--clear-bitmap new-current-uuid pgha"]
 
 
-def test_the_first_sync_is_forced_only_between_fresh_servers(server: Server) -> None:
+def test_the_first_sync_is_forced_only_between_fresh_nodes(server: Server) -> None:
     server.shows("fresh-n1")
     becomes(server, "primary --force", "syncing-n1")
     assert bring(server, "first_sync_started")["changed"] is True
@@ -105,7 +105,7 @@ def test_a_device_without_a_connection_is_disconnected_already(server: Server) -
     assert bring(server, "connected")["changed"] is True
 
 
-def test_a_failure_never_tells_the_secret(server: Server) -> None:
+def test_an_error_never_shows_the_secret(server: Server) -> None:
     server.answers(
         "up*) echo 'Failure: (102) in use' >&2; echo 'Command drbdsetup --shared-secret=abc terminated' >&2; exit 10;;"
     )
@@ -114,14 +114,14 @@ def test_a_failure_never_tells_the_secret(server: Server) -> None:
     assert caught.value.said == "Failure: (102) in use"
 
 
-def test_what_does_not_come_is_told_as_it_was(server: Server) -> None:
+def test_a_timeout_shows_the_last_state(server: Server) -> None:
     server.shows("syncing-n1")
     with pytest.raises(PghaError, match="was not synchronized within 0 seconds") as caught:
         bring(server, "synchronized", wait=0)
     assert "15.4" in str(caught.value.said)
 
 
-def test_a_server_without_drbd_is_told_so(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_without_drbd_is_an_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
     result = run_module("drbd_resource", {"state": "primary"})
     assert result["failed"] is True
@@ -140,14 +140,14 @@ def test_what_differs_is_repaired_once(server: Server) -> None:
     assert server.calls() == ["disconnect pgha", "connect pgha"]
 
 
-def test_disks_that_meet_again_and_copy_nothing_are_not_called_repaired(server: Server) -> None:
+def test_a_reconnect_without_a_resync_is_not_a_repair(server: Server) -> None:
     server.shows("differs-n2")
     with pytest.raises(PghaError, match="was not repaired"):
         bring(server, "repaired", wait=0)
 
 
-def test_nobody_waits_a_day_for_a_server_that_has_died(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_wait_for_a_dead_peer_is_limited(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(gateway, "AWAY_SECONDS", 0.1)
     server.shows("wfconnection-n1")
-    with pytest.raises(PghaError, match="the other server has been away"):
+    with pytest.raises(PghaError, match="the peer has been disconnected"):
         bring(server, "synchronized", wait=86400)

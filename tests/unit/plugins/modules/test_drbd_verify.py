@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A verification is begun or joined, waited for, and believed only when the kernel says that it is done."""
+"""A verification is started or joined, and counts only when the kernel logs its completion."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def _server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Server:
 
 
 def ends(server: Server, journal: str, state: str) -> None:
-    """Let a verification end at once, with what the journal then says."""
+    """Make a verification finish immediately, with the given journal entries."""
     done = f"cp {FIXTURES}/journal-{journal}.json {server.verified}; cp {FIXTURES}/{state}.txt {server.proc}"
     server.answers(f'*"verify pgha"*) {done};;')
 
@@ -36,7 +36,7 @@ def compare(server: Server, *, check_mode: bool = False, wait: int = 1) -> dict[
     return drbd_verify.work({"wait": wait}, server.gateway, check_mode)
 
 
-def test_what_differs_is_told_and_is_a_change(server: Server) -> None:
+def test_differences_are_reported_as_a_change(server: Server) -> None:
     ends(server, "verify", "differs-n1")
     result = compare(server)
     assert (result["changed"], result["steps"]) == (True, ["verify"])
@@ -45,14 +45,14 @@ def test_what_differs_is_told_and_is_a_change(server: Server) -> None:
     assert server.calls() == [BEGIN]
 
 
-def test_what_is_marked_already_is_no_change(server: Server) -> None:
+def test_blocks_already_marked_are_not_a_change(server: Server) -> None:
     server.shows("differs-n1")
     ends(server, "verify", "differs-n1")
     result = compare(server)
     assert (result["changed"], result["verified"]["bytes_out_of_sync"]) == (False, 65536)
 
 
-def test_disks_that_are_alike_are_no_change(server: Server) -> None:
+def test_identical_disks_are_not_a_change(server: Server) -> None:
     server.compared("verify")
     alike = (FIXTURES / "journal-verify-alike.json").read_text().replace("1795331600", "1795500000")
     fresh = server.proc.with_name("fresh")
@@ -62,13 +62,13 @@ def test_disks_that_are_alike_are_no_change(server: Server) -> None:
     assert (result["changed"], result["verified"]["bytes_out_of_sync"]) == (False, 0)
 
 
-def test_check_mode_begins_nothing(server: Server) -> None:
+def test_check_mode_starts_nothing(server: Server) -> None:
     result = compare(server, check_mode=True)
     assert (result["changed"], result["steps"], result["verified"]) == (False, ["verify"], None)
     assert server.calls() == []
 
 
-def test_one_that_runs_is_joined_and_waited_for(server: Server) -> None:
+def test_a_running_verification_is_joined(server: Server) -> None:
     server.shows("verify-n2")
     with pytest.raises(PghaError, match="was not verified within 0 seconds") as caught:
         compare(server, wait=0)
@@ -76,21 +76,21 @@ def test_one_that_runs_is_joined_and_waited_for(server: Server) -> None:
     assert server.calls() == []
 
 
-def test_one_that_was_broken_off_is_not_believed(server: Server) -> None:
-    """The disks look as after the end of one, and what the journal has is of another one, last week."""
-    with pytest.raises(PghaError, match="was broken off"):
+def test_an_interrupted_verification_is_an_error(server: Server) -> None:
+    """The disk state is the same as after a completed one, and the journal has only last week's result."""
+    with pytest.raises(PghaError, match="was interrupted"):
         compare(server, wait=0)
     assert server.calls() == [BEGIN]
 
 
-def test_a_disk_that_is_being_copied_is_not_compared(server: Server) -> None:
+def test_a_resyncing_disk_is_not_verified(server: Server) -> None:
     server.shows("syncing-n1")
-    with pytest.raises(PghaError, match="The disks are not compared: not both disks are UpToDate"):
+    with pytest.raises(PghaError, match="The disks cannot be verified: the disks are not both UpToDate"):
         compare(server)
     assert server.calls() == []
 
 
-def test_a_server_without_drbd_is_told_so(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_without_drbd_is_an_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
     result = run_module("drbd_verify", {})
     assert result["failed"] is True

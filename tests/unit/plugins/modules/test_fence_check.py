@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the fencing verdicts, and the questions that it asks a device."""
+"""fence_check: device queries, verdicts and the fence test."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ PARAMS = {
 
 
 class Device:
-    """Answers as a device does, and remembers what it was asked."""
+    """A fake fence device that records its calls."""
 
     def __init__(self, rc: int) -> None:
         self.rc = rc
@@ -50,9 +50,9 @@ class Device:
         return Completed(0, f"System GUID  : {GUID}\nGUID Encoding: SMBIOS", "")
 
 
-def test_a_device_is_asked_on_standard_input_and_for_its_identity() -> None:
+def test_a_device_gets_its_parameters_on_standard_input_and_is_queried_for_its_guid() -> None:
     device = Device(0)
-    asked = gateway.ask("fence_ipmilan", PARAMS, device)
+    asked = gateway.query_status("fence_ipmilan", PARAMS, device)
     assert (asked.power, asked.guid) == ("on", GUID)
     (agent, words), (ipmitool, _none) = device.calls
     assert agent == ["/usr/sbin/fence_ipmilan"]
@@ -66,18 +66,18 @@ def test_a_device_is_asked_on_standard_input_and_for_its_identity() -> None:
 
 @pytest.mark.parametrize(("rc", "power"), [(0, "on"), (2, "off"), (1, "")])
 def test_the_exit_status_of_an_agent_is_the_power_state(rc: int, power: str) -> None:
-    assert gateway.ask("fence_ipmilan", PARAMS, Device(rc)).power == power
+    assert gateway.query_status("fence_ipmilan", PARAMS, Device(rc)).power == power
 
 
-def test_what_a_silent_device_said_is_kept() -> None:
-    assert gateway.ask("fence_ipmilan", PARAMS, Device(1)).said == "Failed: no answer"
+def test_the_error_message_of_a_device_is_kept() -> None:
+    assert gateway.query_status("fence_ipmilan", PARAMS, Device(1)).said == "Failed: no answer"
 
 
-def test_a_device_without_ipmitool_tells_no_identity() -> None:
-    assert gateway.ask("fence_redfish", {"ip": "10.0.2.111"}, Device(0)).guid == ""
+def test_a_device_without_ipmitool_reports_no_guid() -> None:
+    assert gateway.query_status("fence_redfish", {"ip": "10.0.2.111"}, Device(0)).guid == ""
 
 
-def test_a_real_fencing_goes_through_the_cluster_and_its_failure_is_told() -> None:
+def test_a_fence_test_goes_through_pacemaker_and_reports_a_failure() -> None:
     device = Device(0)
     gateway.power_cycle("n2", device, 120)
     assert device.calls[0][0] == ["stonith_admin", "--reboot", "n2", "--timeout=120"]
@@ -91,7 +91,7 @@ def test_a_real_fencing_goes_through_the_cluster_and_its_failure_is_told() -> No
         gateway.power_cycle("n2", refuses, 120)
 
 
-def test_a_server_without_a_cluster_has_no_verdict(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_without_a_cluster_has_no_verdict(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", os.path.dirname("/nowhere/"))  # noqa: PTH120
     device = {"name": "fence-n1", "server": "n1", "agent": "fence_ipmilan", "level": 1, "params": PARAMS}
     result = run_module("fence_check", {"devices": [device], "self": "n2"})
@@ -117,13 +117,13 @@ def cluster(primary: str) -> Cluster:
     [
         ("n2", told(), False, "n2 is the primary"),
         ("n2", told(), True, "n2 is the primary"),
-        ("n1", {}, True, "no device of it is known"),
+        ("n1", {}, True, "it has no fence device"),
         ("n1", told("no_answer", verdict="unsafe"), True, "its fencing is unsafe"),
         ("n1", told("no_identity", "no_answer"), True, "its fencing is unknown"),
         ("n1", told("no_identity"), False, "because of no_identity"),
     ],
 )
-def test_a_test_that_could_hit_the_wrong_server_is_refused(
+def test_a_test_that_could_fence_the_wrong_node_is_refused(
     primary: str, found: dict[str, Any], unproven: bool, says: str
 ) -> None:
     with pytest.raises(PghaError) as refused:
@@ -139,15 +139,13 @@ def test_a_standby_may_be_tested(found: dict[str, Any], unproven: bool) -> None:
     assert found["n2"]["verdict"] != "unsafe"
 
 
-def test_a_server_does_not_fence_itself() -> None:
+def test_a_node_does_not_fence_itself() -> None:
     result = run_module("fence_check", {"devices": [], "self": "n2", "test": "n2"})
     assert "cannot fence itself" in result["msg"]
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_cluster_that_could_not_fence_a_lost_server_is_told_why(
-    version: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_reason_why_a_lost_node_cannot_be_fenced_is_reported(version: str, monkeypatch: pytest.MonkeyPatch) -> None:
     own, lost = {"2.1": ("pm-b1", "pm-b2"), "3.0": ("pm-t1", "pm-t2")}[version]
     healthy, disabled = fixture(version, "cib-healthy.xml"), 'name="stonith-enabled" value="false"'
     assert disabled in healthy
@@ -203,27 +201,27 @@ def plug(level: int = 1) -> dict[str, Any]:
     }
 
 
-def test_a_device_itself_is_switched_off_seen_off_and_switched_on() -> None:
+def test_a_direct_test_switches_off_verifies_and_switches_on() -> None:
     switch = Switch()
     gateway.power_cycle_directly([plug()], switch)
     assert switch.actions == ["off", "status", "on"]
 
 
-def test_a_server_is_switched_on_again_also_when_a_device_fails() -> None:
+def test_a_node_is_switched_on_again_even_if_a_device_fails() -> None:
     switch = Switch(fails=("off",))
-    with pytest.raises(PghaError, match="No level") as failed:
+    with pytest.raises(PghaError, match="No fencing level") as failed:
         gateway.power_cycle_directly([plug(), plug(2)], switch)
     assert switch.actions == ["off", "on", "off", "on"]
     assert "no answer" in str(failed.value.said)
 
 
-def test_a_server_is_tested_under_the_agent(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The standby is gone in the agent's eyes while it is off, and back after it."""
+def test_a_fence_test_under_pgha_agent(monkeypatch: pytest.MonkeyPatch) -> None:
+    """pgha-agent reports the standby as absent while it is off, and as present afterwards."""
     switch = Switch()
 
     def look(_run: object, _name: str = "") -> dict[str, Any]:
         heard = {"role": "standby", "postgres": "standby", "reign": 1}
-        # Asked for the first time after the switching: gone; then back.
+        # Absent at the first query after the power cycle, then present.
         fresh = "on" not in switch.actions or looks.pop(0)
         said = {"name": "n1", "peer": "n2", "role": "primary", "postgres": "primary", "reign": 1, "fencing": True}
         return view_of({**said, "peer_state": {"fresh": fresh, "heard": heard}})
@@ -246,7 +244,7 @@ def test_a_server_is_tested_under_the_agent(monkeypatch: pytest.MonkeyPatch) -> 
     assert result["fencing"]["n2"]["fingerprint"]
 
 
-def test_a_server_without_an_agent_has_no_verdict_and_tests_nothing() -> None:
+def test_a_node_without_pgha_agent_has_no_verdict_and_tests_nothing() -> None:
     result = run_module("fence_check", {"devices": [plug()], "self": "n1", "manager": "agent"})
     assert result["fencing"] == {}
     refused = run_module("fence_check", {"devices": [plug()], "self": "n1", "manager": "agent", "test": "n2"})

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Credentials: for root alone from the first moment, and there for as long as the cluster may use them."""
+"""Credentials are private to root from the start, and are kept as long as the cluster may use them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def _mode(path: Path) -> int:
     return stat.S_IMODE(path.stat().st_mode)
 
 
-def test_check_change_nothing(tmp_path: Path) -> None:
+def test_check_mode_change_and_idempotence(tmp_path: Path) -> None:
     directory = tmp_path / "pgha" / "fencing"
     arguments = _arguments(directory, password="s3cret")
     assert run_module("fence_credentials", arguments, check_mode=True)["changed"] is True
@@ -32,13 +32,13 @@ def test_check_change_nothing(tmp_path: Path) -> None:
     assert run_module("fence_credentials", arguments)["changed"] is False
 
 
-def test_the_difference_holds_names_and_no_secret(tmp_path: Path) -> None:
+def test_the_diff_shows_names_and_no_secret(tmp_path: Path) -> None:
     result = run_module("fence_credentials", _arguments(tmp_path / "d", password="s3cret"))
     assert "s3cret" not in str(result["diff"])
     assert str(tmp_path / "d" / "password") in result["diff"]["after"]
 
 
-def test_what_the_cluster_may_still_use_is_named_and_stays(tmp_path: Path) -> None:
+def test_unlisted_files_are_returned_and_kept(tmp_path: Path) -> None:
     directory = tmp_path / "d"
     run_module("fence_credentials", _arguments(directory, old="first secret", kept="second secret"))
     result = run_module("fence_credentials", _arguments(directory, kept="second secret"))
@@ -46,7 +46,7 @@ def test_what_the_cluster_may_still_use_is_named_and_stays(tmp_path: Path) -> No
     assert (directory / "old").read_text() == "first secret"
 
 
-def test_rights_that_somebody_widened_are_taken_back(tmp_path: Path) -> None:
+def test_widened_permissions_are_restored(tmp_path: Path) -> None:
     directory = tmp_path / "d"
     arguments = _arguments(directory, password="s3cret")
     run_module("fence_credentials", arguments)

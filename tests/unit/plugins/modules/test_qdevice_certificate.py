@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A server asks for a certificate when it needs one, and only then."""
+"""A node requests a certificate only when it needs one."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _CA = "-----BEGIN CERTIFICATE-----\nQUJD\n-----END CERTIFICATE-----\n"
 
 @pytest.fixture(name="arguments")
 def _arguments(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
-    """certutil is played: it makes the database, writes requests, shows authority and certificate."""
+    """A fake certutil that creates the database, writes requests, and shows the CA and the certificate."""
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     programs.add(
         "certutil",
@@ -31,7 +31,7 @@ def _arguments(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any
     return {"ca": _CA, "cluster_name": "demo", "database": str(tmp_path / "nssdb")}
 
 
-def test_a_new_server_asks_and_then_holds_its_certificate(arguments: dict[str, Any]) -> None:
+def test_a_new_node_requests_and_imports_a_certificate(arguments: dict[str, Any]) -> None:
     asked = run_module("qdevice_certificate", arguments)
     assert asked["reason"] == "it has no certificates yet"
     assert asked["request"] == "cmVxdWVzdA=="
@@ -46,7 +46,7 @@ def test_check_mode_makes_no_request(arguments: dict[str, Any], tmp_path: Path) 
     assert not list(tmp_path.glob("nssdb*"))
 
 
-def test_without_an_authority_there_is_nothing_to_join(arguments: dict[str, Any]) -> None:
+def test_a_missing_ca_is_an_error(arguments: dict[str, Any]) -> None:
     result = run_module("qdevice_certificate", {**arguments, "ca": ""})
     assert result["failed"] is True
-    assert "deploy the vote host first" in result["msg"]
+    assert "deploy the witness first" in result["msg"]

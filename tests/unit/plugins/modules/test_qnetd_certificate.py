@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The vote host signs what it is asked to, and only that."""
+"""The witness signs only the request that it is given."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
 @pytest.fixture(name="vote_host")
 def _vote_host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[FakePrograms, dict[str, Any]]:
-    """A vote host with its authority."""
+    """A witness with a CA."""
     database = tmp_path / "nssdb"
     database.mkdir()
     (database / "cert9.db").touch()
@@ -48,7 +48,7 @@ def test_check_mode_signs_nothing(vote_host: tuple[FakePrograms, dict[str, Any]]
     assert programs.calls("corosync-qnetd-certutil") == []
 
 
-def test_a_vote_host_without_authority_is_named(tmp_path: Path) -> None:
+def test_a_witness_without_a_ca_is_an_error(tmp_path: Path) -> None:
     result = run_module("qnetd_certificate", {"cluster_name": "demo", "database": str(tmp_path)})
     assert result["failed"] is True
     assert "no certificate authority" in result["msg"]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real file system in a file in the place of a device: made once, and never over anything."""
+"""A real file system in a file that stands in for a device: created once, and never over other data."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def prepare(disk: FileDisk, *, check_mode: bool = False, **changes: str) -> dict
     return shared_disk.work({"cluster": "orders", "overwrite_signature": "", **changes}, disk, check_mode)
 
 
-def test_the_quartet(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_check_mode_change_and_idempotence(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch)
     assert prepare(disk, check_mode=True)["changed"] is True
     assert Path(disk.path).read_bytes().count(0) == SIZE
@@ -38,7 +38,7 @@ def test_the_quartet(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def test_the_file_system_is_kept_while_it_is_mounted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch)
     prepare(disk)
-    disk.held = ("the kernel holds it",)
+    disk.held = ("opened exclusively",)
     assert prepare(disk)["decision"] == "keep"
 
 
@@ -52,7 +52,7 @@ def test_another_cluster_s_file_system_is_left_alone(tmp_path: Path, monkeypatch
     assert Path(disk.path).read_bytes() == before
 
 
-def test_what_is_there_is_left_alone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_existing_data_is_left_alone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch, signed="LVM2_member")
     for overwrite in ("", "ext4"):
         with pytest.raises(PghaError, match="holds data: LVM2_member"):
@@ -75,17 +75,17 @@ def test_exactly_what_was_named_is_overwritten(tmp_path: Path, monkeypatch: pyte
     assert prepare(disk)["decision"] == "keep"
 
 
-def test_what_comes_to_light_below_it_is_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_signature_exposed_by_clearing_is_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch, signed="ext4")
     with pytest.raises(PghaError, match="holds ext4, which may be overwritten"):
         prepare(disk, overwrite_signature="ext4")
-    assert disk.look().filesystem is None
+    assert disk.probe().filesystem is None
 
 
 def test_a_file_system_that_cannot_be_made_is_an_error(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch)
     monkeypatch.setattr(disk, "_run", lambda *_argv, **_options: Completed(1, "", "no room"))
-    with pytest.raises(PghaError, match="No file system could be made"):
+    with pytest.raises(PghaError, match="Could not create a file system"):
         disk.make("orders")
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server says of a disk that another one reaches as well."""
+"""shared_disk_info reports what one node sees of a shared disk."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def test_a_blank_disk_is_seen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
     assert (said["filesystem"], said["mounted"], said["node"]) == (None, [], os.uname().nodename)
 
 
-def test_who_has_it_mounted_is_read_from_the_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_holder_is_read_from_the_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch)
     disk.make("orders")
     assert shared_disk_info.work(disk)["server"]["filesystem"]["holder"] == ""
@@ -33,7 +33,7 @@ def test_who_has_it_mounted_is_read_from_the_disk(tmp_path: Path, monkeypatch: p
     assert said["mounted"] == ["/srv"]
 
 
-def test_a_broken_mark_is_a_disk_that_cannot_be_read(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_invalid_mmp_block_makes_the_disk_unreadable(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch)
     disk.make("orders")
     with Path(disk.path).open("r+b") as file:
@@ -41,10 +41,10 @@ def test_a_broken_mark_is_a_disk_that_cannot_be_read(tmp_path: Path, monkeypatch
         file.write(b"x" * (SIZE - 64 * 1024))
     said = shared_disk_info.work(disk)["server"]
     assert said["seen"] is False
-    assert "No mark" in said["problem"]
+    assert "Invalid multi-mount protection block" in said["problem"]
 
 
-def test_a_disk_that_answers_with_an_error_is_not_seen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_disk_with_io_errors_is_not_seen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = disk_in(tmp_path, monkeypatch)
 
     def fails(*_args: object) -> int:
@@ -55,8 +55,8 @@ def test_a_disk_that_answers_with_an_error_is_not_seen(tmp_path: Path, monkeypat
     assert (said["seen"], said["problem"]) == (False, f"{disk.path} cannot be read (Input/output error)")
 
 
-def test_no_disk_and_no_block_device_are_answers() -> None:
-    for place, problem in (("/dev/disk/by-id/none", "does not exist"), ("/dev/null", "is no block device")):
+def test_a_missing_disk_or_a_non_block_device_is_not_an_error() -> None:
+    for place, problem in (("/dev/disk/by-id/none", "does not exist"), ("/dev/null", "is not a block device")):
         said = run_module("shared_disk_info", {"device": place})["server"]
         assert (said["seen"], said["shared"]) == (False, True)
         assert problem in said["problem"]

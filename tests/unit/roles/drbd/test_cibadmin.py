@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What DRBD's fence handler reads of the cluster's status, whichever pacemaker has written it."""
+"""The node states that DRBD's fence-peer handler sees, for each Pacemaker version."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def ask(place: Path, script: str) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.parametrize("version", ["2.1", "3.0"])
-def test_a_server_is_a_member_or_it_is_none(tmp_path: Path, version: str) -> None:
+def test_membership_is_translated_to_keywords(tmp_path: Path, version: str) -> None:
     cib = FIXTURES / version / "cib-failed.xml"
     states = re.findall("<node_state .*", ask(tmp_path, f"cat {cib}").stdout)
     assert states
@@ -39,15 +39,15 @@ def test_a_server_is_a_member_or_it_is_none(tmp_path: Path, version: str) -> Non
         assert {re.search(f' {name}="([^"]*)"', state)[1] for state in states} <= words  # type: ignore[index]
 
 
-def test_one_that_was_fenced_is_none(tmp_path: Path) -> None:
+def test_a_fenced_node_is_not_a_member(tmp_path: Path) -> None:
     gone = '<node_state uname="n2" in_ccm="0" crmd="0" join="down" expected="down"/>'
     assert ask(tmp_path, f"echo '{gone}'").stdout.strip() == (
         '<node_state uname="n2" in_ccm="false" crmd="offline" join="down" expected="down"/>'
     )
 
 
-def test_one_whose_manager_was_stopped_in_order_is_none(tmp_path: Path) -> None:
-    """Corosync runs on there. The handler would wait for a fencing that never comes, and nobody would take over."""
+def test_a_node_whose_pacemaker_was_shut_down_cleanly_is_not_a_member(tmp_path: Path) -> None:
+    """Corosync still runs there. The handler would wait for a fencing that never happens, and block the failover."""
     gone = '<node_state uname="n1" in_ccm="true" crmd="offline" join="down" expected="down"/>'
     lost = '<node_state uname="n1" in_ccm="true" crmd="offline" join="member" expected="member"/>'
     assert 'in_ccm="false"' in ask(tmp_path, f"echo '{gone}'").stdout
@@ -57,8 +57,8 @@ def test_one_whose_manager_was_stopped_in_order_is_none(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("disks", "bars"), [("Failed/Outdated", True), ("Diskless/DUnknown", False), ("Inconsistent/DUnknown", False)]
 )
-def test_a_primary_that_loses_its_disk_bars_the_one_that_left_before(tmp_path: Path, disks: str, bars: bool) -> None:
-    """In the handler's own words: its counterpart takes the bar away, and compares every one of them."""
+def test_a_primary_that_loses_its_disk_bans_the_peer_that_left_earlier(tmp_path: Path, disks: str, bars: bool) -> None:
+    """The constraint must match the handler's exactly, because the unfence handler compares it before removing it."""
     template = (PROJECT / "roles/drbd/templates/pgha-disk-lost.j2").read_text("utf-8")
     (tmp_path / "drbd").write_text(f" 0: cs:WFConnection ro:Primary/Unknown ds:{disks} C r-----\n")
     script = Environment().from_string(template).render(__drbd_clone="disk-clone", ansible_managed="")
@@ -75,5 +75,5 @@ def test_a_primary_that_loses_its_disk_bars_the_one_that_left_before(tmp_path: P
         )
 
 
-def test_an_error_stays_one(tmp_path: Path) -> None:
+def test_the_exit_status_of_an_error_is_kept(tmp_path: Path) -> None:
     assert ask(tmp_path, "exit 102").returncode == 102

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When DRBD's fence handler asks for a fencing itself: only for one that pacemaker has decided on and cannot begin."""
+"""DRBD's fence-peer handler requests fencing itself only if Pacemaker has scheduled it and cannot start it."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ SERVERS = [{"name": "n1"}, {"name": "n2"}]
         ("Starting", "Resource action: postgresql start on n1", []),
     ],
 )
-def test_what_it_asks_for(
+def test_the_requested_fencing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, role: str, decided: str, asked: list[str]
 ) -> None:
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
-    # One look, and no second one.
+    # Allow one poll only.
     programs.add("sleep", f"mkdir {tmp_path}/looked")
     programs.add("crm_mon", f"""echo '<resource id="postgresql" role="{role}" active="true"/>'""")
     programs.add("crm_simulate", f"echo '  * {decided}'")

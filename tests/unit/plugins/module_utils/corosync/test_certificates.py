@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""When a server needs a new certificate of the vote host, and how the databases change places."""
+"""When a node needs a new certificate from the witness, and how the NSS database is replaced."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.corosync.certificates
 _CA = "Certificate:\n  Data\n-----BEGIN CERTIFICATE-----\nQUJD\nREVG\n-----END CERTIFICATE-----\n"
 
 
-def test_the_body_of_a_certificate_is_compared_and_not_its_line_breaks() -> None:
+def test_pem_body_ignores_line_breaks() -> None:
     assert pem_body(_CA) == "QUJDREVG" == pem_body(_CA.replace("\n", "\r\n"))
     assert pem_body("no certificate") == ""
 
@@ -33,18 +33,18 @@ def test_the_body_of_a_certificate_is_compared_and_not_its_line_breaks() -> None
     [
         (Membership("QUJDREVG", "demo", valid=True), ""),
         (Membership(), "no certificates yet"),
-        (Membership("OTHER", "demo", valid=True), "another certificate authority"),
-        (Membership("QUJDREVG"), "no certificate of its own"),
+        (Membership("OTHER", "demo", valid=True), "certificate authority has changed"),
+        (Membership("QUJDREVG"), "no client certificate"),
         (Membership("QUJDREVG", "other", valid=True), "for the cluster other"),
         (Membership("QUJDREVG", "demo", valid=False), "not valid"),
     ],
 )
-def test_why_a_server_joins(current: Membership, reason: str) -> None:
+def test_reason_for_a_new_certificate(current: Membership, reason: str) -> None:
     assert (reason in why_join(current, _CA, "demo")) if reason else (why_join(current, _CA, "demo") == "")
 
 
 class FakeTools:
-    """Answers for certutil: keeps what it was called with, and writes the request it is asked for."""
+    """A fake certutil that records its calls and writes the request file."""
 
     def __init__(self, rc: int = 0) -> None:
         self.calls: list[list[str]] = []
@@ -80,14 +80,14 @@ def test_an_accepted_certificate_puts_the_new_database_in_place(tmp_path: Path) 
     assert (tmp_path / "nssdb.previous" / "cert9.db").read_text() == "old"
 
 
-def test_a_certificate_nobody_asked_for_is_refused(tmp_path: Path) -> None:
-    with pytest.raises(PghaError, match="no request"):
+def test_a_certificate_without_a_pending_request_is_refused(tmp_path: Path) -> None:
+    with pytest.raises(PghaError, match="no pending request"):
         NssDatabase(FakeTools(), str(tmp_path / "nssdb")).accept("")
 
 
 def test_a_failing_tool_leaves_the_old_database_in_place(tmp_path: Path) -> None:
     current = tmp_path / "nssdb"
     current.mkdir()
-    with pytest.raises(PghaError, match="could not be handled"):
+    with pytest.raises(PghaError, match="certutil failed"):
         NssDatabase(FakeTools(rc=255), str(current)).request(_CA, "demo")
     assert current.exists()

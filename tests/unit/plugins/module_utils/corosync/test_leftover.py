@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whose state is it that lies on a server: the package's own one-node cluster, or somebody's."""
+"""Whether the state on a node belongs to the package's default cluster or to a real one."""
 
 from __future__ import annotations
 
@@ -24,16 +24,16 @@ def _cib(nodes: str = "", resources: str = "", constraints: str = "") -> str:
     )
 
 
-def test_the_package_s_own_cluster_may_go() -> None:
+def test_the_default_cluster_is_removable() -> None:
     assert judge_leftover(_CONFIG, _SUM, _cib('<node id="1" uname="node1"/>'), _PACKAGE_NODES).removable
 
 
-def test_a_changed_configuration_is_somebody_s() -> None:
+def test_a_changed_configuration_is_not_removable() -> None:
     assert not judge_leftover(_CONFIG + b"\n", _SUM, _cib(), _PACKAGE_NODES).removable
 
 
 @pytest.mark.parametrize("checksum", ["", "newconffile"])
-def test_without_the_package_s_checksum_nothing_is_proven(checksum: str) -> None:
+def test_nothing_is_removable_without_the_package_checksum(checksum: str) -> None:
     assert not judge_leftover(_CONFIG, checksum, _cib(), _PACKAGE_NODES).removable
 
 
@@ -45,18 +45,18 @@ def test_without_the_package_s_checksum_nothing_is_proven(checksum: str) -> None
         (_cib(constraints='<rsc_location id="l"/>'), "constraints"),
     ],
 )
-def test_a_cib_that_holds_more_is_kept(cib: str, reason: str) -> None:
+def test_a_cib_with_other_content_is_kept(cib: str, reason: str) -> None:
     found = judge_leftover(_CONFIG, _SUM, cib, _PACKAGE_NODES)
     assert not found.removable
     assert reason in found.foreign
 
 
-def test_a_broken_cib_is_not_guessed_at() -> None:
+def test_an_invalid_cib_is_an_error() -> None:
     with pytest.raises(ParseError):
         judge_leftover(_CONFIG, _SUM, "<cib>", _PACKAGE_NODES)
 
 
-def test_the_checksum_is_found_among_dpkg_s() -> None:
+def test_the_checksum_is_parsed_from_dpkg_conffiles() -> None:
     listed = " /etc/corosync/corosync.conf 887ff038 \n /etc/default/corosync 615971ba\n"
     assert package_checksum(listed, "/etc/corosync/corosync.conf") == "887ff038"
     assert package_checksum(listed, "/etc/other") == ""

@@ -26,7 +26,7 @@ _VERSIONS = sorted(path.name for path in _FIXTURES.iterdir())
 
 
 @pytest.mark.parametrize("version", _VERSIONS)
-def test_a_daemon_that_just_started_differs_in_nothing_from_its_file(version: str) -> None:
+def test_a_freshly_started_daemon_matches_its_file(version: str) -> None:
     running = parse_cmap((_FIXTURES / version / "cmap.txt").read_text())
     desired = parse_config((_FIXTURES / version / "corosync.conf").read_text())
     assert plan_config(running, desired).changes == ()
@@ -80,7 +80,7 @@ def test_interfaces_are_named_by_their_link_and_nodes_by_their_name() -> None:
         ("token: 1", "line 1"),
     ],
 )
-def test_what_cannot_be_read_names_its_place(text: str, where: str) -> None:
+def test_parse_errors_give_the_line(text: str, where: str) -> None:
     with pytest.raises(ParseError) as caught:
         parse_config(text)
     assert caught.value.where == where
@@ -96,7 +96,7 @@ def test_any_section_survives_writing_and_reading(values: dict[str, str]) -> Non
 
 
 @pytest.mark.parametrize("version", _VERSIONS)
-def test_the_numbers_of_the_servers_are_read_from_the_file(version: str) -> None:
+def test_node_ids_are_read_from_the_file(version: str) -> None:
     text = (_FIXTURES / version / "corosync.conf").read_text()
     assert node_ids(text) == {"n1": 1, "n2": 2}
     assert node_ids("totem {") == {}
@@ -104,14 +104,14 @@ def test_the_numbers_of_the_servers_are_read_from_the_file(version: str) -> None
 
 
 @pytest.mark.parametrize("version", _VERSIONS)
-def test_two_servers_of_two_are_a_majority_without_their_vote_host(version: str) -> None:
+def test_two_of_two_nodes_are_a_majority_without_the_witness(version: str) -> None:
     assert has_majority_alone(parse_quorum((_FIXTURES / version / "quorum.txt").read_text()))
 
 
 @pytest.mark.parametrize(
     ("nodes", "quorum", "alone"), [("2", "3", False), ("3", "3", True), ("1", "2", False), ("3", "3 Activity", True)]
 )
-def test_a_server_that_is_configured_and_not_there_yet_is_missing_in_the_majority(
+def test_a_configured_node_that_has_not_joined_is_missing_from_the_majority(
     nodes: str, quorum: str, alone: bool
 ) -> None:
     assert has_majority_alone({"Nodes": nodes, "Quorum": quorum}) is alone

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a changed setting needs: the table of the decision."""
+"""What each changed setting needs to take effect."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def test_each_setting(key: str, running: str | None, desired: str | None, effort
     assert [change.key for change in plan.needing(effort)] == [key]
 
 
-def test_the_dearest_change_decides() -> None:
+def test_the_most_disruptive_change_decides() -> None:
     plan = plan_config({"totem.token": "1000"}, {"totem.token": "900", "quorum.wait_for_all": "1"})
     assert plan.effort is Effort.RESTART
 
@@ -53,8 +53,8 @@ def _config(servers: int, quorum: str) -> dict[str, str]:
     )
 
 
-@pytest.mark.parametrize("vote", [True, False], ids=["with a vote host", "without one"])
-def test_two_servers_that_become_three_and_three_that_become_two_only_reload(vote: bool) -> None:
+@pytest.mark.parametrize("vote", [True, False], ids=["with a witness", "without one"])
+def test_adding_or_removing_a_third_node_needs_only_a_reload(vote: bool) -> None:
     device = "device {\n model: net\n}\n"
     two, three = _config(2, device if vote else "two_node: 1\n"), _config(3, device if vote else "")
     plan = plan_config(two, three)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real corosync runs with what ``corosync_settings`` says, and our parser reads a file as that daemon does."""
+"""A real Corosync accepts the rendered ``corosync_settings``, and our parser reads a file as the daemon does."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from ansible_collections.pgha.cluster.tests.support.rendering import render
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-# In namespaces of its own, with loopback only. It ends with the shell.
+# Runs in its own namespaces, with loopback only, and exits with the shell.
 DAEMON = """
 ip link set lo up
 for directory in /run /dev/shm /var/lib/corosync /etc/corosync; do mount -t tmpfs none $directory; done
@@ -136,7 +136,7 @@ def test_ringnumber_is_read_as_the_link_with_a_warning_that_corosync_ignores_it(
     assert len(ignored_ringnumbers(text)) == 1
 
 
-def test_another_spelling_of_a_link_address_is_no_change() -> None:
+def test_another_notation_of_a_link_address_is_not_a_change() -> None:
     one, other = (BASE.format(totem="", system="").replace("127.0.0.2", ip) for ip in ("FD00::0011", "fd00::11"))
     assert plan_config(parse_config(one), parse_config(other)).changes == ()
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When the cluster has lost what it knew of a server, and what is done then."""
+"""pgha-recall rewrites lost node attributes and purges removed nodes."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ WRITTEN = [["attrd_updater", "--name", MARK, "--update", "yes"], ["attrd_updater
     ("situation", "state", "written"),
     [
         ("the cluster does not run", "", []),
-        ("all is there", STATE.format(PAIR.format("master-postgresql") + PAIR.format(MARK)), []),
+        ("nothing is lost", STATE.format(PAIR.format("master-postgresql") + PAIR.format(MARK)), []),
         ("pacemaker has just started", '<node_state id="1" uname="n1"/>', WRITTEN),
-        ("some of it has come back by itself", STATE.format(PAIR.format("connectivity")), WRITTEN),
+        ("some attributes were rewritten", STATE.format(PAIR.format("connectivity")), WRITTEN),
     ],
 )
-def test_what_is_lost_is_written_again(situation: str, state: str, written: list[list[str]]) -> None:
+def test_lost_attributes_are_rewritten(situation: str, state: str, written: list[list[str]]) -> None:
     called: list[list[str]] = []
 
     def command(argv: Sequence[str]) -> str:
@@ -47,13 +47,13 @@ LISTED = "nodelist.local_node_pos (u32) = 0\nnodelist.node.0.name (str) = n1\nno
 @pytest.mark.parametrize(
     ("situation", "nodes", "listed", "forgotten"),
     [
-        # n2 has just joined; the removal of n4 is under way, and the cluster still has to know how far it has come.
-        ("a controller remembers one", NODES, LISTED, ["n3"]),
+        # n2 has just joined. The removal of n4 is in progress, and its attributes record how far it has got.
+        ("a removed node reappears", NODES, LISTED, ["n3"]),
         ("the cluster does not run", "", LISTED, []),
         ("corosync does not answer", NODES, "", []),
     ],
 )
-def test_who_has_left_is_forgotten(situation: str, nodes: str, listed: str, forgotten: list[str]) -> None:
+def test_a_removed_node_is_purged(situation: str, nodes: str, listed: str, forgotten: list[str]) -> None:
     called: list[list[str]] = []
 
     def command(argv: Sequence[str]) -> str:
@@ -64,16 +64,16 @@ def test_who_has_left_is_forgotten(situation: str, nodes: str, listed: str, forg
     assert called[2:] == [["crm_node", "--force", f"--remove={name}"] for name in forgotten]
 
 
-def test_it_needs_to_know_whose_attributes_they_are() -> None:
+def test_the_node_name_is_required() -> None:
     assert main([]) == 2
 
 
-def test_a_change_of_the_members_is_heard_at_once_and_silence_is_none() -> None:
+def test_a_membership_change_is_detected_immediately() -> None:
     members = Members(["sh", "-c", "echo 'runtime.members.2.status (str) = left'; read -r _end"])
     assert members.changed(30)
     assert not members.changed(0.01)
 
 
-def test_a_corosync_that_ends_is_followed_again() -> None:
+def test_tracking_restarts_after_corosync_exits() -> None:
     members = Members(["echo", "ended"])
     assert [members.changed(30) for _time in range(3)] == [True, True, True]

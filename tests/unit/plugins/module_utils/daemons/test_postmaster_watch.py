@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which end of a process is PostgreSQL's death. The processes are real; what they stand for is not."""
+"""pgha-watch distinguishes a crash from a shutdown. Real processes stand in for the postmaster."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ SECONDS = 30
         ("x", None),
     ],
 )
-def test_whom_a_lock_names(lock: str, owner: int | None) -> None:
+def test_pid_file_parsing(lock: str, owner: int | None) -> None:
     assert owner_of(lock) == owner
 
 
@@ -48,7 +48,7 @@ def data(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def server(data: Path) -> Iterator[subprocess.Popen[bytes]]:
-    """A process that works in the data directory and has its lock, as a postmaster has."""
+    """A process that runs in the data directory and owns postmaster.pid, like a postmaster."""
     process = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(600)"], cwd=data)
     (data / "postmaster.pid").write_text(f"{process.pid}\n{data}\n")
     yield process
@@ -61,7 +61,7 @@ def nobody(pid: int) -> None:
 
 
 class Watching(threading.Thread):
-    """One look in the background, because it lasts as long as the process does."""
+    """Runs one watch cycle in the background, because it lasts as long as the process."""
 
     def __init__(self, data: Path) -> None:
         super().__init__(daemon=True)
@@ -75,11 +75,11 @@ class Watching(threading.Thread):
 
     def ended(self) -> bool | None:
         self.join(SECONDS)
-        assert not self.is_alive(), "it waits for a process that is gone"
+        assert not self.is_alive(), "the watch did not notice the exit"
         return self.found
 
 
-def test_a_living_server_is_waited_for_and_its_death_reported(data: Path, server: subprocess.Popen[bytes]) -> None:
+def test_a_crash_is_reported(data: Path, server: subprocess.Popen[bytes]) -> None:
     watching = Watching(data)
     watching.join(0.5)
     assert watching.is_alive()
@@ -88,10 +88,8 @@ def test_a_living_server_is_waited_for_and_its_death_reported(data: Path, server
     assert watching.told == [server.pid]
 
 
-@pytest.mark.parametrize("lock", [None, "1\n", ""], ids=["taken away", "another server's", "empty"])
-def test_a_server_that_stopped_in_order_is_not_reported(
-    data: Path, server: subprocess.Popen[bytes], lock: str | None
-) -> None:
+@pytest.mark.parametrize("lock", [None, "1\n", ""], ids=["removed", "another PID", "empty"])
+def test_a_clean_shutdown_is_not_reported(data: Path, server: subprocess.Popen[bytes], lock: str | None) -> None:
     watching = Watching(data)
     watching.join(0.5)
     assert watching.is_alive()
@@ -104,8 +102,8 @@ def test_a_server_that_stopped_in_order_is_not_reported(
     assert watching.told == []
 
 
-def test_a_lock_that_a_power_cut_left_names_nobody(data: Path, server: subprocess.Popen[bytes]) -> None:
-    """Its number may be another program's by now, whose end is nobody's business."""
+def test_a_stale_pid_file_is_ignored(data: Path, server: subprocess.Popen[bytes]) -> None:
+    """Its PID may belong to another program by now, whose exit is irrelevant."""
     other = data.with_name("other")
     other.mkdir()
     (other / "postmaster.pid").write_text(f"{server.pid}\n")
@@ -114,22 +112,22 @@ def test_a_lock_that_a_power_cut_left_names_nobody(data: Path, server: subproces
     assert Watch(other, nobody).once() is False
 
 
-def test_without_data_or_server_there_is_nobody_to_watch(tmp_path: Path, data: Path) -> None:
+def test_nothing_is_watched_without_data_or_postmaster(tmp_path: Path, data: Path) -> None:
     assert Watch(data, nobody).once() is False
     assert Watch(tmp_path / "none", nobody).once() is False
 
 
-def test_what_pacemaker_is_told() -> None:
+def test_the_failure_command() -> None:
     assert failed("postgresql", "n1") == ["crm_resource", "--fail", "--resource", "postgresql", "--node", "n1"]
 
 
-def test_arguments_that_are_not_understood(caplog: pytest.LogCaptureFixture) -> None:
+def test_invalid_arguments(caplog: pytest.LogCaptureFixture) -> None:
     assert main(["/data"]) == 2
     assert "usage" in caplog.text
 
 
-def test_a_disk_that_hangs_is_told_of_once_and_one_that_refuses_is_not(tmp_path: Path) -> None:
-    """PostgreSQL waits for it without a word. A named pipe that nobody writes to is such a file."""
+def test_a_hung_disk_is_reported_once_and_a_failing_one_is_not(tmp_path: Path) -> None:
+    """PostgreSQL would block without an error. A FIFO without a writer simulates the hang."""
     told: list[str] = []
     mark = tmp_path / "mark"
     (tmp_path / "sound").touch()
@@ -142,7 +140,7 @@ def test_a_disk_that_hangs_is_told_of_once_and_one_that_refuses_is_not(tmp_path:
     def hangs() -> None:
         assert mark.exists(), "a stop would wait for it"
         told.append("hangs")
-        # Now it answers.
+        # End the hang.
         os.close(os.open(pipe, os.O_RDWR | os.O_NONBLOCK))
 
     Pulse(pipe, mark, hangs, 0.2).once()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose memory counts, and which primary may go on alone."""
+"""pgha-guard: whose CIB is current, when a primary may drop its synchronous standby, and when admin_epoch rises."""
 
 from __future__ import annotations
 
@@ -49,12 +49,12 @@ def view(*servers: Server, quorate: bool = True, waits: bool = True, proof: bool
 @pytest.mark.parametrize(
     ("seen", "alone", "current"),
     [
-        pytest.param(view(server("n1"), server("n2")), False, True, id="both are there"),
+        pytest.param(view(server("n1"), server("n2")), False, True, id="both are members"),
         pytest.param(view(server("n1"), LOST), False, False, id="back alone"),
         pytest.param(view(server("n1"), OFF), True, False, id="back alone, and it was not the last primary"),
-        pytest.param(view(LAST, OFF), True, True, id="the last primary, which was alone before"),
-        pytest.param(view(LAST, OFF), False, False, id="the last primary, and its standby may have gone on"),
-        pytest.param(view(LAST, OFF, waits=False), True, False, id="the last primary, which nobody waited for"),
+        pytest.param(view(LAST, OFF), True, True, id="the last primary, which ran without a standby"),
+        pytest.param(view(LAST, OFF), False, False, id="the last primary, whose standby may have been promoted"),
+        pytest.param(view(LAST, OFF, waits=False), True, False, id="the last primary, with asynchronous replication"),
         pytest.param(view(LAST, OFF, quorate=False), True, False, id="no quorum"),
         pytest.param(view(server("n1"), server("n2"), quorate=False), False, False, id="both, and no quorum"),
         pytest.param(view(server("n1"), server("n2"), server("n3", member=False)), False, True, id="two of three"),
@@ -62,10 +62,10 @@ def view(*servers: Server, quorate: bool = True, waits: bool = True, proof: bool
         pytest.param(view(server("n1"), server("n2"), LOST, LOST), False, False, id="two of four"),
         pytest.param(view(server("n1", member=False), server("n2")), False, False, id="it has not joined"),
         pytest.param(view(server("n2")), True, False, id="it is not known"),
-        pytest.param(view(server("n1")), False, True, id="the only server there is"),
+        pytest.param(view(server("n1")), False, True, id="a single node"),
     ],
 )
-def test_whose_memory_is_current(seen: View, alone: bool, current: bool) -> None:
+def test_whose_cib_is_current(seen: View, alone: bool, current: bool) -> None:
     assert is_current(seen, "n1", alone=alone) is current
 
 
@@ -77,24 +77,24 @@ def test_whose_memory_is_current(seen: View, alone: bool, current: bool) -> None
         (server("n1"), False, False),
         (server("n1", current=True, primary=True), False, False),
     ],
-    ids=["a standby that is cut off", "a standby with quorum", "nothing to forget", "a primary"],
+    ids=["a standby that is cut off", "a standby with quorum", "attribute not set", "a primary"],
 )
-def test_who_forgets_that_it_was_current(mine: Server, quorate: bool, void: bool) -> None:
+def test_which_node_clears_pgha_current(mine: Server, quorate: bool, void: bool) -> None:
     assert is_void(view(mine, LOST, quorate=quorate), "n1") is void
 
 
 @pytest.mark.parametrize(
     ("seen", "why"),
     [
-        pytest.param(view(LAST, LOST), "", id="the vote host is on this side"),
-        pytest.param(view(LAST, LOST, quorate=False), "no quorum", id="it is on the other one"),
-        pytest.param(view(LAST, LOST, proof=True), "that n2 is off", id="no vote host, no proof"),
-        pytest.param(view(LAST, OFF, proof=True), "", id="no vote host, and proven off"),
-        pytest.param(view(LAST, server("n2"), proof=True), "", id="it is there and shares the record"),
-        pytest.param(view(LOST), "does not know", id="it is not known"),
+        pytest.param(view(LAST, LOST), "", id="the witness is in this partition"),
+        pytest.param(view(LAST, LOST, quorate=False), "no quorum", id="the witness is in the other partition"),
+        pytest.param(view(LAST, LOST, proof=True), "n2 has not been fenced", id="no witness, not fenced"),
+        pytest.param(view(LAST, OFF, proof=True), "", id="no witness, fenced"),
+        pytest.param(view(LAST, server("n2"), proof=True), "", id="the standby is a member"),
+        pytest.param(view(LOST), "not in the resource's node_list", id="it is not known"),
     ],
 )
-def test_which_primary_may_go_on_alone(seen: View, why: str) -> None:
+def test_which_primary_may_drop_its_synchronous_standby(seen: View, why: str) -> None:
     found = why_not_alone(seen, "n1")
     assert (why in found) if why else not found
 
@@ -103,10 +103,10 @@ SIDES = st.sampled_from(["n1", "n2"])
 
 
 @given(cut=st.booleans(), holder=SIDES, primary=SIDES, remembers=st.booleans())
-def test_never_one_that_goes_on_alone_and_one_that_takes_over(
+def test_a_primary_never_drops_a_standby_that_may_be_promoted(
     cut: bool, holder: str, primary: str, remembers: bool
 ) -> None:
-    """Two servers and a vote host: who goes on alone, and who may be promoted for what it remembers."""
+    """Two nodes and a witness: compares the primary's permission with the standby's ``pgha-current``."""
     other = "n2" if primary == "n1" else "n1"
     seen = {}
     for me in ("n1", "n2"):
@@ -127,7 +127,7 @@ def test_never_one_that_goes_on_alone_and_one_that_takes_over(
 
 
 @pytest.mark.parametrize(("release", "names"), [("2.1", ("pm-b1", "pm-b2")), ("3.0", ("pm-t1", "pm-t2"))])
-def test_what_a_healthy_cluster_says(release: str, names: tuple[str, str]) -> None:
+def test_a_healthy_cib_is_parsed(release: str, names: tuple[str, str]) -> None:
     text = (FIXTURES / f"pacemaker/{release}/cib-healthy.xml").read_text("utf-8")
     assert 'name="node_list"' not in text, "give the names then as the file has them"
     listed = f'<instance_attributes id="x"><nvpair id="y" name="node_list" value="{" ".join(names)}"/>'
@@ -171,17 +171,17 @@ CARRIES = (
         (ONLINE.format(1, "true", "online", CARRIES.format("postgresql-status", "HS:sync")), server("n1")),
     ],
 )  # fmt: skip
-def test_what_a_copy_says_of_a_server(states: str, expected: Server) -> None:
+def test_node_state_parsing(states: str, expected: Server) -> None:
     assert view_of(cib(states), "postgresql", "").servers[0] == expected
 
 
-def test_who_was_primary_last() -> None:
+def test_the_last_primary_is_recognized() -> None:
     states = ONLINE.format(1, "true", "online", "")
     assert view_of(cib(states, "LATEST"), "postgresql", "").servers[0] == server("n1", latest=True)
 
 
 @pytest.mark.parametrize("version", ["3.1.7", "3.1.9"])
-def test_quorum_as_corosync_tells_it(version: str) -> None:
+def test_quorum_parsing(version: str) -> None:
     text = (FIXTURES / f"corosync/{version}/quorum.txt").read_text("utf-8")
     assert is_quorate(text)
     assert not is_quorate(text.replace("Quorate:          Yes", "Quorate:          No"))
@@ -192,14 +192,14 @@ def test_quorum_as_corosync_tells_it(version: str) -> None:
     ("text", "nobody"),
     [(NOBODY, True), (NOBODY.replace("''", "'\"n2\"'"), False), ("", False), (f"# {NOBODY}", False)],
 )
-def test_for_whom_commits_wait(tmp_path: Path, text: str, nobody: bool) -> None:
+def test_an_empty_synchronous_standby_names_is_recognized(tmp_path: Path, text: str, nobody: bool) -> None:
     (tmp_path / "mode").write_text(text)
     assert waits_for_nobody(tmp_path / "mode") is nobody
     assert waits_for_nobody(tmp_path / "none") is False
 
 
 class Cluster:
-    """What the tools would say, and what they were told."""
+    """Fake cluster tools that record their calls."""
 
     told: list[list[str]]
 
@@ -237,7 +237,7 @@ CURRENT = CARRIES.format("pgha-current", "yes")
     ],
     ids=["both", "back alone", "was alone", "was not alone", "async", "known already", "cut off"],
 )
-def test_what_the_cluster_is_told(tmp_path: Path, cluster: Cluster, mode: str | None, told: list[list[str]]) -> None:
+def test_updates_of_pgha_current(tmp_path: Path, cluster: Cluster, mode: str | None, told: list[list[str]]) -> None:
     file = tmp_path / "mode"
     if mode is not None:
         file.write_text(mode)
@@ -246,7 +246,7 @@ def test_what_the_cluster_is_told(tmp_path: Path, cluster: Cluster, mode: str | 
 
 
 @pytest.mark.parametrize("text", ["", "<cib>", "<cib/>"])
-def test_a_cluster_that_does_not_answer_is_told_nothing(tmp_path: Path, text: str) -> None:
+def test_nothing_is_updated_while_the_cluster_does_not_answer(tmp_path: Path, text: str) -> None:
     told: list[str] = []
 
     def command(argv: Sequence[str]) -> str:
@@ -259,7 +259,7 @@ def test_a_cluster_that_does_not_answer_is_told_nothing(tmp_path: Path, text: st
     assert guard.answer() != "yes"
 
 
-def test_a_silent_corosync_is_no_lost_quorum(tmp_path: Path) -> None:
+def test_no_answer_from_corosync_is_not_a_loss_of_quorum(tmp_path: Path) -> None:
     cluster = Cluster(ALONE.replace("></node_state", f">{CURRENT}</node_state"))
 
     def command(argv: Sequence[str]) -> str:
@@ -273,7 +273,7 @@ def test_a_silent_corosync_is_no_lost_quorum(tmp_path: Path) -> None:
 
 @pytest.fixture
 def place(tmp_path: Path) -> Iterator[Path]:
-    """A socket at which a guard answers for a primary that may go on alone."""
+    """The socket of a guard whose primary may drop its synchronous standby."""
     path = tmp_path / "ask"
     listener = listen(path)
     guard = Guard("postgresql", "n1", tmp_path / "mode", command=Cluster(ALONE))
@@ -284,17 +284,17 @@ def place(tmp_path: Path) -> Iterator[Path]:
     path.unlink()
 
 
-def test_a_question_is_answered(place: Path) -> None:
+def test_a_request_is_answered(place: Path) -> None:
     assert main(["ask", str(place)]) == 0
     assert ask(place) == "yes"
 
 
-def test_no_answer_is_a_no(tmp_path: Path) -> None:
+def test_no_answer_is_a_denial(tmp_path: Path) -> None:
     listener = listen(tmp_path / "deaf")
     assert main(["ask", str(tmp_path / "nobody")]) == 1
     listener.close()
     assert "no answer" in ask(tmp_path / "deaf")
 
 
-def test_arguments_that_are_not_understood() -> None:
+def test_invalid_arguments() -> None:
     assert main(["serve"]) == 2

@@ -24,23 +24,23 @@ DEVICE = '<primitive id="fence-n2" class="stonith" type="fence_ipmilan"/>'
 @pytest.mark.parametrize(
     ("quorum", "device", "answer"),
     [
-        (TWO, DEVICE, "nobody has proven that n2 is off"),
+        (TWO, DEVICE, "n2 has not been fenced or shut down cleanly"),
         (TWO, "", "yes"),
         (TWO.replace("2Node ", ""), DEVICE, "yes"),
     ],
-    ids=["two servers that fence each other", "accepted that nobody is fenced", "a vote host"],
+    ids=["two nodes that fence each other", "no fence devices", "a witness"],
 )
-def test_the_proof_is_asked_for_where_both_sides_have_quorum_now(
+def test_fencing_is_required_when_both_partitions_have_quorum(
     tmp_path: Path, quorum: str, device: str, answer: str
 ) -> None:
-    """A vote host comes and goes while the guard runs, and its file is not changed before corosync's is in force."""
+    """A witness can be added or removed while the guard runs; Corosync is reconfigured before the guard is."""
     assert asked(tmp_path, quorum, device) == answer
 
 
 def asked(
     place: Path, quorum: str, device: str = "", kept: str = '<cib admin_epoch="0" epoch="7" num_updates="0">'
 ) -> str:
-    """Ask whether the primary may go on alone."""
+    """Ask whether the primary may drop its synchronous standby."""
     said = {"corosync-quorumtool": quorum, "cibadmin": CIB.format(device)}
     asks = Guard("postgresql", "n1", place / "mode", command=lambda argv: said.get(argv[0], ""))
     asks.copy = place / "cib.xml"
@@ -48,9 +48,9 @@ def asked(
     return asks.answer()
 
 
-def test_what_is_recorded_has_to_outlive_the_server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Its disk was full once, and pacemaker writes nothing since: after a power cut the lost standby is complete."""
+def test_permission_requires_that_the_cib_is_written_to_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """After a full disk Pacemaker stops writing the CIB; after a power loss the lost standby would look current."""
     monkeypatch.setattr(promotion_guard, "KEPT_SECONDS", 0.1)
     quorum = TWO.replace("2Node ", "")
-    assert "does not write" in asked(tmp_path, quorum, kept='<cib admin_epoch="0" epoch="6">')
+    assert "no longer writes" in asked(tmp_path, quorum, kept='<cib admin_epoch="0" epoch="6">')
     assert asked(tmp_path, quorum) == "yes"

@@ -23,7 +23,7 @@ CIB = """<cib epoch="7" admin_epoch="0">
 
 
 class Cluster:
-    """Has a configuration, which it writes to disk with a change of anything but its own number."""
+    """A CIB that is written to disk at every change except one of admin_epoch alone."""
 
     def __init__(self, place: Path) -> None:
         self.cib, self.quorum, self.disk, self.ranks = CIB, "Quorate: Yes\n", place / "cib.xml", list[str]()
@@ -43,12 +43,12 @@ class Cluster:
         return self.cib
 
 
-def test_the_copy_of_a_primary_that_goes_on_without_others_wins(tmp_path: Path) -> None:
-    """Once as it becomes primary, whoever starts anew, and each time it is let go on alone; and it is on disk then."""
+def test_a_primary_raises_admin_epoch(tmp_path: Path) -> None:
+    """Once at its promotion, even if the guard restarts, and at each permission; the CIB is on disk by then."""
     cluster = Cluster(tmp_path)
     cluster.cib = CIB.replace("PRI", "HS:sync")
     cluster.guard.step()
-    assert cluster.ranks == [], "a standby is none that went on"
+    assert cluster.ranks == [], "a standby does not raise admin_epoch"
     cluster.cib = CIB
     for guard in (cluster.guard, cluster.guard, Guard("postgresql", "n1", tmp_path / "mode", command=cluster)):
         guard.step()
@@ -60,8 +60,8 @@ def test_the_copy_of_a_primary_that_goes_on_without_others_wins(tmp_path: Path) 
     assert len(cluster.ranks) == 2
 
 
-def test_where_commits_wait_for_nobody_a_lost_server_is_seen(tmp_path: Path) -> None:
-    """Its primary asks for no leave there."""
+def test_a_lost_node_raises_admin_epoch_with_asynchronous_replication(tmp_path: Path) -> None:
+    """The primary asks for no permission in that mode."""
     cluster = Cluster(tmp_path)
     cluster.guard.step()
     cluster.cib = cluster.cib.replace('<node_state id="2" in_ccm="true"', '<node_state id="2" in_ccm="false"')
@@ -70,7 +70,7 @@ def test_where_commits_wait_for_nobody_a_lost_server_is_seen(tmp_path: Path) -> 
     assert cluster.ranks == ["1", "2"]
 
 
-def test_a_primary_that_may_not_go_on_alone_makes_no_copy_win(tmp_path: Path) -> None:
+def test_a_denied_primary_does_not_raise_admin_epoch(tmp_path: Path) -> None:
     cluster = Cluster(tmp_path)
     cluster.quorum = "Quorate: No\n"
     cluster.guard.step()

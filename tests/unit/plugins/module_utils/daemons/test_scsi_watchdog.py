@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When a server takes itself down: its disk has said that it is barred, twice, and it was not before."""
+"""A node reboots when two polls in a row show that the key it had is gone from a reserved disk."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.daemons.scsi_watchdog
 from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
 OWN, OTHER = "a676b8bb", "a0480a93"
-# Put together from the texts in sg_persist 1.46; a key stands without leading zeros.
+# Built from the messages of sg_persist 1.46, which prints keys without leading zeros.
 NO_KEYS = "  PR generation=0x0, there are NO registered reservation keys\n"
 ONE_KEY = f"  PR generation=0x3, 1 registered reservation key follows:\n    0x{OTHER}\n"
 TWO_KEYS = f"  PR generation=0x2, 2 registered reservation keys follow:\n    0x{OWN}\n    0x{OTHER}\n"
@@ -32,7 +32,7 @@ WITHOUT = Registrations(frozenset({OTHER}), OTHER)
         (TWO_KEYS, HELD.format(OWN), BOTH),
     ],
 )
-def test_what_a_disk_says_of_its_writers(keys: str, reservation: str, said: Registrations) -> None:
+def test_sg_persist_parsing(keys: str, reservation: str, said: Registrations) -> None:
     assert scsi_watchdog.registrations(keys, reservation) == said
 
 
@@ -41,13 +41,13 @@ def test_what_a_disk_says_of_its_writers(keys: str, reservation: str, said: Regi
     [
         (WITHOUT, True),
         (BOTH, False),
-        # A storage that has lost its memory bars nobody, and one that is silent has said nothing.
+        # Storage that has lost its reservations fences no node, and no answer proves nothing.
         (Registrations(frozenset(), ""), False),
         (Registrations(frozenset({OTHER}), ""), False),
         (None, False),
     ],
 )
-def test_only_a_reservation_without_ones_own_key_bars(said: Registrations | None, out: bool) -> None:
+def test_only_a_reservation_without_the_own_key_means_fenced(said: Registrations | None, out: bool) -> None:
     assert scsi_watchdog.is_barred(said, OWN) is out
 
 
@@ -58,11 +58,11 @@ def test_only_a_reservation_without_ones_own_key_bars(said: Registrations | None
         ([BOTH, WITHOUT, None, WITHOUT], False),
         ([BOTH, WITHOUT, BOTH, WITHOUT], False),
         ([BOTH, None, None, None], False),
-        # It has booted after it was fenced, and waits to be let in again.
+        # It has rebooted after it was fenced, and is waiting to be unfenced.
         ([WITHOUT, WITHOUT, WITHOUT], False),
     ],
 )
-def test_a_server_goes_down_when_it_was_barred_while_it_ran(
+def test_a_node_reboots_if_it_was_fenced_while_running(
     tmp_path: Path, history: list[Registrations | None], down: bool
 ) -> None:
     went: list[bool] = []
@@ -73,7 +73,7 @@ def test_a_server_goes_down_when_it_was_barred_while_it_ran(
     assert bool(went) is down
 
 
-def test_a_watch_that_was_started_anew_knows_that_the_server_had_its_key(tmp_path: Path) -> None:
+def test_a_restarted_watchdog_remembers_that_the_key_was_registered(tmp_path: Path) -> None:
     went: list[bool] = []
     Watch(OWN, lambda: BOTH, lambda: went.append(True), tmp_path / "mark").once()
     again = Watch(OWN, lambda: WITHOUT, lambda: went.append(True), tmp_path / "mark")
@@ -82,7 +82,7 @@ def test_a_watch_that_was_started_anew_knows_that_the_server_had_its_key(tmp_pat
     assert went
 
 
-def test_a_disk_is_opened_for_reading_and_its_silence_is_no_answer(
+def test_the_disk_is_opened_read_only_and_a_failed_query_is_no_answer(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
@@ -96,8 +96,8 @@ def test_a_disk_is_opened_for_reading_and_its_silence_is_no_answer(
     assert scsi_watchdog.ask("/dev/disk") is None
 
 
-def test_a_way_that_breaks_for_a_moment_takes_no_key_away(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """What sg_persist 1.46 said over iSCSI when the cable was pulled; and it is back for the second question."""
+def test_a_transport_error_does_not_count_as_a_missing_key(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The output of sg_persist 1.46 over iSCSI with the cable pulled; the path is back for the second query."""
     broken = (
         "echo 'Persistent reservation in: transport: Host_status=0x0e [DID_TRANSPORT_DISRUPTED]' >&2; "
         "echo '  PR generation=0x0, there are NO registered reservation keys'"
@@ -107,7 +107,7 @@ def test_a_way_that_breaks_for_a_moment_takes_no_key_away(tmp_path: Path, monkey
     assert not scsi_watchdog.is_barred(scsi_watchdog.ask("/dev/disk"), OWN)
 
 
-def test_a_server_restarts_without_waiting_for_its_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_reboot_does_not_wait_for_the_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(scsi_watchdog, "SYSRQ", tmp_path / "sysrq-trigger")
     scsi_watchdog.restart()
     assert (tmp_path / "sysrq-trigger").read_text() == "b"

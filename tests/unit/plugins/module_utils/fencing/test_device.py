@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fence devices: no secret becomes a parameter, and a device's own server holds none of it."""
+"""Fence devices: no secret becomes a parameter, and the node that a device fences gets none of its secrets."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def _device(**changed: Any) -> dict[str, Any]:
     }
 
 
-def test_the_cluster_gets_a_program_instead_of_the_password() -> None:
+def test_the_cib_gets_a_wrapper_path_instead_of_the_password() -> None:
     (one,) = fence_primitives([_device()], "/etc/x", _IPMI)
     assert one["params"] == {
         "ip": "10.0.2.111",
@@ -53,7 +53,7 @@ def test_the_old_name_of_a_password_reaches_no_command_line_either() -> None:
     assert one["params"]["ipmitool_path"] == "/etc/x/fence-n1.ipmitool"
 
 
-def test_the_operator_may_let_the_agent_wait_after_a_switch() -> None:
+def test_power_wait_can_be_overridden() -> None:
     (one,) = fence_primitives([_device(options={"ip": "10.0.2.111", "power_wait": 2})], "/etc/x", _IPMI)
     assert one["params"]["power_wait"] == "2"
 
@@ -69,7 +69,7 @@ def test_another_agent_gets_a_script_that_prints_the_secret(tmp_path: Path) -> N
     assert printed.strip() == "s3cret"
 
 
-def test_a_device_that_takes_the_disk_knows_a_server_by_its_key_and_lets_it_in_again() -> None:
+def test_fence_scsi_gets_a_reservation_key_and_unfences() -> None:
     devices = [
         _device(name=f"disk-{name}", server=name, agent="fence_scsi", options={"devices": "/dev/x"}, secrets={})
         for name in ("n1", "n2")
@@ -77,12 +77,12 @@ def test_a_device_that_takes_the_disk_knows_a_server_by_its_key_and_lets_it_in_a
     one, two = fence_primitives(devices, "/etc/x", _IPMI)
     assert one["params"] == {"devices": "/dev/x", "key": reservation_key("n1"), "pcmk_reboot_action": "off"}
     assert one["params"]["key"] != two["params"]["key"]
-    # Eight digits, and the agent drops zeros before them.
+    # Eight digits; fence_scsi would drop leading zeros.
     assert re.fullmatch("[1-9a-f][0-9a-f]{7}", one["params"]["key"])
     assert (one["unfences"], fence_primitives([_device()], "/etc/x", _IPMI)[0]["unfences"]) == (True, False)
 
 
-def test_a_server_holds_nothing_of_the_device_that_powers_it_off() -> None:
+def test_a_node_gets_no_files_of_its_own_fence_device() -> None:
     devices = [_device(), _device(name="fence-n2", server="n2")]
     placed = fence_files(devices, "/etc/x", _IPMI, "/usr/bin/ipmitool", "n1")
     assert [file["path"] for file in placed] == ["/etc/x/fence-n2.password", "/etc/x/fence-n2.ipmitool"]
@@ -93,8 +93,8 @@ def test_devices_come_in_the_order_of_their_levels() -> None:
     assert [one["name"] for one in fence_primitives(devices, "/etc/x", _IPMI)] == ["ilo", "pdu"]
 
 
-def test_the_program_drops_the_agent_s_password_and_keeps_every_other_argument(tmp_path: Path) -> None:
-    # Stands for ipmitool: prints what it was called with, one argument a line.
+def test_the_wrapper_drops_the_password_argument_and_keeps_all_others(tmp_path: Path) -> None:
+    # A fake ipmitool that prints its arguments, one per line.
     shown = tmp_path / "ipmitool"
     shown.write_text('#!/bin/sh\nprintf "%s\\n" "$@"\n')
     shown.chmod(0o700)
@@ -114,36 +114,36 @@ def test_the_program_drops_the_agent_s_password_and_keeps_every_other_argument(t
 @pytest.mark.parametrize(
     ("changed", "said"),
     [
-        ({"name": "Fence n1"}, "small letters"),
-        ({"agent": "rm"}, "no fence agent"),
-        ({"server": ""}, "which server"),
+        ({"name": "Fence n1"}, "lower-case letters"),
+        ({"agent": "rm"}, "not a fence agent"),
+        ({"server": ""}, "does not name the node"),
         ({"options": {"password": "x"}}, "put it under secrets"),
         ({"options": {"plug": "db1", "port": 443}}, "the TCP port is ipport"),
         ({"options": {"plug": "two\nlines"}}, "more than one line in the option plug"),
-        ({"options": {"a b": "x"}}, "no agent can have"),
+        ({"options": {"a b": "x"}}, "invalid option name"),
         ({"secrets": {"password": "two\nlines"}}, "more than one line"),
         ({"agent": "fence_apc_snmp", "secrets": {"community": "two\nlines"}}, "community under secrets"),
         ({"agent": "fence_ibm_vpc", "secrets": {"apikey": "two\nlines"}}, "apikey under secrets"),
-        ({"agent": "fence_scsi", "options": {"devices": "/dev/x", "key": "1"}}, "follows from the server's name"),
+        ({"agent": "fence_scsi", "options": {"devices": "/dev/x", "key": "1"}}, "derived from the node name"),
     ],
 )
-def test_what_cannot_work_is_refused_without_the_secret(changed: dict[str, Any], said: str) -> None:
+def test_an_invalid_device_is_refused_without_showing_the_secret(changed: dict[str, Any], said: str) -> None:
     with pytest.raises(PghaError, match=said) as caught:
         device_of(_device(**changed))
     assert "two\nlines" not in caught.value.message
 
 
-def test_a_password_that_ipmi_would_cut_is_refused() -> None:
+def test_a_password_too_long_for_ipmi_is_refused() -> None:
     with pytest.raises(PghaError, match="20 bytes"):
         files(device_of(_device(secrets={"password": "x" * 21})), "/etc/x", _IPMI, "/usr/bin/ipmitool")
 
 
-def test_a_name_stands_for_one_device() -> None:
-    with pytest.raises(PghaError, match="described twice"):
+def test_device_names_must_be_unique() -> None:
+    with pytest.raises(PghaError, match="defined twice"):
         devices_of([_device(), _device()])
 
 
-def test_a_single_device_a_server_needs_no_levels() -> None:
+def test_one_device_per_node_needs_no_levels() -> None:
     assert fence_topology([{"name": "fence-n1", "server": "n1", "level": 1}]) == []
 
 

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value, Verdict, judge, safe, unsafe
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import (
-    Asked,
+    DeviceStatus,
+    DeviceVerdict,
     Target,
-    View,
     addressed,
     combine,
     fingerprint,
@@ -25,7 +25,7 @@ from hypothesis import strategies as st
 OWN = "3f2504e0-4f89-11d3-9a0c-0305e82c3301"
 OTHER = "3f2504e0-4f89-11d3-9a0c-0305e82c3302"
 NOBODY = "31303043-534d-2500-90d8-7a5100000000"
-"""What the controller of a Supermicro board tells: letters and its own address, its board has another identity."""
+"""The GUID of a Supermicro BMC: letters and its MAC address, not the board's UUID."""
 MARK = fingerprint("fence_apc", {"ip": "10.0.2.5", "plug": "3"}, OWN)
 
 
@@ -34,8 +34,8 @@ def target(**changed: Any) -> Target:
     return Target(**usual | {"others": {"n2": OTHER}} | changed)
 
 
-def asked(guid: str = "", *names: str, seconds: float = 0.2) -> Asked:
-    return Asked("on", "", seconds, guid, frozenset(names))
+def asked(guid: str = "", *names: str, seconds: float = 0.2) -> DeviceStatus:
+    return DeviceStatus("on", "", seconds, guid, frozenset(names))
 
 
 @pytest.mark.parametrize(
@@ -52,13 +52,13 @@ def asked(guid: str = "", *names: str, seconds: float = 0.2) -> Asked:
         (target(hardware=""), asked(OWN), Value.UNKNOWN, "not_asked"),
         (target(), asked(NOBODY), Value.UNKNOWN, "another_identity"),
         (target(tested=MARK), asked(NOBODY), Value.SAFE, "tested"),
-        # What the hardware says outweighs what somebody has typed or tested earlier: plugs are moved.
+        # The hardware's report outweighs a plug name or an earlier test, because plugs get moved.
         (target(tested=MARK), asked(OTHER, "n1"), Value.UNSAFE, "identity_differs"),
         (target(hardware="", tested=MARK), asked(OTHER), Value.UNSAFE, "identity_differs"),
         (target(tested=MARK), asked("", "n2"), Value.UNSAFE, "named_differently"),
     ],
 )
-def test_the_best_evidence_says_whose_a_device_is(who: Target, answer: Asked, value: Value, code: str) -> None:
+def test_the_best_evidence_identifies_the_target(who: Target, answer: DeviceStatus, value: Value, code: str) -> None:
     found = verdict(who, answer, {}, MARK)
     assert found.value is value
     assert code in [reason.code for reason in found.reasons]
@@ -71,16 +71,16 @@ def test_a_test_without_a_fingerprint_proves_nothing() -> None:
 @pytest.mark.parametrize(
     ("limit", "seconds", "value"), [("", 5.0, Value.SAFE), ("20s", 5.0, Value.UNSAFE), ("2min", 11.0, Value.SAFE)]
 )
-def test_the_devices_own_time_limit_counts_before_the_clusters(limit: str, seconds: float, value: Value) -> None:
+def test_the_device_timeout_overrides_the_cluster_timeout(limit: str, seconds: float, value: Value) -> None:
     found = verdict(target(), asked(OWN, seconds=seconds), {"stonith-timeout": "60s"}, MARK, limit)
     assert found.value is value
 
 
-def test_a_fingerprint_stands_for_agent_parameters_and_machine() -> None:
+def test_the_fingerprint_covers_agent_parameters_and_machine() -> None:
     assert fingerprint("fence_apc", {"plug": "3", "ip": "10.0.2.5"}, OWN) == MARK
     assert fingerprint("fence_apc", {"plug": "4", "ip": "10.0.2.5"}, OWN) != MARK
     assert fingerprint("fence_apc_snmp", {"plug": "3", "ip": "10.0.2.5"}, OWN) != MARK
-    # A new machine got the name of a lost one, and the device may still switch that one.
+    # A new machine took the name of a lost one, and the device may still control the old machine.
     assert fingerprint("fence_apc", {"plug": "3", "ip": "10.0.2.5"}, OTHER) != MARK
 
 
@@ -106,21 +106,21 @@ FOREIGN = judge([unsafe("identity_differs", "another server's")])
     ("views", "value"),
     [
         ([], Value.UNKNOWN),
-        ([View("a", 1, GOOD)], Value.SAFE),
+        ([DeviceVerdict("a", 1, GOOD)], Value.SAFE),
         # Both of one level are needed: two power supplies.
-        ([View("a", 1, GOOD), View("b", 1, DEAD)], Value.UNSAFE),
-        ([View("a", 1, GOOD), View("b", 2, DEAD)], Value.SAFE),
-        ([View("a", 1, DEAD), View("b", 2, GOOD)], Value.SAFE),
-        ([View("a", 1, DEAD), View("b", 2, DEAD)], Value.UNSAFE),
-        ([View("a", 1, GOOD), View("b", 2, FOREIGN)], Value.UNSAFE),
+        ([DeviceVerdict("a", 1, GOOD), DeviceVerdict("b", 1, DEAD)], Value.UNSAFE),
+        ([DeviceVerdict("a", 1, GOOD), DeviceVerdict("b", 2, DEAD)], Value.SAFE),
+        ([DeviceVerdict("a", 1, DEAD), DeviceVerdict("b", 2, GOOD)], Value.SAFE),
+        ([DeviceVerdict("a", 1, DEAD), DeviceVerdict("b", 2, DEAD)], Value.UNSAFE),
+        ([DeviceVerdict("a", 1, GOOD), DeviceVerdict("b", 2, FOREIGN)], Value.UNSAFE),
     ],
 )
-def test_devices_of_one_server(views: list[View], value: Value) -> None:
+def test_several_devices_of_one_node(views: list[DeviceVerdict], value: Value) -> None:
     assert combine(views).value is value
 
 
-def test_a_spare_device_that_fails_is_told() -> None:
-    found = combine([View("a", 1, GOOD), View("spare", 2, DEAD)])
+def test_a_failing_fallback_device_is_reported() -> None:
+    found = combine([DeviceVerdict("a", 1, GOOD), DeviceVerdict("spare", 2, DEAD)])
     assert [reason.message for reason in found.reasons if reason.code == "spare"] == ["spare, level 2: no route"]
 
 
@@ -128,7 +128,7 @@ verdicts = st.lists(st.sampled_from([GOOD, DEAD, FOREIGN, judge([])]), max_size=
 
 
 @given(verdicts)
-def test_who_finds_another_server_behind_the_device_is_always_heard(views: list[Verdict]) -> None:
+def test_a_wrong_target_found_by_any_node_wins(views: list[Verdict]) -> None:
     assert (join(views).value is Value.SAFE) == (GOOD in views and FOREIGN not in views)
-    levels = [View(str(number), number, view) for number, view in enumerate(views)]
+    levels = [DeviceVerdict(str(number), number, view) for number, view in enumerate(views)]
     assert FOREIGN not in views or combine(levels).value is Value.UNSAFE

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a fence device is asked, how, and what its silence means."""
+"""How fence devices are queried, and what a timeout means."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Rack:
 
 
 def test_a_device_names_its_plug() -> None:
-    asked = gateway.ask("fence_apc", {"ip": "10.0.2.5", "plug": "3"}, Rack())
+    asked = gateway.query_status("fence_apc", {"ip": "10.0.2.5", "plug": "3"}, Rack())
     assert (asked.power, asked.names) == ("on", frozenset({"3", "n1"}))
 
 
@@ -59,25 +59,25 @@ def test_names_of_plugs(params: dict[str, str], listing: str, names: set[str]) -
     assert gateway.names("fence_apc", params, Rack(listing=listing)) == names
 
 
-def test_a_controller_that_hangs_on_its_identity_is_unproven_and_no_error() -> None:
-    asked = gateway.ask("fence_ipmilan", PARAMS, Rack(hangs="guid"))
+def test_a_bmc_that_hangs_on_the_guid_query_is_unverified() -> None:
+    asked = gateway.query_status("fence_ipmilan", PARAMS, Rack(hangs="guid"))
     assert (asked.power, asked.guid) == ("on", "")
 
 
-def test_a_device_that_hangs_on_its_list_is_unproven_and_no_error() -> None:
-    asked = gateway.ask("fence_apc", {"plug": "3"}, Rack(hangs="action=list"))
+def test_a_device_that_hangs_on_its_plug_list_is_unverified() -> None:
+    asked = gateway.query_status("fence_apc", {"plug": "3"}, Rack(hangs="action=list"))
     assert (asked.power, asked.names) == ("on", frozenset())
 
 
-def test_a_disk_is_asked_for_nothing_but_a_key() -> None:
+def test_a_disk_is_queried_only_for_the_key() -> None:
     rack = Rack()
-    asked = gateway.ask("fence_scsi", {"devices": "/dev/x", "key": "a1", "pcmk_reboot_action": "off"}, rack)
+    asked = gateway.query_status("fence_scsi", {"devices": "/dev/x", "key": "a1", "pcmk_reboot_action": "off"}, rack)
     assert (asked.power, asked.disk) == ("on", True)
     assert rack.asked == [(["/usr/sbin/fence_scsi"], "devices=/dev/x\ndisable_timeout=1\nkey=a1\naction=status\n")]
 
 
 def test_a_device_that_hangs_has_no_power_state() -> None:
-    asked = gateway.ask("fence_apc", {"plug": "3"}, Rack(hangs="action=status"))
+    asked = gateway.query_status("fence_apc", {"plug": "3"}, Rack(hangs="action=status"))
     assert asked.power == ""
     assert "no answer within" in asked.said
 
@@ -91,7 +91,9 @@ def test_a_device_that_hangs_has_no_power_state() -> None:
         ("fence_ilo5", {"lanplus": "0"}, "lan"),
     ],
 )
-def test_the_identity_is_asked_as_the_agent_would_speak(agent: str, lanplus: dict[str, str], interface: str) -> None:
+def test_the_guid_query_uses_the_interface_of_the_fence_agent(
+    agent: str, lanplus: dict[str, str], interface: str
+) -> None:
     rack = Rack()
     gateway.guid(agent, {**PARAMS, **lanplus, "privlvl": "operator"}, rack)
     argv = rack.asked[0][0]
@@ -99,9 +101,9 @@ def test_the_identity_is_asked_as_the_agent_would_speak(agent: str, lanplus: dic
     assert argv[argv.index("-L") + 1] == "operator"
 
 
-def test_the_clusters_own_parameters_do_not_reach_the_agent() -> None:
+def test_pacemaker_parameters_are_not_passed_to_the_fence_agent() -> None:
     rack = Rack()
-    gateway.ask("fence_apc", {"plug": "3", "pcmk_delay_base": "5s"}, rack)
+    gateway.query_status("fence_apc", {"plug": "3", "pcmk_delay_base": "5s"}, rack)
     assert rack.asked
     assert not any("pcmk_" in words for _argv, words in rack.asked)
 

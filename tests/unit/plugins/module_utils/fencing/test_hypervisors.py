@@ -86,7 +86,7 @@ def test_pgha_agent_boots_a_vm_that_it_stopped_and_never_resumes_one(hypervisor:
     assert hypervisor.events == ["stopped 101", "booted 101", "stopped 101"]
 
 
-def test_the_check_says_that_a_lost_vm_may_be_suspended(hypervisor: Hypervisor) -> None:
+def test_the_check_reports_that_a_lost_vm_may_be_suspended(hypervisor: Hypervisor) -> None:
     hypervisor.machines["101"] = SUSPENDED
     assert "off_or_suspended" in codes(device(hypervisor), dataclasses.replace(PAIR, online=frozenset({"n2"})))
 

@@ -9,7 +9,7 @@ import copy
 import xml.etree.ElementTree as ET
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import Asked, Target, verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import DeviceStatus, Target, verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crmtext import parse_text
@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse impor
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan import Plan, make_plan, scratch
 
 TARGET = Target("n1", configured=True, online=True, hardware="", failed=False)
-ASKED = Asked("on", "", 2.0, "", frozenset({"n1"}))
+ASKED = DeviceStatus("on", "", 2.0, "", frozenset({"n1"}))
 
 
 def cib_with(properties: str) -> ET.Element:
@@ -42,7 +42,7 @@ def cib_with(properties: str) -> ET.Element:
         ("stonith-timeout=60s fencing-timeout=5s", "fencing-timeout"),
     ],
 )
-def test_the_check_judges_the_property_in_effect(properties: str, named: str) -> None:
+def test_the_check_uses_the_property_in_effect(properties: str, named: str) -> None:
     reasons = verdict(TARGET, ASKED, parse_properties(cib_with(properties))).reasons
     wrong = [reason.message for reason in reasons if reason.code in ("disabled", "too_slow")]
     assert [named in message for message in wrong] == ([True] if named else [])

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fence delay follows from the devices, and the value that the check advises satisfies it."""
+"""The fence delay is derived from the devices, and the value that the check advises is sufficient."""
 
 from __future__ import annotations
 

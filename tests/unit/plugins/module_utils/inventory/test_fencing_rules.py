@@ -24,13 +24,13 @@ from hypothesis import strategies as st
 
 Change = Callable[[dict[str, Any]], Any]
 WRONG: list[tuple[str, Change, str]] = [
-    ("agent", lambda d: d.update(agent="/bin/fence"), "is no fence agent"),
-    ("name", lambda d: d.update(name="Fence 1"), "needs a name of small letters"),
+    ("agent", lambda d: d.update(agent="/bin/fence"), "is not a fence agent"),
+    ("name", lambda d: d.update(name="Fence 1"), "needs a name of lower-case letters"),
     ("level is text", lambda d: d.update(level="first"), "the level 'first' is no number"),
     ("level is a truth", lambda d: d.update(level=True), "the level True is no number"),
     ("level too high", lambda d: d.update(level=10), "the level 10 is no number"),
     ("password for all to read", lambda d: d["options"].update(password="p"), "put it under secrets"),
-    ("option", lambda d: d["options"].update({"ip address": "10.0.2.1"}), "no agent can have"),
+    ("option", lambda d: d["options"].update({"ip address": "10.0.2.1"}), "invalid option name"),
     ("two lines", lambda d: d["secrets"].update(password="one\ntwo"), "more than one line"),
     ("longer than IPMI knows", lambda d: d["secrets"].update(password="p" * 21), "longer than the 20 bytes"),
     ("iLO without address", lambda d: d.update(agent="fence_ilo5", options={}), "management controller's ip is None"),

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which changes need no restart, and that the cluster looks anew at what they are about before it goes on."""
+"""Which parameter changes need no restart, and how their effect is simulated."""
 
 from __future__ import annotations
 
@@ -48,12 +48,12 @@ TWO = clone(node_list="n1 n2", pgport="5432")
     ],
     ids=["node_list", "port too", "another one too", "clone-max only", "other agent", "added", "removed"],
 )
-def test_only_what_the_agent_reads_anew_needs_no_restart(before: str, after: str, found: list[str]) -> None:
+def test_only_parameters_that_the_agent_rereads_need_no_restart(before: str, after: str, found: list[str]) -> None:
     assert adopt.adopted(plan(before, after), ALLOWED) == found
     assert adopt.adopted(plan(before, after), {}) == []
 
 
-def test_what_the_cluster_does_by_itself_is_foretold_without_the_restart_that_does_not_happen() -> None:
+def test_the_simulation_omits_the_avoided_restart() -> None:
     changed = plan(TWO, clone(most=3, node_list="n1 n2 n3", pgport="5432"))
     foretold = cib.write(adopt.without(changed, ["postgresql"]).desired)
     assert 'value="n1 n2"' in foretold

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The CIB's objects: what they mean without generated ids, and who owns them."""
+"""The CIB's objects: their canonical form and their ownership."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def test_objects_of_a_real_cluster(version: str) -> None:
         ),
     ],
 )
-def test_meaning(one: str, other: str, same: bool) -> None:
+def test_canonical_form(one: str, other: str, same: bool) -> None:
     assert (cib.canonical(ET.fromstring(one)) == cib.canonical(ET.fromstring(other))) is same
 
 
@@ -77,6 +77,6 @@ def test_registry_round_trip(keys: frozenset[Key]) -> None:
     ("text", "place"),
     [("<cib", "line 1, column"), ("<cib/>", "/cib"), ("<html><configuration/></html>", "/html")],
 )
-def test_what_is_no_cib_is_refused_with_its_place(text: str, place: str) -> None:
+def test_an_invalid_cib_is_refused_with_the_location(text: str, place: str) -> None:
     with pytest.raises(ParseError, match=place):
         cib.read(text)

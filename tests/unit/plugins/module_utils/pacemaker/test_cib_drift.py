@@ -19,11 +19,11 @@ def said(text: str, mode: str = "sync") -> list[str]:
     return [problem for problem, _step in drift(cib, stack="pacemaker", mode=mode, fenced=True)]
 
 
-def test_a_deployed_cluster_has_none() -> None:
+def test_a_deployed_cluster_has_no_drift() -> None:
     assert said(DEPLOYED) == []
 
 
-def test_another_replication_mode_than_the_inventory_s_is_drift() -> None:
+def test_a_replication_mode_that_differs_from_the_inventory_is_drift() -> None:
     assert "rep_mode of the resource postgresql is sync instead of async" in said(DEPLOYED, "async")
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From text to cluster: nothing is written onto a base that moved, and no secret is shown."""
+"""Applying crmsh text: nothing is written to a CIB that has changed, and no secret is shown."""
 
 from __future__ import annotations
 
@@ -34,26 +34,26 @@ def test_a_plan_that_was_applied_is_empty_when_read_again(cluster: FakePacemaker
     assert set(cib.objects(cib.read(cluster.cib))) - before == {cib.Key("resources", "extra")}
 
 
-def test_a_base_that_somebody_changed_is_refused(cluster: FakePacemaker) -> None:
+def test_a_concurrent_configuration_change_is_refused(cluster: FakePacemaker) -> None:
     gateway = Gateway(cluster)
     plan = configure.look(gateway, WANTED)
     cluster.cib = bump(cluster.cib, "epoch")
     changed = cluster.cib
-    with pytest.raises(PghaError, match="Somebody changed the cluster's configuration"):
+    with pytest.raises(PghaError, match="CIB configuration changed"):
         configure.apply(gateway, plan)
     assert cluster.cib == changed
 
 
 def test_the_same_epoch_with_another_configuration_is_refused_too(cluster: FakePacemaker) -> None:
-    """Two halves of a split cluster count their epochs each for itself."""
+    """The partitions of a split cluster increment their epochs independently."""
     gateway = Gateway(cluster)
     plan = configure.look(gateway, WANTED)
     cluster.cib = bump(cluster.cib.replace('value="ready"', 'value="other"'), "num_updates")
-    with pytest.raises(PghaError, match="Somebody changed"):
+    with pytest.raises(PghaError, match="CIB configuration changed"):
         configure.apply(gateway, plan)
 
 
-def test_a_status_that_moves_is_no_obstacle(cluster: FakePacemaker) -> None:
+def test_a_concurrent_status_change_is_tolerated(cluster: FakePacemaker) -> None:
     gateway = Gateway(cluster)
     plan = configure.look(gateway, WANTED)
     moves = iter(range(3))
@@ -66,11 +66,11 @@ def test_a_status_that_moves_is_no_obstacle(cluster: FakePacemaker) -> None:
     cluster.before_patch = move
     configure.apply(gateway, plan)
     assert cib.Key("resources", "extra") in cib.objects(cib.read(cluster.cib))
-    # What moved meanwhile was not written over with what was read at first.
+    # The concurrent change was not overwritten with the value read earlier.
     assert 'name="connectivity" value="99"' in cluster.cib
 
 
-def test_a_status_that_never_rests_ends_with_an_error(cluster: FakePacemaker) -> None:
+def test_a_status_that_keeps_changing_is_an_error(cluster: FakePacemaker) -> None:
     gateway = Gateway(cluster)
     plan = configure.look(gateway, WANTED)
 
@@ -78,11 +78,11 @@ def test_a_status_that_never_rests_ends_with_an_error(cluster: FakePacemaker) ->
         cluster.cib = bump(cluster.cib, "num_updates")
 
     cluster.before_patch = move
-    with pytest.raises(PghaError, match="under each of 20 attempts"):
+    with pytest.raises(PghaError, match="during each of 20 attempts"):
         configure.apply(gateway, plan)
 
 
-def test_the_difference_hides_secrets_and_says_that_one_changed(cluster: FakePacemaker) -> None:
+def test_the_diff_masks_secrets_and_shows_that_one_changed(cluster: FakePacemaker) -> None:
     gateway = Gateway(cluster)
     plan = configure.look(gateway, WANTED)
     difference = configure.difference(gateway, WANTED, plan)
@@ -103,7 +103,7 @@ def test_only_what_changes_is_shown(cluster: FakePacemaker) -> None:
     assert shown[shown.index("show") + 1 :] == ["extra"]
 
 
-def test_a_foreign_bundle_is_kept_from_crmsh_and_stays(cluster: FakePacemaker) -> None:
+def test_an_unmanaged_bundle_is_hidden_from_crmsh_and_kept(cluster: FakePacemaker) -> None:
     cluster.cib = cluster.cib.replace("<resources>", '<resources><bundle id="web"><podman image="x"/></bundle>', 1)
     speaks = '<constraints><rsc_location id="web-there" rsc="web" node="n1" score="1"/>'
     cluster.cib = cluster.cib.replace("<constraints>", speaks, 1)
@@ -115,7 +115,7 @@ def test_a_foreign_bundle_is_kept_from_crmsh_and_stays(cluster: FakePacemaker) -
     assert cib.Key("resources", "web") in cib.objects(cib.read(cluster.cib))
 
 
-def test_what_crmsh_refuses_comes_back_with_its_line_and_without_the_secret(cluster: FakePacemaker) -> None:
+def test_a_crmsh_error_has_its_line_and_no_secret(cluster: FakePacemaker) -> None:
     cluster.refusal = "ERROR: extra: parameter password=s3cret is odd\n"
     with pytest.raises(PghaError, match="not valid; nothing was changed") as caught:
         configure.look(Gateway(cluster), configure.Wanted("\n\n" + TEXT, "demo"))
@@ -123,7 +123,7 @@ def test_what_crmsh_refuses_comes_back_with_its_line_and_without_the_secret(clus
 
 
 @pytest.mark.parametrize("line", range(1, 8))
-def test_a_complaint_without_a_place_gets_one(cluster: FakePacemaker, line: int) -> None:
+def test_an_error_without_a_line_gets_one(cluster: FakePacemaker, line: int) -> None:
     lines = [f"location l{number} extra 1: n{number}" for number in range(1, 8)]
     cluster.refusal = "Element constraints has extra content: rsc_location\nCIB did not pass schema validation\n"
     cluster.offence = lines[line - 1]
@@ -139,12 +139,12 @@ def test_a_missing_member_that_crmsh_would_leave_out_is_refused(cluster: FakePac
     assert caught.value.said == "line 2 (group g): g refers to missing object d3"
 
 
-def test_an_advice_is_no_refusal(cluster: FakePacemaker) -> None:
+def test_a_warning_is_not_an_error(cluster: FakePacemaker) -> None:
     cluster.advice = "WARNING: extra: specified timeout 3s for monitor is smaller than the advised 20s\n"
     assert [change.key.id for change in configure.look(Gateway(cluster), WANTED).changes] == ["extra"]
 
 
-def test_what_pacemaker_refuses_comes_back_with_its_line(cluster: FakePacemaker) -> None:
+def test_a_crm_verify_error_has_its_line(cluster: FakePacemaker) -> None:
     cluster.verdict = "error: extra has no agent, its password is s3cret\nErrors found during check\n"
     gateway = Gateway(cluster)
     with pytest.raises(PghaError, match="would not accept") as caught:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The mend of crm_attribute: a working tool stands in its place after every single step."""
+"""The crm_attribute workaround: a working tool is in place after every step."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crm_attribu
     plan_mend,
 )
 
-# What the two tools say about the agent's call, captured on Debian 12 (pacemaker 2.1.5) and 13 (pacemaker 3.0.0).
+# The tools' output for the resource agent's call, captured on Debian 12 (Pacemaker 2.1.5) and 13 (3.0.0).
 _BROKEN = '#!/bin/sh\n[ "$1" = --promotion ] && n=pgha-probe || n=FINITY\n'
 _RIGHT = "#!/bin/sh\nn=pgha-probe\n"
 _SAYS = 'echo "crm_attribute: Could not map name=$n to a UUID" >&2\nexit 105\n'
 
 
 class FakeServer:
-    """dpkg-divert and cibadmin are played, the tool itself really runs."""
+    """Fakes dpkg-divert and cibadmin, and really runs the tool."""
 
     def __init__(self, tool: Path) -> None:
         self.diverted = False
@@ -63,7 +63,7 @@ def _mend(gateway: MendGateway) -> list[Step]:
     return steps
 
 
-def test_a_broken_tool_is_mended_once(tmp_path: Path) -> None:
+def test_an_affected_tool_is_wrapped_once(tmp_path: Path) -> None:
     gateway, server = _server(tmp_path, _BROKEN)
     assert gateway.reading() is Reading.WRONG
     assert _mend(gateway) == [Step.DIVERT, Step.KEEP_REAL, Step.WRAP]
@@ -72,13 +72,13 @@ def test_a_broken_tool_is_mended_once(tmp_path: Path) -> None:
     assert _mend(gateway) == []
 
 
-def test_a_right_tool_is_left_alone(tmp_path: Path) -> None:
+def test_a_correct_tool_is_left_alone(tmp_path: Path) -> None:
     gateway, server = _server(tmp_path, _RIGHT)
     assert _mend(gateway) == []
     assert not server.diverted
 
 
-def test_the_mend_goes_when_an_upgrade_brought_a_right_tool(tmp_path: Path) -> None:
+def test_the_workaround_is_removed_after_an_upgrade_to_a_correct_tool(tmp_path: Path) -> None:
     gateway, server = _server(tmp_path, _BROKEN)
     _mend(gateway)
     (tmp_path / "crm_attribute.pgha-real").write_text(_RIGHT + _SAYS)
@@ -89,7 +89,7 @@ def test_the_mend_goes_when_an_upgrade_brought_a_right_tool(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize("done", [1, 2])
-def test_an_interrupted_mend_is_completed(tmp_path: Path, done: int) -> None:
+def test_an_interrupted_run_is_completed(tmp_path: Path, done: int) -> None:
     gateway, _tool = _server(tmp_path, _BROKEN)
     for step in plan_mend(gateway.state())[:done]:
         gateway.take(step)
@@ -98,9 +98,9 @@ def test_an_interrupted_mend_is_completed(tmp_path: Path, done: int) -> None:
     assert plan_mend(gateway.state()) == ()
 
 
-def test_a_tool_that_says_something_else_is_not_guessed_at(tmp_path: Path) -> None:
+def test_unexpected_output_is_an_error(tmp_path: Path) -> None:
     gateway, _tool = _server(tmp_path, "#!/bin/sh\nn=somebody\n")
-    with pytest.raises(PghaError, match="Nobody can tell"):
+    with pytest.raises(PghaError, match="Could not determine"):
         gateway.reading()
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The operator's text: places, secrets, and what crmsh and crm_verify say about it."""
+"""Parsing crmsh text: line numbers, secrets, error messages, and agreement with the real crmsh."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ fencing_topology n1: fence-n1
 """
 
 
-def test_statements_know_their_line_kind_and_name() -> None:
+def test_statements_have_line_kind_and_name() -> None:
     found = [(s.line, s.kind, s.name) for s in parse_text(TEXT)]
     assert found == [
         (2, "property", ""),
@@ -51,10 +51,10 @@ def test_statements_know_their_line_kind_and_name() -> None:
         ("primitive", "primitive needs a name \\(at line 1\\)"),
         ("group g a\n\nclone g b", "g is defined twice, first in line 1 \\(at line 3\\)"),
         ("property dc-version=1", "dc-version is written by the cluster itself"),
-        ("group g a \\", "ends after a backslash.* \\(at line 1\\)"),
+        ("group g a \\", "ends after a line continuation.* \\(at line 1\\)"),
     ],
 )
-def test_refusals_name_the_place(text: str, message: str) -> None:
+def test_errors_give_the_line(text: str, message: str) -> None:
     with pytest.raises(ParseError, match=message):
         parse_text(text)
 
@@ -85,7 +85,7 @@ def test_no_secret_survives(value: str) -> None:
     assert "ip=10.0.0.1" in hidden or value in "ip=10.0.0.1"
 
 
-def test_what_crmsh_4_says_gets_its_line() -> None:
+def test_a_crmsh_4_error_gets_its_line() -> None:
     said = (
         "\x1b[31mERROR\x1b[0m: (cluster_status) \twarning: Fencing and resource management disabled\n"
         '\x1b[31mERROR\x1b[0m: write: required parameter "ip" not defined\n'
@@ -109,5 +109,5 @@ def test_an_unknown_agent_is_found_by_its_name_and_a_traceback_left_out() -> Non
     )
 
 
-def test_a_name_inside_another_is_not_that_name() -> None:
+def test_a_name_does_not_match_inside_a_longer_name() -> None:
     assert complaints("ERROR: near-by is odd\n", parse_text(TEXT)) == ("near-by is odd",)

@@ -39,7 +39,7 @@ def live(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return path
 
 
-def test_crmsh_makes_the_objects_that_we_read(live: Path) -> None:
+def test_crmsh_creates_the_objects_that_we_parse(live: Path) -> None:
     wanted = configure.Wanted(TEXT, "test")
     plan = configure.look(Gateway(run), wanted)
     named = {one.name for one in wanted.statements if one.kind not in SETS}
@@ -57,7 +57,7 @@ def test_an_unclosed_quote_is_refused_with_its_line() -> None:
         parse_text('group g a\nprimitive a Dummy description="x\n')
 
 
-def test_another_spelling_of_an_ipv6_address_changes_no_resource(live: Path) -> None:
+def test_another_notation_of_an_ipv6_address_changes_no_resource(live: Path) -> None:
     text = "property stonith-enabled=false\nprimitive vip ocf:heartbeat:IPaddr2 params ip={}\n"
     live.write_text(
         cib.write(configure.look(Gateway(run), configure.Wanted(text.format("FD00::0100"), "test")).desired)

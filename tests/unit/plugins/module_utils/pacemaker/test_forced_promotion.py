@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose data counts, in a configuration that outranks every other copy."""
+"""A forced promotion marks one node LATEST and raises admin_epoch."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ CIB = """<cib admin_epoch="3"><configuration><nodes>
   <node id="2" uname="n2"/></nodes></configuration></cib>"""
 
 
-def test_one_server_counts_and_no_other_one() -> None:
+def test_only_one_node_is_marked_latest() -> None:
     change = read(claim(CIB.format("LATEST"), "postgresql", "n2"))
     assert change.get("admin_epoch") == "1003"
     found = {
@@ -31,7 +31,7 @@ def test_one_server_counts_and_no_other_one() -> None:
     assert next(one.get("id") for one in change.iter("nvpair")) == "own-id"
 
 
-def test_what_is_recorded_so_already_is_left_alone() -> None:
+def test_nothing_changes_if_already_recorded() -> None:
     text = CIB.format("LATEST").replace(
         '<node id="2" uname="n2"/>',
         '<node id="2" uname="n2"><instance_attributes id="nodes-2"><nvpair id="y" name="postgresql-data-status" '
@@ -40,6 +40,6 @@ def test_what_is_recorded_so_already_is_left_alone() -> None:
     assert not claim(text, "postgresql", "n1")
 
 
-def test_a_server_that_is_not_known_is_named() -> None:
-    with pytest.raises(PghaError, match="no server n3"):
+def test_an_unknown_node_is_refused() -> None:
+    with pytest.raises(PghaError, match="no node n3"):
         claim(CIB.format("LATEST"), "postgresql", "n3")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is run, with which words, and what each answer means."""
+"""The Pacemaker commands that the gateway runs, and how it interprets their results."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import IDLE, 
 
 
 class Script:
-    """Gives the answers in turn, the last one for ever, and remembers the questions."""
+    """Returns the given results in order, repeats the last one, and records the calls."""
 
     def __init__(self, *answers: Completed) -> None:
         self.answers = list(answers)
@@ -32,7 +32,7 @@ class Script:
 
 
 class Clock:
-    """Time that passes by waiting only."""
+    """A clock that advances only by sleeping."""
 
     def __init__(self) -> None:
         self.now = 0.0
@@ -49,7 +49,7 @@ def _gateway(script: Script) -> Gateway:
     return Gateway(script, clock, clock.pause)
 
 
-def test_exact_words() -> None:
+def test_exact_command_lines() -> None:
     script = Script(Completed(0, "<cib/>", ""))
     gateway = _gateway(script)
     gateway.query_cib()
@@ -73,7 +73,7 @@ def test_the_operators_text_and_every_file_stay_off_the_command_line() -> None:
     assert script.stdin == ["primitive f stonith:x params password=s3cret"]
 
 
-def test_files_are_for_root_alone_and_gone_afterwards() -> None:
+def test_temporary_files_are_private_and_removed() -> None:
     seen: list[tuple[Path, int]] = []
 
     def run(
@@ -108,7 +108,7 @@ def test_a_refused_patch_shows_no_cib() -> None:
     assert caught.value.said == "Call failed: does not conform"
 
 
-def test_a_stopped_cluster_is_an_answer_to_one_question_and_an_error_to_the_other() -> None:
+def test_a_stopped_cluster_is_a_result_for_monitor_and_an_error_for_query() -> None:
     gateway = _gateway(Script(Completed(102, fixture("3.0", "crm_mon-stopped.xml"), "")))
     assert gateway.monitor() is None
     with pytest.raises(PghaError, match="not running") as caught:
@@ -116,7 +116,7 @@ def test_a_stopped_cluster_is_an_answer_to_one_question_and_an_error_to_the_othe
     assert "systemctl start" in str(caught.value.next_step)
 
 
-def test_a_cluster_that_only_starts_is_not_running_yet() -> None:
+def test_a_starting_cluster_is_not_running_yet() -> None:
     assert _gateway(Script(Completed(0, fixture("3.0", "crm_mon-starting.xml"), ""))).monitor() is None
 
 
@@ -134,7 +134,7 @@ def test_warnings_do_not_refuse(said: str, usable: bool) -> None:
 
 
 class Settling(Script):
-    """A cluster whose simulation and controller change from look to look."""
+    """A cluster whose simulation and controller state change from poll to poll."""
 
     def __init__(self, actions: list[str], states: list[str]) -> None:
         super().__init__(Completed(0, "", ""))
@@ -155,7 +155,7 @@ class Settling(Script):
         return Completed(0, "<cib/>", "")
 
 
-def test_settle_waits_for_the_transition_and_for_what_would_follow() -> None:
+def test_settle_waits_for_the_transition_and_for_pending_actions() -> None:
     busy = fixture("3.0", "crm_simulate-fence.xml")
     cluster = Settling([busy, REST, REST], ["S_TRANSITION_ENGINE", "S_IDLE", "S_IDLE", "S_POLICY_ENGINE", "S_IDLE"])
     _gateway(cluster).settle(60)
@@ -163,8 +163,8 @@ def test_settle_waits_for_the_transition_and_for_what_would_follow() -> None:
     assert next(argv for argv in cluster.calls if argv[0] == "crmadmin")[2] == "--timeout=5s"
 
 
-def test_settle_says_what_is_still_to_be_done() -> None:
-    with pytest.raises(PghaError, match="did not come to rest within 7 seconds") as caught:
+def test_a_settle_timeout_lists_the_pending_actions() -> None:
+    with pytest.raises(PghaError, match="did not become idle within 7 seconds") as caught:
         _gateway(Settling([fixture("2.1", "crm_simulate-fence.xml")], ["S_IDLE"])).settle(7)
     assert "fence pm-b2 (peer is no longer part of the cluster)" in str(caught.value.said)
 

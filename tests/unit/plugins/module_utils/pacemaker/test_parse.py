@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What real clusters with pacemaker 2.1 and 3.0 said, situation by situation."""
+"""Parsing output captured from real Pacemaker 2.1 and 3.0 clusters."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def test_fencing_that_fails_and_hangs(version: str) -> None:
     assert {event.target for event in pending.fencing} == {_nodes(pending)[1].name}
 
 
-def test_letting_a_server_back_to_its_disk_is_no_fencing(version: str) -> None:
+def test_unfencing_is_not_fencing(version: str) -> None:
     text = fixture(version, "crm_mon-fencing-failed.xml").replace('action="reboot"', 'action="on"')
     monitor = parse_monitor(text)
     assert monitor.fencing == ()
@@ -127,7 +127,7 @@ def test_actions(version: str) -> None:
     assert any(a.action == "promote" for a in parse_actions(fixture(version, "crm_simulate-standby.xml")))
 
 
-def test_what_is_blocked_is_not_done(version: str) -> None:
+def test_blocked_actions_are_omitted(version: str) -> None:
     assert parse_actions(fixture(version, "crm_simulate-no-quorum.xml")) == ()
 
 
@@ -150,12 +150,12 @@ def test_votes(version: str) -> None:
         (' role="Promoted"', "", r"resources/clone\[\d\]/resource\[\d\]"),
     ],
 )
-def test_errors_name_the_place(version: str, old: str, new: str, place: str) -> None:
+def test_errors_give_the_location(version: str, old: str, new: str, place: str) -> None:
     with pytest.raises(ParseError, match=place):
         parse_monitor(fixture(version, "crm_mon-healthy.xml").replace(old, new))
 
 
 @given(cut=st.integers(min_value=0, max_value=3000))
-def test_a_cut_answer_is_an_error_and_no_crash(version: str, cut: int) -> None:
+def test_truncated_output_is_a_parse_error(version: str, cut: int) -> None:
     with pytest.raises(ParseError):
         parse_monitor(fixture(version, "crm_mon-healthy.xml")[:cut])

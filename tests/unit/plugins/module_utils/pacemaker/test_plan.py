@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The plan: owned objects follow the text, foreign ones stay, and a plan that was applied leaves nothing to do."""
+"""The CIB plan: managed objects match the text, unmanaged ones are kept, and applying it is idempotent."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def test_a_first_run_adds_and_owns() -> None:
     assert (plan.desired.get("epoch"), plan.desired.get("num_updates")) == ("8", "0")
 
 
-def test_a_rest_stays_though_crmsh_does_not_see_it() -> None:
+def test_timed_maintenance_mode_is_hidden_from_crmsh_and_kept() -> None:
     live = _live()
     rest = '<cluster_property_set id="rest"><rule id="r"/><nvpair id="m" name="maintenance-mode" value="true"/>'
     cib.configuration(live)[0].append(ET.fromstring(f"{rest}</cluster_property_set>"))
@@ -117,7 +117,7 @@ def test_an_object_of_another_configuration_is_refused() -> None:
 def test_a_foreign_constraint_is_not_left_without_its_resource() -> None:
     live = _live(_primitive("a"), '<rsc_location id="cli-ban-a" rsc="a" node="n1" score="-INFINITY"/>')
     cib.set_registry(live, "demo", frozenset({Key("resources", "a")}))
-    with pytest.raises(PghaError, match="the constraint cli-ban-a speaks of it") as caught:
+    with pytest.raises(PghaError, match="the constraint cli-ban-a refers to it") as caught:
         _plan(live, "", [])
     assert caught.value.next_step is not None
     assert "crm resource clear a" in caught.value.next_step
@@ -142,13 +142,13 @@ def test_one_id_twice_is_refused() -> None:
         _plan(live, "primitive taken x", [("resources", _primitive("taken"))])
 
 
-def test_a_role_and_who_has_it_are_no_id_twice() -> None:
+def test_an_acl_role_and_its_reference_are_not_duplicate_ids() -> None:
     live = _live()
     permission = '<acl_permission id="p" kind="read" reference="a"/>'
     target = '<acl_target id="monitoring"><role id="reader"/></acl_target>'
     acls = ET.fromstring(f'<acls><acl_role id="reader">{permission}</acl_role>{target}</acls>')
     cib.configuration(live).append(acls)
-    # What it speaks of is not there while crmsh loads the text.
+    # The resource that it refers to is absent while crmsh loads the text.
     assert cib.configuration(scratch(live, parse_text("primitive a x"), "demo")).find("acls") is None
     plan = _plan(live, "primitive a x", [("resources", _primitive("a"))])
     assert [change.key for change in plan.changes] == [Key("resources", "a")]
@@ -158,7 +158,7 @@ def test_a_role_and_who_has_it_are_no_id_twice() -> None:
 BUNDLE = f'<bundle id="web"><podman image="x"/>{_primitive("httpd")}</bundle>'
 
 
-def test_a_foreign_bundle_stays_though_crmsh_does_not_see_it() -> None:
+def test_an_unmanaged_bundle_is_hidden_from_crmsh_and_kept() -> None:
     live = _live(BUNDLE)
     assert _ids(scratch(live, parse_text("primitive a x"), "demo"), "resources") == []
     plan = _plan(live, "primitive a x", [("resources", _primitive("a"))])
@@ -168,12 +168,12 @@ def test_a_foreign_bundle_stays_though_crmsh_does_not_see_it() -> None:
         _plan(live, "primitive httpd x", [])
 
 
-def test_a_bundle_that_the_text_speaks_of_is_shown_to_crmsh() -> None:
+def test_a_bundle_that_the_text_refers_to_is_shown_to_crmsh() -> None:
     text = parse_text("primitive a x\norder web-first Mandatory: web:start a")
     assert _ids(scratch(_live(BUNDLE), text, "demo"), "resources") == ["web"]
 
 
-def test_fencing_levels_of_others_stay() -> None:
+def test_unmanaged_fencing_levels_are_kept() -> None:
     live = _live()
     topology = ET.SubElement(cib.configuration(live), "fencing-topology")
     ET.SubElement(topology, "fencing-level", {"id": "fencing", "target": "n9", "index": "1", "devices": "f9"})

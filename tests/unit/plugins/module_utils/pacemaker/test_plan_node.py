@@ -68,10 +68,10 @@ def test_attributes(current: dict[str, str], value: object, step: list[tuple[str
     assert [(s.name, s.value) for s in plan] == step
 
 
-def test_unknown_nodes_and_states_in_disguise_are_refused() -> None:
+def test_unknown_nodes_and_states_given_as_attributes_are_refused() -> None:
     with pytest.raises(PghaError, match="no node named n9"):
         make_plan({"n1": ({}, {})}, Wanted("n9", "online", {}, "forever"))
-    with pytest.raises(PghaError, match="standby is a state"):
+    with pytest.raises(PghaError, match="standby is a node state"):
         make_plan({"n1": ({}, {})}, Wanted("n1", "unchanged", {"standby": "on"}, "forever"))
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both halves of a switchover when something goes wrong: who may start afterwards, and who may not (S1)."""
+"""Both sides of a switchover under failures and partitions: which node may start afterwards (S1)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ COMMIT = "rmgr: Transaction len (rec/tot): 34/34, tx: 741, lsn: 0/030001D0, prev
 
 
 class Session:
-    """What PostgreSQL answers; statements are recognised by a word of theirs."""
+    """A fake PostgreSQL session that matches statements by a substring."""
 
     def __init__(self, answers: Mapping[str, Callable[[], Any]], *, ended: bool = False) -> None:
         self.answers = answers
@@ -49,7 +49,7 @@ class Session:
 
 
 class Cluster(FakePacemaker):
-    """A cluster that takes the window for granted and keeps what is recorded."""
+    """A cluster that accepts any maintenance window and stores node attributes."""
 
     printed = ""
     members: tuple[str, ...] = ("pm-t1", "pm-t2")
@@ -82,7 +82,7 @@ class Cluster(FakePacemaker):
 
 @pytest.fixture
 def terms(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Terms:
-    # What these tests let pass. What must come in time keeps its own limit: a machine may be busy.
+    # Shorten the timeouts that these tests let expire. The others keep their values, as the machine may be busy.
     for name in ("PROMOTED_SECONDS", "RELEASE_SECONDS"):
         monkeypatch.setattr(switchover, name, 0.2)
     monkeypatch.setattr(switchover_steps.Window, "is_open", lambda _window: True)
@@ -111,10 +111,10 @@ def meet(monkeypatch: pytest.MonkeyPatch, local: Session, peer: Session) -> None
 
 
 @pytest.mark.parametrize(("record", "guarded"), [("LATEST", False), ("DISCONNECT", True)])
-def test_a_primary_whose_standby_dies_goes_on_only_if_that_one_was_never_promoted(
+def test_a_primary_whose_standby_dies_restarts_only_if_the_standby_was_never_promoted(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch, record: str, guarded: bool
 ) -> None:
-    """The standby records that it leaves the primary behind before it promotes."""
+    """The standby marks the primary DISCONNECT before it promotes."""
 
     def gone() -> Any:
         raise PghaError("no answer")
@@ -130,13 +130,13 @@ def test_a_primary_whose_standby_dies_goes_on_only_if_that_one_was_never_promote
         switchover.give(terms, cluster)
     assert signals == [4711]
     assert (terms.state_directory / switchover_steps.LOCK).exists() is guarded
-    assert cluster.ran("crm_resource"), "the cluster was not told to look anew"
+    assert cluster.ran("crm_resource"), "the resources were not refreshed"
 
 
-def test_addresses_do_not_wait_for_an_archiver_and_the_guard_does(
+def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Clients wait for the addresses. A server that still stops is not one that has stopped in order."""
+    """Clients wait for the VIPs. A server that is still stopping has not yet shut down cleanly."""
     local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
     meet(monkeypatch, local, Session({"pg_is_in_recovery": lambda: (False,)}))
     cluster = Cluster("LATEST")
@@ -157,7 +157,7 @@ def test_addresses_do_not_wait_for_an_archiver_and_the_guard_does(
     assert list(phases) == ["checkpoint", "rest", "handover", "addresses", "end"]
 
 
-def test_a_primary_that_is_judged_unfit_to_stop_does_not(
+def test_a_primary_that_fails_the_final_check_does_not_stop(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
@@ -169,7 +169,7 @@ def test_a_primary_that_is_judged_unfit_to_stop_does_not(
 
 
 def watching(*, streams: int) -> dict[str, Callable[[], Any]]:
-    """A standby whose stream ends after so many looks."""
+    """A standby whose streaming ends after this many polls."""
     looks = iter(range(100000))
 
     def look() -> Any:
@@ -190,23 +190,23 @@ def test_a_standby_without_the_shutdown_checkpoint_does_not_promote(
     with pytest.raises(PghaError, match="Not promoted"):
         switchover.take(terms, cluster)
     assert not [statement for statement in local.asked if "pg_promote" in statement]
-    assert cluster.record("pm-t1") == "LATEST", "the old primary may have to go on"
+    assert cluster.record("pm-t1") == "LATEST", "the old primary may have to restart"
     assert not [argv for argv in cluster.calls if argv[0] == "sh"]
 
 
-def test_a_standby_whose_primary_gives_up_does_not_promote(
+def test_a_standby_whose_primary_aborts_does_not_promote(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     there = iter([True, True, False])
     local = Session({**watching(streams=100000), "client_addr IS NOT NULL": lambda: (next(there),)})
     meet(monkeypatch, local, Session({}))
     cluster = Cluster("LATEST")
-    with pytest.raises(PghaError, match="pm-t1 gave up before it stopped"):
+    with pytest.raises(PghaError, match="pm-t1 aborted before it stopped"):
         switchover.take(terms, cluster)
     assert cluster.record("pm-t1") == "LATEST"
 
 
-def test_the_old_primary_is_recorded_as_left_behind_before_the_new_one_is_promoted(
+def test_the_old_primary_is_marked_disconnect_before_the_promotion(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster = Cluster("LATEST")
@@ -228,7 +228,7 @@ def test_the_old_primary_is_recorded_as_left_behind_before_the_new_one_is_promot
 
 
 def pooled(terms: switchover.Terms, said: list[str]) -> switchover.Terms:
-    """Return terms with a pool that notes what it is told."""
+    """Return the options with a PgBouncer that records its commands."""
 
     class Console(Session):
         def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]:
@@ -238,7 +238,7 @@ def pooled(terms: switchover.Terms, said: list[str]) -> switchover.Terms:
     return replace(terms, poolers=Poolers(({"host": "pool"},), lambda **_login: Console({})))
 
 
-def test_pools_pause_right_before_the_stop_and_go_on_when_nothing_comes_of_it(
+def test_poolers_pause_just_before_the_stop_and_resume_after_an_abort(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said: list[str] = []
@@ -250,7 +250,7 @@ def test_pools_pause_right_before_the_stop_and_go_on_when_nothing_comes_of_it(
     assert said == ["SHOW VERSION", "PAUSE", "RESUME"]
 
 
-def test_the_old_primary_lets_pools_go_on_when_the_new_one_dies(
+def test_the_old_primary_resumes_poolers_if_the_new_one_dies(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said: list[str] = []
@@ -269,7 +269,7 @@ def test_the_old_primary_lets_pools_go_on_when_the_new_one_dies(
 
 
 @pytest.mark.parametrize("printed", [SHUTDOWN, COMMIT])
-def test_the_standby_lets_pools_go_on_whether_it_took_over_or_not(
+def test_the_standby_resumes_poolers_whether_or_not_it_was_promoted(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch, printed: str
 ) -> None:
     said: list[str] = []
@@ -286,14 +286,14 @@ def test_the_standby_lets_pools_go_on_whether_it_took_over_or_not(
     assert said == ["SHOW VERSION", "RESUME"]
 
 
-def test_a_stream_that_is_away_is_no_stop(terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The primary is at its first checkpoint, which may take minutes. Recorded as left behind, it would be demoted."""
+def test_interrupted_streaming_is_not_a_shutdown(terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The primary is in its first checkpoint, which may take minutes. Marked DISCONNECT, it would be demoted."""
     monkeypatch.setattr(switchover_steps.Window, "has_begun", lambda _window, _before: False)
     meet(monkeypatch, Session({"application_name": lambda: (True,)}), Session({}, ended=True))
     taker = "ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover.Candidate"
     for name in ("old_primary_is_connected", "stream_has_ended"):
         monkeypatch.setattr(f"{taker}.{name}", lambda _taker: True)
     cluster = Cluster("LATEST")
-    with pytest.raises(PghaError, match="before it had begun to stop"):
+    with pytest.raises(PghaError, match="before its shutdown had started"):
         switchover.take(terms, cluster)
     assert cluster.record("pm-t1") == "LATEST"

@@ -25,10 +25,10 @@ from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.pacemaker.
 __all__ = ["terms"]
 
 
-def test_nobody_promotes_before_the_old_primary_s_server_has_the_record(
+def test_no_promotion_before_the_old_primary_has_the_cib_update(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Corosync's packets are lost and PostgreSQL's are not: what is recorded here never comes to the other server."""
+    """Corosync's packets are lost and PostgreSQL's are not, so the CIB update never reaches the other node."""
 
     class Uninformed(Session):
         def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]:
@@ -41,13 +41,13 @@ def test_nobody_promotes_before_the_old_primary_s_server_has_the_record(
     meet(monkeypatch, local, Session({}))
     cluster = Cluster("LATEST")
     cluster.printed = SHUTDOWN
-    with pytest.raises(PghaError, match="knows that it is left behind"):
+    with pytest.raises(PghaError, match="has confirmed its demotion"):
         switchover.take(terms, cluster)
     assert not [statement for statement in local.asked if "pg_promote" in statement]
 
 
 @pytest.mark.parametrize("record", ["LATEST", "DISCONNECT"])
-def test_the_old_primary_says_whether_its_own_server_has_the_record(
+def test_the_old_primary_reports_whether_its_cib_has_the_update(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch, record: str
 ) -> None:
     told: list[Any] = []
@@ -68,10 +68,10 @@ def test_the_old_primary_says_whether_its_own_server_has_the_record(
 
 
 @pytest.mark.parametrize("members", [("pm-t1", "pm-t2"), ("pm-t2",)])
-def test_a_standby_ends_the_rest_that_its_dead_primary_has_left(
+def test_a_standby_ends_maintenance_mode_if_its_primary_is_dead(
     terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch, members: tuple[str, ...]
 ) -> None:
-    """Else nobody takes over until it is over by itself; and a primary that lives may still have to stop."""
+    """Otherwise failover waits until the window expires. A primary that is alive may still have to stop."""
     monkeypatch.setattr(switchover, "PROOF_SECONDS", 0.2)
     meet(monkeypatch, Session(watching(streams=3)), Session({}))
     cluster = Cluster("LATEST")

@@ -40,16 +40,16 @@ def with_window(text: str, until: datetime.datetime) -> str:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_the_end_of_the_rest_is_read_back_until_it_is_over(version: str) -> None:
+def test_the_end_of_the_window_is_reported_until_it_has_passed(version: str) -> None:
     quiet = fixture(version, "cib-healthy.xml")
     assert window_end(ET.fromstring(quiet), NOON) == ""
     resting = ET.fromstring(with_window(quiet, NOON))
-    # The clock of the server that decides may be behind this one's.
+    # The DC's clock may be behind this node's.
     for seconds, end in ((-60, "2026-11-21 12:00:00Z"), (5, "2026-11-21 12:00:00Z"), (60, ""), (-(10**9), "")):
         assert window_end(resting, NOON + datetime.timedelta(seconds=seconds)) == end
 
 
-def test_the_rest_ends_in_universal_time_whatever_the_clock_shows_here() -> None:
+def test_the_window_ends_in_utc_whatever_the_local_time_zone() -> None:
     here = NOON.astimezone(datetime.timezone(datetime.timedelta(hours=5)))
     assert 'end="2026-11-21 12:00:00Z"' in window_xml(here)
 
@@ -59,7 +59,7 @@ def cluster(version: str = "3.0") -> RestingPacemaker:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_the_cluster_looks_anew_at_what_moved_before_it_goes_on(version: str) -> None:
+def test_resources_are_refreshed_before_maintenance_mode_ends(version: str) -> None:
     fake = cluster(version)
     window = Window(Gateway(fake, pause=lambda _seconds: None), fake, ["postgresql", "write-address"])
     window.open(60)
@@ -75,37 +75,41 @@ def test_the_cluster_looks_anew_at_what_moved_before_it_goes_on(version: str) ->
     assert deleted > max(fake.calls.index(argv) for argv in refreshed)
 
 
-@pytest.mark.parametrize(("ago", "refused"), [(600, False), (-60, True)], ids=["broken off", "under way"])
-def test_only_a_rest_that_is_over_gives_way_to_the_next_one(ago: int, refused: bool) -> None:
-    """Whoever began it may have lost its power: its time is over, and nobody has taken it out of the configuration."""
+@pytest.mark.parametrize(("ago", "refused"), [(600, False), (-60, True)], ids=["expired", "in progress"])
+def test_only_an_expired_window_is_replaced(ago: int, refused: bool) -> None:
+    """The node that opened it may have lost power, so that it expired but is still in the CIB."""
     fake = cluster()
     before = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=ago)
     fake.cib = with_window(fake.cib, before)
     window = Window(Gateway(fake, pause=lambda _seconds: None), fake, [])
-    with pytest.raises(PghaError, match="did not take the order") if refused else contextlib.nullcontext():
+    with (
+        pytest.raises(PghaError, match="Could not put Pacemaker into maintenance")
+        if refused
+        else contextlib.nullcontext()
+    ):
         window.open(90)
     assert (window_xml(before) in fake.cib.replace(" />", "/>")) is refused
     assert window.is_open()
 
 
-def test_a_cluster_that_does_not_rest_is_an_error() -> None:
-    """A clock that is ahead by more than the rest is long: the rule is over before it begins."""
+def test_it_is_an_error_if_maintenance_mode_does_not_take_effect() -> None:
+    """With clock skew greater than the window, the rule has expired before it begins."""
     fake = cluster()
     fake.obeys = False
-    with pytest.raises(PghaError, match="does not rest"):
+    with pytest.raises(PghaError, match="did not enter maintenance mode"):
         Window(Gateway(fake, pause=lambda _seconds: None), fake, []).open(60)
-    assert WINDOW not in fake.cib, "a later clock would make it rest after all"
+    assert WINDOW not in fake.cib, "the rule could still take effect later"
 
 
 @pytest.fixture
 def resting() -> Window:
-    """The rest of a cluster during a switchover, as a server sees it whose clock is an hour ahead."""
+    """A switchover's maintenance window, as seen from a node whose clock is an hour ahead."""
     fake = cluster()
     fake.cib = with_window(fake.cib, datetime.datetime.now(datetime.UTC) - datetime.timedelta(hours=1))
     return Window(Gateway(fake), fake, [])
 
 
-def test_records_are_in_the_words_of_the_resource_agent(resting: Window) -> None:
+def test_attributes_have_the_names_and_values_of_the_resource_agent(resting: Window) -> None:
     fake = cluster()
     records = Records(Gateway(fake), "postgresql")
     records.behind("pm-t1", resting, "2026-11-21 12:00:00Z")
@@ -123,7 +127,7 @@ def test_records_are_in_the_words_of_the_resource_agent(resting: Window) -> None
     ]
 
 
-def test_what_is_recorded_is_read_back_for_that_server_alone(resting: Window) -> None:
+def test_attributes_are_read_back_per_node(resting: Window) -> None:
     records = Records(Gateway(cluster()), "postgresql")
     records.behind("pm-t1", resting, "2026-11-21 12:00:00Z")
     records.stopped("pm-t1")
@@ -136,16 +140,16 @@ def test_what_is_recorded_is_read_back_for_that_server_alone(resting: Window) ->
     ]
 
 
-def test_a_rest_that_was_there_before_is_none_of_this_switchover(resting: Window) -> None:
-    """It may be left of one that was broken off."""
+def test_an_earlier_window_does_not_count_for_this_switchover(resting: Window) -> None:
+    """It may be left over from an interrupted switchover."""
     fake = cluster()
-    with pytest.raises(PghaError, match="before it had begun to stop"):
+    with pytest.raises(PghaError, match="before its shutdown had started"):
         Records(Gateway(fake), "postgresql").behind("pm-t1", resting, resting.written())
     assert not fake.ran("crm_attribute")
 
 
 class Network:
-    """The agent of addresses, and the tool that shows and deletes them."""
+    """A fake IPaddr2 and ``ip``."""
 
     def __init__(self, rc: int = 0) -> None:
         self.rc = rc
@@ -166,20 +170,20 @@ class Network:
 ADDRESSES = [Address("write-address", "10.0.0.100", 24), Address("replication-address", "10.0.1.100", 25)]
 
 
-def test_addresses_are_taken_by_their_own_agent() -> None:
+def test_vips_are_added_through_ipaddr2() -> None:
     network = Network()
     take_on(network, ADDRESSES)
     assert sorted(network.seen) == ["IPaddr2 start 10.0.0.100/24", "IPaddr2 start 10.0.1.100/25"]
-    # Else the new primary would speak from them where they are of IPv6.
+    # Otherwise the new primary would use an IPv6 VIP as its source address.
     assert network.preferred == {"0"}
 
 
-def test_an_address_that_cannot_be_taken_is_named() -> None:
-    with pytest.raises(PghaError, match=r"10\.0\.0\.100 could not be taken"):
+def test_a_vip_that_cannot_be_added_is_named() -> None:
+    with pytest.raises(PghaError, match=r"10\.0\.0\.100 could not be added"):
         take_on(Network(1), ADDRESSES)
 
 
-def test_only_addresses_that_are_held_are_given_up() -> None:
+def test_only_held_vips_are_removed() -> None:
     network = Network()
     held = interfaces(network, ADDRESSES)
     assert held == {"10.0.0.100": "eth1"}

@@ -48,7 +48,7 @@ def test_a_disk_of_another_cluster_is_no_split_brain_and_has_its_own_way_out() -
     ("times", "since"),
     [
         ((1795418000.0, 1795418060.0), "It was found 2026-11-23 07:13 UTC."),
-        ((None, None), "When it was found, neither server's journal knows."),
+        ((None, None), "Neither node's journal records when it was detected."),
     ],
 )
 def test_a_split_brain_is_told_with_its_time_and_both_generations(times: tuple[float | None, ...], since: str) -> None:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A device for the cluster: what is there is never overwritten unless exactly that was named."""
+"""Existing data on a device is never overwritten unless exactly its signature was named."""
 
 from __future__ import annotations
 
@@ -34,8 +34,8 @@ _FREE = Device("/dev/vdb", exists=True, block=True, size=SMALLEST, zero=True)
         (replace(_FREE, taken_by="the DRBD resource r0", own=True), "", Action.REFUSE, "taken"),
         (replace(_FREE, users=("drbd0",), signatures=("drbd",), own=True), "", Action.KEEP, "own"),
         (replace(_FREE, signatures=("drbd",)), "", Action.REFUSE, "holds_data"),
-        (replace(_FREE, users=("the kernel holds it",)), "", Action.REFUSE, "in_use"),
-        (replace(_FREE, users=("the kernel holds it",), signatures=("ext4",)), "ext4", Action.REFUSE, "in_use"),
+        (replace(_FREE, users=("opened exclusively",)), "", Action.REFUSE, "in_use"),
+        (replace(_FREE, users=("opened exclusively",), signatures=("ext4",)), "ext4", Action.REFUSE, "in_use"),
         (replace(_FREE, size=SMALLEST - 1), "", Action.REFUSE, "too_small"),
         (replace(_FREE, zero=None), "", Action.REFUSE, "unreadable"),
         (replace(_FREE, zero=False), "", Action.REFUSE, "holds_data"),

@@ -50,7 +50,7 @@ _DOWN = "wfconnection-n2"
         ("repaired", "differs-n2", ("disconnect", "connect")),
         ("repaired", "primary-n2", ()),
         ("repaired", "primary-n1", ()),
-        # What is behind is copied by itself.
+        # An outdated disk resyncs automatically.
         ("repaired", "syncing-n2", ()),
         ("repaired", "ahead-n2", ()),
     ],
@@ -60,7 +60,7 @@ def test_each_state_and_its_steps(wanted: str, state: str, expected: tuple[str, 
     assert steps(wanted, _now(state)) == expected
 
 
-def test_a_changed_file_is_put_in_force_where_the_device_is_up() -> None:
+def test_a_changed_file_is_applied_if_the_device_is_up() -> None:
     assert steps("adjusted", _now("connected-n1", "drbdsetup-84 disk-options 0")) == ("adjust",)
     assert steps("up", _now("connected-n1", "drbdsetup-84 disk-options 0")) == ("adjust",)
 
@@ -74,10 +74,10 @@ OTHER_DISK = (
 
 
 @pytest.mark.parametrize("state", ["adjusted", "up"])
-def test_no_adjustment_takes_the_disk_away(state: str) -> None:
-    with pytest.raises(PghaError, match="would let go of the disk"):
+def test_an_adjustment_that_would_detach_the_disk_is_refused(state: str) -> None:
+    with pytest.raises(PghaError, match="would detach its backing disk"):
         steps(state, _now("connected-n1", *OTHER_DISK))
-    # One that has none gets it.
+    # A diskless device may attach one.
     assert steps(state, _now("diskless-n2", *OTHER_DISK[1:])) == ("adjust",)
 
 
@@ -85,20 +85,20 @@ def test_no_adjustment_takes_the_disk_away(state: str) -> None:
     ("wanted", "state", "message"),
     [
         ("primary", "syncing-n2", "Inconsistent"),
-        ("primary", "primary-n2", "the other server is Primary"),
+        ("primary", "primary-n2", "the peer is Primary"),
         ("primary", _DOWN, "not up"),
         ("first_sync_skipped", "syncing-n2", "not both fresh"),
         ("first_sync_started", "inconsistent-n2", "not both fresh"),
         ("discarding", "split_brain-n1", "its data is in use"),
         ("invalidated", "primary-n1", "its data is in use"),
         ("invalidated", "split_brain-n2", "refused"),
-        # The primary's blocks are the ones that count.
-        ("repaired", "differs-n1", "not copied now: this server is Primary"),
+        # The Primary's blocks are authoritative.
+        ("repaired", "differs-n1", "cannot be resynced now: this node is Primary"),
         ("repaired", _DOWN, "not up"),
-        # There is nothing to copy to, or from, however long somebody waits.
-        ("synchronized", "diskless-n2", "this server's disk is Diskless"),
-        ("synchronized", "diskless-n1", "the other server's disk is Diskless"),
-        ("invalidated", "diskless-n2", "this server's disk is Diskless"),
+        # There is no source or target for a resync, so waiting is pointless.
+        ("synchronized", "diskless-n2", "this node's disk is Diskless"),
+        ("synchronized", "diskless-n1", "the peer's disk is Diskless"),
+        ("invalidated", "diskless-n2", "this node's disk is Diskless"),
     ],
 )
 def test_what_would_lose_data_is_refused(wanted: str, state: str, message: str) -> None:
@@ -133,10 +133,10 @@ def test_when_a_state_is_reached(wanted: str, state: str, there: bool) -> None:
     assert reached(wanted, _now(state).resource) is there
 
 
-def test_nobody_waits_for_a_disk_that_fails_meanwhile() -> None:
+def test_waiting_ends_when_a_disk_fails() -> None:
     resource = _now("syncing-n2").resource
     assert resource is not None
-    with pytest.raises(PghaError, match="this server's disk is Failed") as caught:
+    with pytest.raises(PghaError, match="this node's disk is Failed") as caught:
         reached("synchronized", replace(resource, disk=Disk.FAILED))
     assert "drbdadm attach" in str(caught.value.next_step)
 
@@ -144,17 +144,17 @@ def test_nobody_waits_for_a_disk_that_fails_meanwhile() -> None:
 @pytest.mark.parametrize(
     "changed",
     [
-        # Two that were Secondary all the time copy nothing when they meet again.
+        # Two nodes that stayed Secondary do not resync when they reconnect.
         {"peer_role": Role.SECONDARY},
         {"peer_role": Role.UNKNOWN},
-        # A verification would be broken off.
+        # It would interrupt a verification.
         {"progress": Progress("verify", "target", 10.0, 5)},
     ],
 )
-def test_nothing_is_repaired_from_a_server_that_does_not_write_or_in_a_verification(changed: dict[str, Any]) -> None:
+def test_repair_is_refused_without_a_primary_peer_or_during_a_verification(changed: dict[str, Any]) -> None:
     resource = _now("differs-n2").resource
     assert resource is not None
-    with pytest.raises(PghaError, match="not copied now"):
+    with pytest.raises(PghaError, match="cannot be resynced now"):
         steps("repaired", Situation(replace(resource, **changed), None))
 
 
@@ -164,7 +164,7 @@ def _alone(disk: Disk, **changed: Any) -> Situation:
     return replace(now, resource=replace(now.resource, disk=disk, peer_role=Role.UNKNOWN, **changed))
 
 
-def test_a_person_may_vouch_for_a_disk_that_came_back_alone() -> None:
+def test_a_disconnected_disk_can_be_forced_to_up_to_date() -> None:
     assert "vouched" in STATES
     assert steps("vouched", _alone(Disk.CONSISTENT)) == ("force_primary", "secondary")
     assert steps("vouched", _alone(Disk.OUTDATED)) == ("force_primary", "secondary")
@@ -174,17 +174,17 @@ def test_a_person_may_vouch_for_a_disk_that_came_back_alone() -> None:
 @pytest.mark.parametrize(
     "now",
     [
-        # It never was whole, or is not there at all.
+        # It was never consistent, or is missing.
         _alone(Disk.INCONSISTENT),
         _alone(Disk.DISKLESS),
         _alone(Disk.CONSISTENT, connection="Connected"),
     ],
 )
-def test_nobody_can_vouch_for_a_disk_that_was_never_whole_or_is_not_alone(now: Situation) -> None:
-    with pytest.raises(PghaError, match="Nobody can vouch"):
+def test_an_inconsistent_or_connected_disk_cannot_be_forced(now: Situation) -> None:
+    with pytest.raises(PghaError, match="cannot be forced to UpToDate"):
         steps("vouched", now)
 
 
-def test_vouching_has_worked_when_the_disk_counts_as_up_to_date() -> None:
+def test_vouched_is_reached_when_the_disk_is_up_to_date() -> None:
     assert not reached("vouched", _alone(Disk.CONSISTENT).resource)
     assert reached("vouched", _alone(Disk.UP_TO_DATE).resource)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looking at a disk, and copying one: on files, and on what this machine has of block devices."""
+"""Inspecting and copying a disk, using files and this machine's block devices."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def test_blank_means_every_byte_up_to_the_metadata(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("line", "users"), [("vdb", ("a line in /etc/fstab",)), ("vdc", ())])
 def test_a_disk_that_the_next_boot_would_mount_is_in_use(tmp_path: Path, line: str, users: tuple[str, ...]) -> None:
-    """Below DRBD, whose copy on the other server would know nothing of what is written then."""
+    """It would be mounted below DRBD, so its writes would not be replicated."""
     _disk(tmp_path)
 
     def listed(argv: Sequence[str], **_options: Any) -> Completed:
@@ -82,7 +82,7 @@ def test_only_both_ends_are_cleared(tmp_path: Path) -> None:
     assert Path(disk.path).read_bytes().strip(b"\0") == b"x"
 
 
-def test_a_copy_needs_room_and_a_name_of_its_own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_copy_needs_free_space_and_a_new_file_name(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = _disk(tmp_path)
     _write(disk, MIB)
     copy = tmp_path / "copy"
@@ -92,14 +92,12 @@ def test_a_copy_needs_room_and_a_name_of_its_own(tmp_path: Path, monkeypatch: py
         disk.keep_copy(str(copy))
     full = os.statvfs_result((4096, 4096, 10, 1, 1, 1, 1, 1, 0, 255))
     monkeypatch.setattr(os, "statvfs", lambda _path: full)
-    with pytest.raises(PghaError, match="has no room"):
+    with pytest.raises(PghaError, match="bytes free"):
         disk.keep_copy(str(tmp_path / "other"))
     assert sorted(one.name for one in tmp_path.iterdir()) == ["copy", "vdb"]
 
 
-def test_a_copy_is_of_the_disk_and_not_of_what_the_kernel_remembers(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_copy_bypasses_the_page_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     disk, opened, real = _disk(tmp_path), dict[str, int](), os.open
 
     def note(path: str, flags: int, mode: int = 0o777) -> int:
@@ -112,7 +110,7 @@ def test_a_copy_is_of_the_disk_and_not_of_what_the_kernel_remembers(
     assert opened[disk.path] & os.O_SYNC
 
 
-def test_a_file_is_no_block_device_and_wipefs_may_fail(tmp_path: Path) -> None:
+def test_a_file_is_not_a_block_device_and_wipefs_may_fail(tmp_path: Path) -> None:
     disk = Disk(lambda *_argv, **_options: Completed(1, "", "denied"), _disk(tmp_path).path)
     assert not disk.is_block()
     with pytest.raises(PghaError, match="could not be examined"):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A server's disk is the only one that may be promoted, in a configuration that outranks every other copy."""
+"""A forced promotion bans the other disk and raises admin_epoch."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import 
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import barred_for, claim
 from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES
 
-# As DRBD's fence handler has placed it for n1.
+# As DRBD's fence-peer handler wrote it for n1.
 BAR = (FIXTURES / "bar.xml").read_text()
 CIB = '<cib admin_epoch="{rank}" epoch="9"><configuration>{constraints}</configuration><status/></cib>'
 
@@ -27,30 +27,30 @@ def claimed(text: str, node: str = "n2") -> str:
 
 @pytest.mark.parametrize("barred", ["", "n1"])
 @pytest.mark.parametrize("rank", [0, 7])
-def test_the_others_are_barred_in_one_piece_with_a_higher_rank(barred: str, rank: int) -> None:
+def test_one_change_bans_the_peer_and_raises_admin_epoch(barred: str, rank: int) -> None:
     change = read(claimed(cib(barred, rank)))
     assert change.attrib == {"admin_epoch": str(rank + 1000)}
     assert barred_for(change, "pgha", "disk-clone") == "n2"
 
 
-def test_it_is_the_handler_s_own_to_the_attribute() -> None:
-    """The handler compares, and fails over any other one; then DRBD promotes nothing."""
+def test_the_constraint_matches_that_of_the_handler_exactly() -> None:
+    """The handler fails on any difference, and DRBD then promotes nothing."""
     ours, theirs = (read(text).find(".//rsc_location") for text in (claimed(cib()), cib(barred="n2")))
     assert ours is not None and theirs is not None
     assert canonical(ours, keep_ids=True) == canonical(theirs, keep_ids=True)
 
 
-def test_what_is_so_already_is_not_done_again() -> None:
+def test_nothing_changes_if_the_constraint_exists() -> None:
     assert claimed(cib(barred="n2", rank=3)) == ""
-    # This one is as good for pacemaker, and the handler fails over it.
+    # This one is equivalent for Pacemaker, but makes the handler fail.
     assert claimed(cib(barred="n2", rank=3).replace('"Master"', '"Promoted"'))
 
 
-def test_a_bar_of_another_resource_says_nothing() -> None:
+def test_a_constraint_of_another_resource_is_ignored() -> None:
     assert barred_for(read(cib(barred="n1")), "other", "disk-clone") == ""
     assert barred_for(read(cib(barred="n1")), "pgha", "other-clone") == ""
 
 
-def test_what_is_no_configuration_is_refused() -> None:
+def test_an_invalid_cib_is_refused() -> None:
     with pytest.raises(ParseError):
         claimed("<cib/>")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading what DRBD prints: real states of 8.4 from both servers, the documented form of 9."""
+"""Parsing DRBD's output: states captured from both nodes with 8.4, and the documented format of 9."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def test_every_real_state_is_read(state: str, connection: str, replication: str,
     assert not found.suspended
 
 
-def test_a_resync_tells_how_far_it_is() -> None:
+def test_resync_progress() -> None:
     source, target = (parse_proc((_OLD / f"syncing-{one}.txt").read_text(), 0) for one in ("n1", "n2"))
     assert source is not None
     assert target is not None
@@ -90,7 +90,7 @@ def test_what_cannot_be_read_names_its_line() -> None:
         parse_generations("No valid meta data found")
 
 
-def test_held_back_writes_and_unknown_words_are_seen() -> None:
+def test_suspended_io_and_unknown_states_are_parsed() -> None:
     text = " 0: cs:WFConnection ro:Primary/Unknown ds:UpToDate/Shiny C s-----\n    oos:4\n"
     found = parse_proc(text, 0)
     assert found is not None
@@ -98,7 +98,7 @@ def test_held_back_writes_and_unknown_words_are_seen() -> None:
     assert found.peer_disk is Disk.UNKNOWN
 
 
-def test_generations_keep_their_past() -> None:
+def test_generations_include_their_history() -> None:
     found = parse_generations((_OLD / "ahead-n1.gi").read_text())
     behind = parse_generations((_OLD / "ahead-n2.gi").read_text())
     assert behind.present in found.past
@@ -135,7 +135,7 @@ def test_drbd_9_is_read_into_the_same_model() -> None:
 
 
 @pytest.mark.parametrize("text", ["{", '[{"name": "pgha"}]', '[{"name": "pgha", "devices": [{"minor": "x"}]}]'])
-def test_a_broken_answer_of_drbd_9_is_named(text: str) -> None:
+def test_invalid_drbd_9_output_is_a_parse_error(text: str) -> None:
     with pytest.raises(ParseError, match="drbdsetup status"):
         parse_status(text, "pgha")
 
@@ -156,20 +156,20 @@ def test_the_last_verification_and_what_it_found() -> None:
     bad, good = ((_OLD / f"journal-{one}.json").read_text() for one in ("verify", "verify-alike"))
     assert parse_verified(bad, 0, "pgha") == Verified(1795418000.0, 41, 16 * 4096)
     assert parse_verified(good, 0, "pgha") == Verified(1795331600.0, 40, 0)
-    # A good one after a bad one: what that had found stands below.
+    # A clean verification after one with differences, whose entries come later in the reversed journal.
     assert parse_verified(good.replace("1795331600", "1795500000") + bad, 0, "pgha") == Verified(1795500000.0, 40, 0)
     assert parse_verified(f"no json\n{bad}", 1, "pgha") is None
     assert parse_verified("", 0, "pgha") is None
 
 
-def test_a_verification_that_left_blocks_out_is_none() -> None:
+def test_a_verification_that_skipped_blocks_does_not_count() -> None:
     lines = (_OLD / "journal-verify.json").read_text().splitlines(keepends=True)
     skipped = lines[1].replace("done (total", "done but 3 4k blocks skipped (total")
     assert parse_verified(lines[0] + skipped, 0, "pgha") is None
     assert parse_verified(lines[0] + skipped + lines[2], 0, "pgha") == Verified(1795331600.0, 40, 0)
 
 
-def test_drbd_9_says_of_which_resource_it_speaks() -> None:
+def test_drbd_9_messages_are_matched_by_resource_name() -> None:
     text = (_OLD / "journal-verify.json").read_text().replace("block drbd0:", "drbd pgha/0 drbd7 n2:")
     found = parse_verified(text.replace("4k block out", "4k blocks out"), 0, "pgha")
     assert found == Verified(1795418000.0, 41, 16 * 4096)
@@ -186,12 +186,12 @@ def test_drbd_9_says_of_which_resource_it_speaks() -> None:
         ("fresh-n1", 0),
     ],
 )
-def test_only_whole_disks_differ(state: str, bytes_marked: int) -> None:
+def test_only_up_to_date_disks_count_as_differing(state: str, bytes_marked: int) -> None:
     found = parse_proc((_OLD / f"{state}.txt").read_text(), 0)
     assert found is not None
     assert found.differing == bytes_marked
 
 
-def test_the_metadata_begins_behind_the_data() -> None:
+def test_the_metadata_begins_after_the_data() -> None:
     assert parse_data_end((_OLD / "dump-md.txt").read_text()) == 268390400
     assert parse_data_end("") is None

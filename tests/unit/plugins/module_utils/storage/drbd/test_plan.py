@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may become primary, whose data may go, and when the first sync may be left out: the tables of the decisions."""
+"""Decision tables: when a node may be promoted, discard its data, or skip the initial sync."""
 
 from __future__ import annotations
 
@@ -82,14 +82,14 @@ def test_promotion_is_never_safe_without_the_latest_data_and_a_peer_that_does_no
 
 
 @pytest.mark.parametrize("disk", [Disk.CONSISTENT, Disk.UNKNOWN, Disk.ATTACHING])
-def test_what_nobody_knows_is_unknown(disk: Disk) -> None:
+def test_an_unknown_state_gives_an_unknown_verdict(disk: Disk) -> None:
     one = _state("connected-n1")
     assert one is not None
     assert promotion(replace(one, disk=disk)).value is Value.UNKNOWN
     assert promotion(replace(one, suspended=True)).value is Value.UNKNOWN
 
 
-def test_only_a_server_that_nobody_writes_to_gives_its_data_up() -> None:
+def test_only_a_secondary_may_discard_its_data() -> None:
     assert discard(_state("split_brain-n2")).value is Value.SAFE
     assert discard(_state("split_brain-n1")).value is Value.UNSAFE
     assert discard(_state("fresh-n1")).value is Value.UNSAFE
@@ -113,7 +113,7 @@ def _pair(first: str, second: str, blank: tuple[bool, bool] = (True, True)) -> l
         (_pair("fresh-n1", "fresh-n2")[:1], Sync.NONE),
     ],
 )
-def test_the_first_sync_is_left_out_only_where_both_are_known_to_be_zero(servers: list[Pristine], action: Sync) -> None:
+def test_the_initial_sync_is_skipped_only_if_both_disks_are_blank(servers: list[Pristine], action: Sync) -> None:
     decided = first_sync(servers, "n1")
     assert decided.action is action
     assert decided.primary == ("n1" if action is Sync.FULL else "")
@@ -128,7 +128,7 @@ def test_devices_of_two_sizes_do_not_fit() -> None:
 
 
 def test_two_new_disks_are_refused_where_the_cluster_has_data() -> None:
-    """Nothing would ever be promoted on them, and whoever deploys would wait for that."""
+    """Neither would ever be promoted, and the deploy would wait for that."""
     pair = _pair("fresh-n1", "fresh-n2")
     verdict = fit(pair, has_data=True)
     assert (verdict.value, [reason.code for reason in verdict.reasons]) == (Value.UNSAFE, ["no_data"])
@@ -139,17 +139,17 @@ def test_two_new_disks_are_refused_where_the_cluster_has_data() -> None:
 @pytest.mark.parametrize(
     ("room", "size", "value", "code"),
     [
-        # A new disk next to one with data has to take these, and may be larger: that is how a cluster gets larger ones.
+        # A new disk must be large enough for its peer's data, and may be larger: that is how a cluster's disks grow.
         (100, 100, Value.SAFE, "data_fits"),
         (101, 200, Value.SAFE, "data_fits"),
         (99, 100, Value.UNSAFE, "too_small"),
-        # A larger disk that the device only uses the beginning of asks for no more than that.
+        # If the device uses only part of a larger disk, only that part is required.
         (100, 99, Value.SAFE, "data_fits"),
-        # DRBD itself refuses to connect a disk that is too small: nothing is lost when nobody knows it before.
+        # DRBD itself refuses to connect a disk that is too small, so an unknown size loses nothing.
         (None, 99, Value.SAFE, "data_fits"),
     ],
 )
-def test_a_disk_that_joins_one_with_data_has_to_take_them(room: int | None, size: int, value: Value, code: str) -> None:
+def test_a_new_disk_must_be_large_enough_for_the_data(room: int | None, size: int, value: Value, code: str) -> None:
     used, fresh = _pair("primary-n1", "fresh-n2")
     pair = [replace(used, room=100), replace(fresh, size=size, room=room)]
     for servers in (pair, pair[::-1]):
@@ -157,13 +157,13 @@ def test_a_disk_that_joins_one_with_data_has_to_take_them(room: int | None, size
         assert (verdict.value, [reason.code for reason in verdict.reasons]) == (value, [code])
 
 
-def test_disks_that_both_have_data_have_found_their_size() -> None:
+def test_two_used_disks_may_differ_in_size() -> None:
     one, other = _pair("connected-n1", "connected-n2")
     assert fit([replace(one, room=100), replace(other, size=200, room=100)]).value is Value.SAFE
 
 
-def test_a_disk_that_has_served_another_cluster_is_refused() -> None:
-    """Nobody connects the two, and the old one may come up as UpToDate, to be promoted when the other server dies."""
+def test_a_disk_from_another_cluster_is_refused() -> None:
+    """DRBD does not connect them, and the old one may come up UpToDate and be promoted when its peer dies."""
     own, known = _pair("ahead-n1", "ahead-n2")
     assert known.generations is not None
     strange = replace(known.generations, current=0xC1, bitmap=4, history=(4, 0))
@@ -173,5 +173,5 @@ def test_a_disk_that_has_served_another_cluster_is_refused() -> None:
         verdict = fit(servers)
         assert verdict.value is Value.UNSAFE
         assert "drbdadm create-md" in " ".join(reason.message for reason in verdict.reasons)
-    # The first generation of all disks has one number.
+    # All disks start with the same UUID.
     assert not strange.related(replace(strange, current=0xD1))

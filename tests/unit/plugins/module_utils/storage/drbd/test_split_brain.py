@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two servers' data: one history, one that is merely behind, or two."""
+"""Whether the data of two nodes is the same, behind, diverged or unrelated."""
 
 from __future__ import annotations
 
@@ -41,13 +41,13 @@ def _copies(state: str, detected: float | None = None) -> list[Copy]:
         ("diskless", Relation.BEHIND, "n2"),
     ],
 )
-def test_real_states_from_both_servers(state: str, relation: Relation, behind: str) -> None:
+def test_real_states_from_both_nodes(state: str, relation: Relation, behind: str) -> None:
     found = report(_copies(state))
     assert (found.relation, found.behind) == (relation, behind)
 
 
-def test_data_of_two_clusters_is_no_split_brain() -> None:
-    """Nothing resolves it: the kernel connects such disks on no condition."""
+def test_data_of_two_clusters_is_not_a_split_brain() -> None:
+    """It cannot be resolved: the kernel never connects such disks."""
     first, second = _copies("diskless")
     assert second.generations is not None
     other = replace(second, generations=replace(second.generations, current=0xC1, history=(0xD1, 0xE1)))
@@ -55,7 +55,7 @@ def test_data_of_two_clusters_is_no_split_brain() -> None:
     assert (found.relation, found.as_victim(first)) == (Relation.UNRELATED, "")
 
 
-def test_a_split_brain_says_what_each_choice_throws_away() -> None:
+def test_a_split_brain_reports_what_each_victim_would_lose() -> None:
     first, second = _copies("split_brain", 1795331482.3)
     found = report([first, second]).as_result()
     assert found["since"] == 1795331482.3
@@ -64,12 +64,12 @@ def test_a_split_brain_says_what_each_choice_throws_away() -> None:
     assert "n2 never had" in found["servers"][0]["as_victim"]
 
 
-def test_an_old_split_brain_is_no_news_once_it_is_over() -> None:
+def test_a_resolved_split_brain_is_not_reported() -> None:
     assert report(_copies("resolved", 1.0)).since is None
     assert report(_copies("resolved")).as_result()["servers"][0]["as_victim"] == ""
 
 
-def test_without_both_answers_nobody_knows() -> None:
+def test_the_relation_is_unknown_without_both_nodes() -> None:
     first, second = _copies("split_brain")
     assert report([first]).relation is Relation.UNKNOWN
     assert report([first, Copy("n2", None, None, "Unknown", None)]).relation is Relation.UNKNOWN
@@ -92,7 +92,7 @@ _GENERATIONS = st.builds(
 
 
 @given(st.tuples(_GENERATIONS, _GENERATIONS), st.tuples(st.none() | st.floats(0, 9), st.none() | st.floats(0, 9)))
-def test_the_order_of_the_servers_makes_no_difference(
+def test_the_order_of_the_nodes_makes_no_difference(
     generations: tuple[Generations, Generations], times: tuple[float | None, float | None]
 ) -> None:
     pair = [Copy(name, *rest) for name, rest in zip(("n1", "n2"), _rest(generations, times), strict=True)]

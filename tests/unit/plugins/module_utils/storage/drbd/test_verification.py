@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When two disks may be compared: the decision table."""
+"""Decision table: when an online verification may run."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def said(state: str) -> dict[str, Any]:
     [
         ("primary-n1", Value.SAFE, ["comparable"]),
         ("primary-n2", Value.SAFE, ["comparable"]),
-        # What is marked already is no reason not to look for more.
+        # Blocks that are already marked do not prevent another verification.
         ("differs-n1", Value.SAFE, ["comparable"]),
         ("verify-n1", Value.SAFE, ["running"]),
         ("verify-n2", Value.SAFE, ["running"]),
@@ -44,12 +44,12 @@ def test_verdicts(state: str, value: Value, codes: list[str]) -> None:
     assert (verdict.value, [reason.code for reason in verdict.reasons]) == (value, codes)
 
 
-def test_something_else_between_whole_disks_is_waited_for() -> None:
+def test_another_drbd_operation_blocks_it() -> None:
     verdict = verification(said("primary-n1") | {"replication": "WFBitMapS"})
     assert (verdict.value, verdict.reasons[0].code) == (Value.UNSAFE, "busy")
 
 
-def test_one_that_runs_is_joined() -> None:
+def test_a_running_verification_is_joined() -> None:
     assert running(said("verify-n2")) and steps(said("verify-n2")) == ()
     assert not running(said("syncing-n1")) and steps(said("primary-n1")) == ("verify",)
 
@@ -63,7 +63,7 @@ WORDS = ["UpToDate", "Inconsistent", "Outdated", "Consistent", "Diskless", "DUnk
     st.sampled_from(WORDS),
     st.sampled_from(WORDS),
 )
-def test_only_two_whole_disks_at_rest_are_compared(connection: str, replication: str, own: str, peer: str) -> None:
+def test_only_two_idle_up_to_date_disks_are_verified(connection: str, replication: str, own: str, peer: str) -> None:
     state = {"connection": connection, "replication": replication, "disk": own, "peer_disk": peer}
     verdict = verification(said("primary-n1") | state)
     wanted = (connection, replication, own, peer) == ("Connected", "Established", "UpToDate", "UpToDate")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stands on a disk, read from real file systems, and what the kernel says of it."""
+"""Parsing real ext4 file systems, udev properties and mount information."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def made(place: Path, *options: str) -> Path:
 
 
 @pytest.mark.parametrize("block", ["1024", "4096"])
-def test_a_protected_file_system_is_read_with_who_holds_it(tmp_path: Path, block: str) -> None:
+def test_a_protected_file_system_is_read_with_its_holder(tmp_path: Path, block: str) -> None:
     options = ("-t", "ext4", "-b", block, "-O", "mmp", "-L", "pgha-0123456789a")
     place = made(tmp_path / "disk", *options, "-U", "b244f42f-7806-485b-b709-73bba85f76d4")
     found = head(place.read_bytes()[:HEAD])
@@ -52,21 +52,21 @@ def test_a_protected_file_system_is_read_with_who_holds_it(tmp_path: Path, block
     assert said() == ""
 
 
-def test_one_without_protection_has_no_mark(tmp_path: Path) -> None:
+def test_an_unprotected_file_system_has_no_mmp_block(tmp_path: Path) -> None:
     found = head(made(tmp_path / "disk", "-t", "ext4").read_bytes()[:HEAD])
     assert found is not None
     assert (found.filesystem.protected, found.mark) == (False, 0)
 
 
-def test_what_is_no_ext4_is_none(tmp_path: Path) -> None:
+def test_anything_but_ext4_is_none(tmp_path: Path) -> None:
     assert head(b"\0" * HEAD) is None
     assert head(made(tmp_path / "disk", "-t", "ext2").read_bytes()[:HEAD]) is None
 
 
-def test_what_ends_early_or_is_no_mark_is_an_error() -> None:
-    with pytest.raises(ParseError, match="ends early"):
+def test_a_short_read_or_an_invalid_mmp_block_is_an_error() -> None:
+    with pytest.raises(ParseError, match="Short read"):
         head(b"\0" * 100)
-    with pytest.raises(ParseError, match="No mark"):
+    with pytest.raises(ParseError, match="Invalid multi-mount protection block"):
         holder(b"\0" * 1024)
 
 
@@ -84,7 +84,7 @@ def test_any_superblock_is_read_or_refused(begin: bytes, features: int, place: i
     assert found is None or (found.block <= 64 * 1024 and found.mark in (0, place))
 
 
-def test_the_hardware_s_name_comes_before_that_of_one_way_to_it() -> None:
+def test_the_disk_identifier_is_preferred_to_a_path_identifier() -> None:
     udev = "DEVNAME=/dev/sdb\nID_SERIAL=36001405a\nID_WWN=0x6001\nID_WWN_WITH_EXTENSION=0x6001405a\n"
     assert identity(udev) == "ID_WWN_WITH_EXTENSION=0x6001405a"
     assert identity("ID_SERIAL=36001405a\n") == "ID_SERIAL=36001405a"
