@@ -59,7 +59,7 @@ def has_score(server: Server) -> bool:
 def break_off_failover(cluster: Cluster, target: Server) -> None:
     """Lose the controller when the disk has been vouched for; fail if the cluster promotes it before it is claimed."""
     wanted = {"pgha_target": target.name, "pgha_accept_loss": target.name}
-    assert cluster.playbooks.interrupted("failover", "Let no lost server take the service back", **wanted)
+    assert cluster.playbooks.interrupted("failover", "Prevent the lost node from taking the service back", **wanted)
     assert disk_state(target).startswith("UpToDate/")
     # Only then the cluster would.
     wait_until(lambda: has_score(target), 120, "the cluster knows of the disk")

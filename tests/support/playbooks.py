@@ -24,7 +24,7 @@ from .lab import patient
 
 PROJECT = Path(__file__).resolve().parents[2]
 RECAP = re.compile(r"^(?P<host>\S+)\s+: ok=\d+\s+changed=(?P<changed>\d+)\s+unreachable=\d+\s+failed=\d+", re.MULTILINE)
-DECISION = re.compile(r"msg: ['\"]?(?P<decision>keep|prepare|rewind|finish|clone): ")
+DECISION = re.compile(r"msg:\s+(?:- )?['\"]?(?P<decision>keep|prepare|rewind|finish|clone): ")
 PLAY_SECONDS = 900.0
 SUCCEEDED: list[str] = []
 """The playbooks that succeeded outside check mode, for the runner's check that the core tier covers all of them."""

@@ -92,7 +92,7 @@ class Pacemaker(Stack):
     service = "pacemaker"
     # While packages come, when the first server has data, while the second gets its own.
     deploy_points: ClassVar[tuple[str, ...]] = (
-        "Install the tools",
+        "host : Install packages",
         "Configure the cluster",
         "Copy the primary's data",
     )
@@ -143,7 +143,7 @@ class Drbd(Pacemaker):
 
     name = "drbd"
     virtual = ("write",)
-    deploy_points = ("Install PostgreSQL", "Make the file system, unless there is one", "Configure the cluster")
+    deploy_points = ("Install PostgreSQL", "Create the file system, unless it exists", "Configure the cluster")
     places: ClassVar[tuple[str, ...]] = ("/etc/pgha", "/etc/corosync", "/etc/postgresql", "/etc/drbd.d")
     variables: ClassVar[Mapping[str, Any]] = {}
     tablespace = ()
@@ -199,7 +199,7 @@ class Agents(Stack):
     virtual = ("write", "read")
     service = "pgha-agent"
     # While packages come, and while the second server gets its data.
-    deploy_points = ("Install the tools", "Copy the primary's data")
+    deploy_points = ("host : Install packages", "Copy the primary's data")
     shown: ClassVar[tuple[str, ...]] = (
         "ps -eo args",
         "pgha-agent status --json",

@@ -11,13 +11,13 @@ from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 pytestmark = [pytest.mark.scenarios("web"), pytest.mark.before_deploy(order=3)]
 
 SERVICE = {"unit": "nginx", "packages": ["nginx-light"], "directory": "/var/www/html"}
-OVERWRITE = "Let the disks find each other"
+OVERWRITE = "Bring up and connect DRBD"
 
 
 def test_what_another_cluster_has_left_is_refused_until_it_is_named(cluster: Cluster) -> None:
     """That the cluster is made after that is for the scenario's own deploy."""
     first = cluster.servers()[0]
-    assert cluster.playbooks.interrupted("deploy", "Mount it", pgha_service=SERVICE)
+    assert cluster.playbooks.interrupted("deploy", "Mount the new file system", pgha_service=SERVICE)
     # As another cluster's would be called. What was broken off may have come to its end.
     first.must("umount --all-targets /dev/drbd0 2>/dev/null; e2label /dev/drbd0 old && drbdadm secondary pgha")
     for server in cluster.servers():

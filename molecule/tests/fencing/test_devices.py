@@ -94,4 +94,4 @@ def test_a_check_takes_a_fence_device_whose_agent_is_not_installed_yet(clients: 
     socket = {"ip": f"{clients.prefix}.2.250", "plug": "{{ inventory_hostname }}"}
     device = {"name": "pdu-{{ inventory_hostname }}", "agent": "fence_apc_snmp", "options": socket}
     played = clients.playbooks.must("deploy", "--check", pgha_fence_devices=[device])
-    assert "A check installs no fence agent" in played.output, played.output[-3000:]
+    assert "Check mode does not install the fence agents" in played.output, played.output[-3000:]

@@ -177,12 +177,12 @@ def test_a_server_is_removed_under_load_also_when_that_is_interrupted(
     before, daemons, seen, third = started(clients), device_daemons(clients), lost_sight(clients), clients.lab["n3"]
     with book.trial(clients, "standby removed") as trial:
         trial.strike()
-        assert three.interrupted("remove_standby", "Stop the cluster here", pgha_target="n3")
+        assert three.interrupted("remove_standby", "Stop and disable the cluster services", pgha_target="n3")
         told = three.status()
         assert "the removal of n3 was begun" in str(told["problems"]), told
         assert "remove_standby.yml -e pgha_target=n3" in str(told["next"]), told
         played = three.must("remove_standby", pgha_target="n3")
-        assert "take n3 out of the inventory" in played.output
+        assert "remove n3 from the inventory" in played.output
         clients.playbooks = Playbooks(three.inventory, three.variables)
         clients.database = DATABASE_SERVERS
         trial.primary_is(trial.primary)

@@ -57,8 +57,8 @@ def test_a_restart_of_all_servers_is_refused_and_an_accepted_one_loses_nothing(c
     with book.trial(clients, "restart refused") as trial:
         trial.strike()
         foretold = clients.playbooks.must("deploy", "--check", pgha_virtual_addresses=addresses).output
-        assert "Show what the cluster would do" in foretold
-        assert "restart postgresql" in foretold.split("Show what the cluster would do")[1], foretold[-3000:]
+        assert "Show the actions that Pacemaker would take" in foretold
+        assert "restart postgresql" in foretold.split("Show the actions that Pacemaker would take")[1], foretold[-3000:]
         refused = clients.playbooks.run("deploy", pgha_virtual_addresses=addresses)
         assert refused.rc != 0
         for said in ("would restart postgresql on n1 and postgresql on n2", "-e pgha_accept=restart"):

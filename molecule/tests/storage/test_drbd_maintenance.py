@@ -83,7 +83,7 @@ def test_blocks_that_differ_are_found_and_given_the_primary_s(clients: Cluster) 
     clients.wait_whole()
     assert clients.primary().name == primary.name
     again = clients.playbooks.must("drbd_verify")
-    assert "the disks are the same" in again.output, again.output[-3000:]
+    assert "The disks are identical" in again.output, again.output[-3000:]
     told = clients.status()
     assert told["redundant"] and not told["problems"], told
 
