@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Creates, completes or changes the cluster that the inventory describes. A second run changes nothing, and an interrupted
-# run can be repeated. Existing data is moved aside, not deleted. A change that makes the cluster manager restart PostgreSQL,
-# or another service on the cluster's disk, is refused without pgha_accept=restart.
+# run can be repeated. Existing data is moved aside, and only a later clone deletes that copy. A change that makes the cluster
+# manager restart PostgreSQL, or another service on the cluster's disk, is refused without pgha_accept=restart.
 #
 # If nothing has changed since the last deploy, it ends early; pgha_thorough=true runs every task regardless.
 #
