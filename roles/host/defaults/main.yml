@@ -1,15 +1,15 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# [{name, address}], every server of the cluster.
+# [{name, address}]: every host of the cluster.
 host_servers: []
 host_sysctl: {}
 host_time_sync: auto
-# [{name, protocol, ports, sources}]: ports that none but these sources may reach. Empty switches the rules off.
+# [{name, protocol, ports, sources}]: ports that only these sources may reach. Empty disables the rules.
 host_firewall: []
-# Addresses that move between servers: whoever has just lost one refuses its clients, who then try again at once.
+# The VIPs. A node that does not hold one resets connections to it, so that clients retry at once.
 host_moving_addresses: []
 host_rules_file: /etc/pgha-rules.nft
-# Whose rules these are, where a vote host serves several clusters.
+# The cluster that these rules belong to. A witness may serve several.
 host_cluster: main
-# Packages of other roles, installed with those of this one.
+# Packages of other roles, installed together with this role's.
 host_packages: []

@@ -2,43 +2,43 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: What a server of a database cluster needs before anything else
+    short_description: Prepare the operating system of a cluster host
     description:
-      - Names, kernel settings and time. Switches no firewall and no security module off.
+      - Sets up host names, kernel settings, time synchronisation and packet filter rules. Disables no firewall or security module.
     options:
       host_servers:
         type: list
         elements: dict
         default: []
-        description: Every server of the cluster, with C(name) and C(address).
+        description: Every host of the cluster, with C(name) and C(address).
       host_sysctl:
         type: dict
         default: {}
-        description: Kernel settings over the defaults of this role.
+        description: Kernel settings that override this role's defaults.
       host_time_sync:
         type: str
         choices: ["auto", "on", "off"]
         default: auto
         description:
-          - Whether to synchronise the time. V(auto) does where the server has its own clock.
-          - By the time service that the server has, or by chrony where there is none.
+          - Whether to synchronise the time. V(auto) does so except in containers.
+          - Uses the installed time service, or installs chrony if there is none.
       host_firewall:
         type: list
         elements: dict
         default: []
         description:
-          - Ports that only some may reach, as nftables rules in a table of their own.
-          - Rules for other ports, and whatever firewall the server has already, stay as they are.
+          - Ports to restrict to certain sources, with nftables rules in a separate table.
+          - Other ports and any existing firewall are left unchanged.
         options:
           name:
             type: str
             required: true
-            description: What the ports are for, in small letters and underscores.
+            description: A label for the rule, in lower-case letters and underscores.
           protocol:
             type: str
             choices: [tcp, udp]
             required: true
-            description: Their protocol.
+            description: The protocol.
           ports:
             type: list
             elements: str
@@ -53,17 +53,17 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Addresses that move between servers. Whoever does not hold one refuses connections to it at once.
+        description: The VIPs. A node that does not hold one resets TCP connections to it.
       host_packages:
         type: list
         elements: str
         default: []
-        description: Packages of other roles, installed with those of this one in one go. Nothing starts by that.
+        description: Packages of other roles to install in the same transaction. Installing them starts no service.
       host_rules_file:
         type: path
         default: /etc/pgha-rules.nft
-        description: What loads the rules before the cluster starts. Those of each cluster stand in a directory beside it.
+        description: The file that loads the rules before the cluster starts. Each cluster's rules are in a directory next to it.
       host_cluster:
         type: str
         default: main
-        description: The cluster. Where a server serves several, each has rules of its own, and lets in whom it names.
+        description: The cluster name. A host that serves several clusters has separate rules for each, and accepts the sources of all.

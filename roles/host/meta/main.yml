@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: What a server of a database cluster needs before anything else
+  description: Prepare the operating system of a cluster host
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Know the other servers without any name server
+- name: Add the cluster's hosts to /etc/hosts
   ansible.builtin.blockinfile:
     path: /etc/hosts
     marker: "# {mark} pgha.cluster"
@@ -8,12 +8,12 @@
       {% for server in host_servers %}
       {{ server.address }} {{ server.name }}
       {% endfor %}
-    # A container's hosts file is a mount that cannot be replaced, only written.
+    # In a container this file is a bind mount, which cannot be replaced atomically.
     unsafe_writes: true
 
-# `netplan apply` and `networkctl reconfigure` take away what is not their own, and cut clients off until the cluster has looked again. Seen with
-# systemd 252. Read when systemd-networkd starts, or is told to load its files.
-- name: Let systemd-networkd keep the addresses that move
+# `netplan apply` and `networkctl reconfigure` remove foreign addresses (observed with systemd 252), which disconnects clients until the
+# cluster manager's next monitor. systemd-networkd reads this file when it starts or reloads.
+- name: Keep systemd-networkd from removing the VIPs
   pgha.cluster.place:
     files:
       - {path: "/etc/systemd/network/{{ item }}.d", state: directory, mode: "0755"}
@@ -22,14 +22,14 @@
         content: |
           [Network]
           KeepConfiguration=yes
-  loop: "{{ __host_there.networks }}"
+  loop: "{{ __host_info.networks }}"
 
-# A container shares its host's kernel: there the settings are the host's to make.
-- name: Set what the kernel has to do for a database server
+# A container shares its host's kernel, so these settings are left to the host.
+- name: Apply the kernel settings
   ansible.posix.sysctl:
     name: "{{ item.name }}"
     value: "{{ item.value }}"
-    # Asked of the kernel, too: a run that ended between the file and the kernel leaves the file as it should be.
+    # Compare with the running kernel too: an interrupted run may have written only the file.
     sysctl_set: true
     sysctl_file: /etc/sysctl.d/50-pgha.conf
   loop: "{{ __host_sysctl | combine(host_sysctl) | dict2items(key_name='name', value_name='value') }}"
@@ -37,24 +37,24 @@
     label: "{{ item.name }}={{ item.value }}"
   when: __host_own_kernel
 
-- name: Synchronise the time
+- name: Enable time synchronisation
   ansible.builtin.systemd_service:
     name: "{{ __host_time_service }}"
     state: started
     enabled: true
-  # A check run has not installed it.
+  # In check mode the package may not be installed.
   when: __host_own_clock and (not ansible_check_mode or __host_time_package in host_installed.split())
 
-# Not every kernel filters both families in one table. Where nothing is to be closed, that is no reason to fail.
-- name: See whether the kernel has packet rules
+# Not every kernel supports nftables' inet family. That is an error only if ports are to be restricted.
+- name: Check that the kernel supports nftables
   ansible.builtin.command:
     argv: "{{ __host_filter_probe }}"
   register: __host_filters
   changed_when: false
   failed_when: __host_filters.rc not in [0, 1] or (__host_filters.rc == 1 and host_firewall | length > 0)
-  when: not __host_there.filters and (not ansible_check_mode or 'nftables' in host_installed.split())
+  when: not __host_info.filters and (not ansible_check_mode or 'nftables' in host_installed.split())
   check_mode: false
 
-- name: Place and load the packet rules
+- name: Set up the packet filter rules
   ansible.builtin.include_tasks: rules.yml
   when: __host_filters.rc | default(0) == 0

@@ -13,8 +13,8 @@
         mode: "0644"
         content: "{{ __host_held_back }}"
 
-# Looking once is quicker than letting every role ask the package manager and systemd: they skip what is there.
-- name: See what is there
+# One module call is faster than every role querying the package manager and systemd. The roles skip what is already there.
+- name: Collect the installed packages and running services
   pgha.cluster.host_info:
     list_packages: "{{ __host_list_packages }}"
     package_lists: "{{ __host_package_lists }}"
@@ -23,35 +23,35 @@
     filter_probe: "{{ __host_filter_probe }}"
     moving: "{{ host_moving_addresses }}"
     reads: "{{ {__host_rules_unit | basename: __host_rules_read} }}"
-  register: __host_there
+  register: __host_info
 
-- name: Hand it on
+- name: Share them with the other roles
   ansible.builtin.set_fact:
-    host_installed: "{{ __host_there.installed }}"
-    host_running: "{{ __host_there.running }}"
-    host_process_group: "{{ __host_there.process_group }}"
+    host_installed: "{{ __host_info.installed }}"
+    host_running: "{{ __host_info.running }}"
+    host_process_group: "{{ __host_info.process_group }}"
 
-- name: Complete what an interrupted installation has left
+- name: Repair an interrupted package installation
   ansible.builtin.include_tasks:
-    file: complete.yml
+    file: repair_packages.yml
     apply:
       tags: [host_install]
-  when: __host_there.interrupted
+  when: __host_info.interrupted
 
-- name: Fetch package lists where there are none
+- name: Fetch the package lists if there are none
   ansible.builtin.import_tasks: ../../common/tasks/refresh_package_lists.yml
   vars:
     __common_report_change: true
-  when: not __host_there.lists
+  when: not __host_info.lists
 
-# With those of other roles in one go: what the package manager does before and after takes it two seconds each time. Each
-# role still sees to its own. Nothing starts by being installed.
-- name: Install the tools
+# Includes the packages of other roles, because each run of the package manager has two seconds of overhead. Each role still ensures
+# its own packages. Installing them starts no service.
+- name: Install the packages
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
     __common_packages: "{{ __host_wanted }}"
 
-- name: Hand on that they are there
+- name: Add them to host_installed
   ansible.builtin.set_fact:
     host_installed: "{{ host_installed.split() | union(__host_wanted) | join(' ') }}"
   when: not ansible_check_mode

@@ -3,7 +3,7 @@
 - name: Load the platform variables
   ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
 
-- name: Refuse a platform that nobody has tested
+- name: Check that the platform is supported
   ansible.builtin.assert:
     that: __host_packages is defined
     fail_msg: >-

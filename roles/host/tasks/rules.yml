@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A vote host may serve several clusters: each has a file of its own, and what loads them is the same for all. Placed without any
-# rule, too: that takes back what an earlier run closed.
-- name: Place the packet rules, and the service that loads them at boot
+# A witness may serve several clusters: each has its own file, and one service loads them all. The file is written even without rules,
+# which removes those of an earlier run.
+- name: Write the packet filter rules and their systemd unit
   pgha.cluster.place:
     files:
       - {path: "{{ __host_cluster_rules | dirname }}", state: directory, mode: "0755"}
@@ -17,7 +17,7 @@
       - path: "{{ __host_rules_unit }}"
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'rules.service.j2') }}"
-      # The service above runs already when somebody switches Debian's own firewall on, and that begins with an empty one.
+      # Starting Debian's nftables.service later flushes the ruleset, so it must reload ours.
       - {path: /etc/systemd/system/nftables.service.d, state: directory, mode: "0755"}
       - path: /etc/systemd/system/nftables.service.d/pgha.conf
         mode: "0644"
@@ -27,8 +27,8 @@
           ExecStartPost=-/usr/sbin/nft -f {{ host_rules_file }}
   register: __host_rules
 
-# A service that an earlier run left with its old files is not among those that run.
-- name: Load them, now and at every boot
+# host_running omits a service whose files changed after it was loaded, so an interrupted run is completed here.
+- name: Enable and load the packet filter rules
   pgha.cluster.daemon:
     name: "{{ __host_rules_unit | basename }}"
     files: "{{ __host_rules_read }}"

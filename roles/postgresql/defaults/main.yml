@@ -11,7 +11,7 @@ postgresql_managed: true
 postgresql_taken_over: false
 postgresql_settings: {}
 postgresql_hba: []
-# [{role, user}]: users of the operating system who take a role of another name over the socket.
+# [{role, user}]: operating system users that log in as a differently named role over the socket.
 postgresql_socket_users: []
 postgresql_client_networks: []
 postgresql_server_addresses: []
@@ -29,10 +29,10 @@ postgresql_tls_renew_days: 1825
 postgresql_locale: C.UTF-8
 # distribution, or pgdg: the packages of the PostgreSQL project.
 postgresql_packages_from: distribution
-# Where the servers copy their WAL to, such as a mounted share. Empty for no archive.
+# The WAL archive, such as a directory on a mounted share. Empty for none.
 postgresql_archive_directory: ""
-# A directory for the WAL, on a disk of its own. Empty keeps it where it is.
+# A WAL directory on a separate disk. Empty leaves the WAL where it is.
 postgresql_wal_directory: ""
-# Directories for tablespaces, the same on every server.
+# Tablespace directories, identical on every node.
 postgresql_tablespace_directories: []
 postgresql_timeouts: "{{ (none | pgha.cluster.timeouts).postgresql }}"

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: See whether PostgreSQL runs
+- name: Check whether PostgreSQL is running
   pgha.cluster.postgres_info:
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"

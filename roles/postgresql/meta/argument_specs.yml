@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: PostgreSQL that only the cluster starts
+    short_description: Install and configure PostgreSQL for a cluster manager
     description:
-      - Installs and configures PostgreSQL. On a managed server nothing starts it but the cluster manager, not even a reboot.
-      - Other entry points are C(bootstrap) (first data), C(bare) (a data directory to be filled later) and C(users) (roles, on a primary).
+      - Installs and configures PostgreSQL. On a managed node only the cluster manager starts it; it does not start at boot.
+      - Other entry points are C(bootstrap) (run initdb), C(empty_pgdata) (a placeholder data directory) and C(users) (create the roles on the primary).
     options:
       postgresql_version:
         type: str
         default: "{{ __postgresql_version | default('') }}"
-        description: Major version of PostgreSQL. Empty for the one of the distribution.
+        description: Major version of PostgreSQL. Empty for the distribution's version.
       postgresql_cluster:
         type: str
         default: main
-        description: Name of the cluster as Debian's tools know it.
+        description: The cluster name in Debian's postgresql-common tools.
       postgresql_port:
         type: int
         default: 5432
@@ -23,58 +23,58 @@ argument_specs:
         type: path
         default: "/var/lib/postgresql/{{ postgresql_version }}/{{ postgresql_cluster }}"
         description: >-
-          The data directory. A copy is made beside it and takes its place by an exchange: the directory above has to belong to
-          postgres, and is given to it where nobody else has files there, and the data directory is no mount point itself.
+          The data directory. A clone is created next to it and then swapped in, so it must not be a mount point and postgres must own
+          its parent. The role changes the parent's owner unless other users have files there.
       postgresql_config_directory:
         type: path
         default: "/etc/postgresql/{{ postgresql_version }}/{{ postgresql_cluster }}"
-        description: Where the configuration stands.
+        description: The configuration directory.
       postgresql_bin_directory:
         type: path
         default: "/usr/lib/postgresql/{{ postgresql_version }}/bin"
-        description: Where PostgreSQL's own programs stand.
+        description: The directory of the PostgreSQL binaries.
       postgresql_password_file:
         type: path
         default: /var/lib/postgresql/.pgpass
-        description: The file from which the server takes the passwords that it connects with.
+        description: The password file that the node uses to connect to other nodes.
       postgresql_managed:
         type: bool
         default: true
-        description: A cluster manager starts PostgreSQL, and nobody else does.
+        description: Whether only a cluster manager may start PostgreSQL.
       postgresql_taken_over:
         type: bool
         default: false
         description: >-
-          PostgreSQL may have been here before, with files of its own. Its postgresql.conf stays and the settings of this role
-          count over it; of its pg_hba.conf a copy is kept.
+          Whether PostgreSQL may have been configured before the first deploy. The existing postgresql.conf is kept and overridden by
+          this role's settings; the existing pg_hba.conf is backed up.
       postgresql_settings:
         type: dict
         default: {}
         description:
-          - Settings over the defaults of this role. Booleans and numbers keep their type.
+          - Settings that override this role's defaults. Booleans and numbers keep their type.
           - V(max_connections), V(max_worker_processes), V(max_wal_senders), V(max_prepared_transactions) and
-            V(max_locks_per_transaction) can be raised only. PostgreSQL starts no standby with less than its log was written
-            with, so that the deploy playbook refuses a lower value.
+            V(max_locks_per_transaction) can only be raised. A standby does not start with lower values than its WAL was written
+            with, so the deploy playbook refuses them.
       postgresql_hba:
         type: raw
         default: []
         description: >-
-          A list of further entries of pg_hba.conf, one entry, or null. They come after the cluster's own logins and before the defaults.
+          Additional pg_hba.conf entries, as a list, one entry or null. They come after the cluster's own entries and before the defaults.
           P(pgha.cluster.hba_entries#filter) validates them.
         options:
           type:
             type: str
             choices: [local, host, hostssl, hostgssenc]
             default: hostssl
-            description: The kind of connection.
+            description: The connection type.
           database:
             type: raw
             required: true
-            description: Databases, as a list or as pg_hba.conf names them.
+            description: Databases, as a list or in pg_hba.conf syntax.
           user:
             type: raw
             required: true
-            description: Roles, as a list or as pg_hba.conf names them.
+            description: Roles, as a list or in pg_hba.conf syntax.
           address:
             type: raw
             default: ""
@@ -83,7 +83,7 @@ argument_specs:
             type: str
             choices: [scram-sha-256, cert, peer, ldap, radius, gss, pam, reject]
             default: scram-sha-256
-            description: How the client proves who it is. C(trust) is no proof.
+            description: The authentication method. C(trust) is not allowed.
           options:
             type: raw
             default: ""
@@ -92,16 +92,16 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Users of the operating system who take a role of another name over the socket, without a password.
+        description: Operating system users that log in as a differently named role over the socket, without a password.
         options:
           role:
             type: str
             required: true
-            description: The role. It is admitted in no other way.
+            description: The role. It cannot log in in any other way.
           user:
             type: str
             required: true
-            description: The operating system's user.
+            description: The operating system user.
       postgresql_client_networks:
         type: list
         elements: str
@@ -111,15 +111,15 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Addresses from which the other servers replicate and rewind.
+        description: Addresses from which the other nodes replicate and rewind.
       postgresql_replication_user:
         type: str
         default: pgha_replication
-        description: The role that replicates.
+        description: The replication role.
       postgresql_rewind_user:
         type: str
         default: pgha_rewind
-        description: The role that pg_rewind connects as. It is no superuser.
+        description: The role that pg_rewind connects as. It is not a superuser.
       postgresql_monitor_user:
         type: str
         default: pgha_monitor
@@ -128,72 +128,72 @@ argument_specs:
         type: str
         default: ""
         no_log: true
-        description: Its password.
+        description: The password of the replication role.
       postgresql_rewind_password:
         type: str
         default: ""
         no_log: true
-        description: Its password.
+        description: The password of the rewind role.
       postgresql_monitor_password:
         type: str
         default: ""
         no_log: true
-        description: Its password.
+        description: The password of the monitoring role.
       postgresql_tls_ca_certificate:
         type: str
         default: ""
-        description: Certificate of the cluster's authority (PEM). Needed with its key to give the server a certificate.
+        description: The certificate of the cluster's CA (PEM). Required, with its key, to issue the server certificate.
       postgresql_tls_ca_key:
         type: str
         default: ""
         no_log: true
-        description: Key of the cluster's authority (PEM). It stays on the controller.
+        description: The key of the cluster's CA (PEM). It stays on the controller.
       postgresql_tls_names:
         type: list
         elements: str
         default: []
-        description: "Alternative names of the server's certificate, such as C(DNS:n1) and C(IP:10.0.0.11)."
+        description: "Subject alternative names of the server certificate, such as C(DNS:n1) and C(IP:10.0.0.11)."
       postgresql_tls_days:
         type: int
         default: 3650
-        description: Days that the server's certificate is valid.
+        description: The lifetime of the server certificate in days.
       postgresql_tls_renew_days:
         type: int
         default: 1825
         description:
-          - A deploy makes a certificate anew when it ends within this many days, or within half of its own. They all end together, and the standbys check
-            them, so that some deploy in these years has to renew them.
+          - A deploy renews a certificate that expires within this many days, or within half its lifetime if that is shorter. All
+            certificates expire together and the standbys verify them, so run a deploy within this period.
       postgresql_locale:
         type: str
         default: C.UTF-8
-        description: Locale of the first data.
+        description: The locale for initdb.
       postgresql_packages_from:
         type: str
         choices: [distribution, pgdg]
         default: distribution
         description:
-          - Where the packages come from. V(pgdg) sets up the repository of the PostgreSQL project with the script that the
-            distribution ships for that, and needs C(postgresql_version).
+          - The package source. V(pgdg) adds the PostgreSQL project's repository with the script that the distribution ships, and
+            requires C(postgresql_version).
       postgresql_wal_directory:
         type: str
         default: ""
         description:
-          - A directory for the WAL, to which C(pg_wal) links in new data and in a clone. Choose one below the mount point of
-            its disk. Empty keeps the WAL where it is.
+          - A WAL directory, to which C(pg_wal) links after initdb or a clone. Choose a subdirectory of the disk's mount point. Empty
+            leaves the WAL where it is.
       postgresql_archive_directory:
         type: str
         default: ""
         description:
-          - Where each server copies every finished WAL file to, by PostgreSQL's own module basic_archive, which replaces no
-            file and leaves none half written. Empty for no archive.
-          - Two servers may name the same directory of a share. Of three, each needs its own.
-          - It is made where nothing is. Name a directory inside of a share and not its mount point, so that nothing is archived
-            beside a share that is away. While it cannot be written, WAL stays on the server.
+          - The directory to which every node archives WAL, with PostgreSQL's module basic_archive, which never overwrites a file or
+            leaves a partial one. Empty for no archive.
+          - Two nodes may share one directory. With three nodes, each needs its own.
+          - It is created if missing. Use a subdirectory of a share, not its mount point, so that nothing is archived to the local disk
+            while the share is unmounted. While archiving fails, WAL accumulates on the node.
       postgresql_tablespace_directories:
         type: list
         elements: path
         default: []
-        description: Directories for tablespaces, made on every server, because a standby needs each at the same place.
+        description: Tablespace directories. They are created on every node, because a standby needs the same paths.
       postgresql_timeouts:
-        description: What P(pgha.cluster.timeouts#filter) derives for PostgreSQL. The playbooks set it from C(pgha_failure_tolerance_seconds).
+        description: The PostgreSQL timeouts from P(pgha.cluster.timeouts#filter). The playbooks derive them from C(pgha_failure_tolerance_seconds).
         type: dict

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: PostgreSQL, installed and configured, started by nobody but the cluster
+  description: Install and configure PostgreSQL for a cluster manager
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -1,17 +1,17 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make the directories
+- name: Create the directories
   ansible.builtin.import_tasks: directories.yml
 
-- name: Place the configuration files
+- name: Write the configuration files
   pgha.cluster.place:
     files: "{{ __postgresql_files + (__postgresql_ident_files if postgresql_socket_users else []) }}"
   register: __postgresql_placed
   notify: Reload PostgreSQL
 
-# Passwords may stand in it, of statements that failed. And the resource agent, as root, makes a log that is missing and gives it to
-# postgres, which could let that name lead anywhere; not where root has it, for the directory is sticky.
-- name: Keep the log for root and PostgreSQL
+# The log may contain passwords from failed statements. Also, the resource agent runs as root and chowns a missing log to postgres,
+# which could plant a symbolic link there. A file owned by root prevents that, because the directory is sticky.
+- name: Restrict the server log to root and postgres
   ansible.builtin.file:
     path: "{{ __postgresql_log }}"
     state: touch
@@ -22,17 +22,17 @@
     access_time: preserve
     modification_time: preserve
 
-# A file that was here before may say otherwise further down, or not read conf.d at all. One that a deploy has placed which
-# did not end is no such file: there an operator's own file in conf.d counts over ours, as on every other server.
-- name: Let the cluster's settings count last in a file that was here before
+# A pre-existing postgresql.conf may override conf.d further down, or not include it at all. A file from an interrupted deploy is
+# skipped: there the operator's files in conf.d must override ours, as on every other node.
+- name: Include the cluster's settings at the end of a pre-existing postgresql.conf
   ansible.builtin.replace:
     path: "{{ __postgresql_main }}"
     regexp: '\A(?![\s\S]*pgha\.cluster)([\s\S]*?)\n?\Z'
     replace: "\\1\ninclude 'conf.d/50-pgha.conf' # placed by pgha.cluster, to count over all above\n"
   when: postgresql_taken_over and __postgresql_main not in __postgresql_placed.placed
 
-# Backup jobs and subscriptions may have theirs there. The first line that fits counts.
-- name: Place the passwords that this server connects with, before those of others
+# Backup jobs and subscriptions may have entries there too. The first matching line wins.
+- name: Add the cluster's passwords to the top of the password file
   ansible.builtin.blockinfile:
     path: "{{ postgresql_password_file }}"
     owner: postgres
@@ -46,5 +46,5 @@
       | pgha.cluster.pgpass }}
   no_log: true
 
-- name: Give the server its certificate
+- name: Set up TLS
   ansible.builtin.import_tasks: tls.yml

@@ -1,15 +1,15 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Keep the packages from making a cluster
-  ansible.builtin.import_tasks: no_cluster.yml
+- name: Disable the default cluster
+  ansible.builtin.import_tasks: disable_default_cluster.yml
 
-- name: Install what brings the packages of the PostgreSQL project
+- name: Install the setup script of the PGDG repository
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
     __common_packages: "{{ __postgresql_common_packages }}"
   when: postgresql_packages_from == 'pgdg'
 
-- name: Take the packages of the PostgreSQL project
+- name: Add the PGDG repository
   ansible.builtin.command:
     argv: [/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh, -y]
     creates: /etc/apt/sources.list.d/pgdg.*

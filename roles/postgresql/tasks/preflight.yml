@@ -1,9 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Know the platform
+- name: Load the platform variables
   ansible.builtin.import_tasks: platform.yml
 
-- name: Refuse what cannot be installed
+- name: Check that the PostgreSQL version is known
   ansible.builtin.assert:
     that:
       - __postgresql_packages is defined
@@ -11,14 +11,14 @@
     fail_msg: "Set postgresql_version: this platform has no default. Supported: Debian 12 (15) and Debian 13 (17)."
     quiet: true
 
-# Two ways to write one directory are two directories, where they are compared.
-- name: Refuse a data directory with a slash too many
+# Paths are compared as strings, so there must be only one spelling.
+- name: Validate the data directory
   ansible.builtin.assert:
     that: postgresql_data_directory is match('(/[^/]+)+$')
-    fail_msg: "postgresql_data_directory has to be an absolute path without a slash at its end, not {{ postgresql_data_directory }}."
+    fail_msg: "postgresql_data_directory must be an absolute path without doubled or trailing slashes, not {{ postgresql_data_directory }}."
     quiet: true
 
-- name: Refuse a WAL directory that is not one of its own
+- name: Validate the WAL directory
   ansible.builtin.assert:
     that:
       - postgresql_wal_directory is match('/+[^/]')
@@ -28,11 +28,11 @@
     quiet: true
   when: postgresql_wal_directory | default('', true) | length > 0
 
-# They stand in pg_hba.conf, which would not be one any more.
-- name: Refuse a role whose name would have to be quoted
+# They are written to pg_hba.conf without quotes.
+- name: Validate the role names
   ansible.builtin.assert:
     that: __postgresql_users | join(' ') is match('([a-z_][a-z0-9_]* ){2}[a-z_][a-z0-9_]*$')
-    fail_msg: "Small letters, digits and underscores make a role of the cluster, not {{ __postgresql_users | join(', ') }}."
+    fail_msg: "The cluster's role names may contain only lower-case letters, digits and underscores: {{ __postgresql_users | join(', ') }}."
     quiet: true
   vars:
     __postgresql_users: ["{{ postgresql_replication_user }}", "{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Look for a certificate
+- name: Check for a server certificate
   ansible.builtin.stat:
     path: "{{ postgresql_config_directory }}/pgha-server.crt"
     get_checksum: false
@@ -14,9 +14,9 @@
   register: __postgresql_certified
   when: __postgresql_certificate.stat.exists
 
-- name: Give the server a certificate
+- name: Issue the server certificate
   ansible.builtin.include_tasks: certificate.yml
-  # In check mode, a server with PostgreSQL's packages and nothing else has no directory for it yet.
+  # In check mode the configuration directory may not exist yet, even if the packages are installed.
   when:
     - __postgresql_deployed and __postgresql_certificate_due
     - not ansible_check_mode or __postgresql_certificate.stat.exists

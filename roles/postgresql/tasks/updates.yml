@@ -1,12 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Whether PostgreSQL's packages have an update of the same major version: the name of each holds the major version. Where a server
-# cannot tell, all of them stop here: else the others would go on without it, and it would be chosen to take over.
-- name: Read what the package archives hold now
+# Checks for minor updates; the package names include the major version. A failure on one node stops all of them. Otherwise the play
+# would continue without that node, which could then be chosen as the switchover candidate.
+- name: Refresh the package lists
   ansible.builtin.import_tasks: ../../common/tasks/refresh_package_lists.yml
   any_errors_fatal: true
 
-- name: See whether there is an update
+- name: Check for PostgreSQL updates
   ansible.builtin.import_tasks: ../../common/tasks/check_upgrades.yml
   vars:
     __common_packages: "{{ __postgresql_packages }}"

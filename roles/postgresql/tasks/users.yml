@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# On a primary that takes writes.
-- name: Make the roles of the cluster
+# Runs on a writable primary.
+- name: Create the cluster's roles
   community.postgresql.postgresql_user:
     name: "{{ item.name }}"
     password: "{{ item.password }}"
@@ -12,7 +12,7 @@
   become: true
   become_user: postgres
   environment:
-    # The password is a part of the statement, which must not be logged. An error is still logged, without its statement.
+    # The statement contains the password and must not be logged. An error is still logged, without its statement.
     PGOPTIONS: "{{ postgresql_version | pgha.cluster.session_options(password=true) }}"
   loop:
     - {name: "{{ postgresql_replication_user }}", password: "{{ postgresql_replication_password }}", flags: "LOGIN,REPLICATION"}
@@ -22,8 +22,8 @@
     label: "{{ item.name }}"
   no_log: true
 
-# One question, so that a run with nothing to change need not ask for each right.
-- name: See what they may do already
+# One query for all privileges keeps a run without changes fast.
+- name: Check the privileges of the roles
   community.postgresql.postgresql_query:
     query: >-
       SELECT pg_has_role(to_regrole(quote_ident(%(monitor)s)), 'pg_monitor', 'MEMBER')
@@ -43,9 +43,9 @@
     PGOPTIONS: "{{ postgresql_version | pgha.cluster.session_options }}"
   register: __postgresql_rights
 
-# A server that was promoted a moment ago tells pg_rewind of its old timeline until its first checkpoint. The functions are what pg_rewind needs
-# on the server that it reads from, and no superuser: PostgreSQL's documentation of pg_rewind, Notes.
-- name: Let the monitoring role read statistics, and the rewind role ask for a checkpoint and read what pg_rewind copies
+# A newly promoted server reports its old timeline to pg_rewind until its first checkpoint, hence pg_checkpoint. The functions let
+# pg_rewind run without a superuser (PostgreSQL documentation, pg_rewind, Notes).
+- name: Grant the monitoring and rewind privileges
   community.postgresql.postgresql_query:
     query: >-
       GRANT pg_monitor TO {{ postgresql_monitor_user }}; GRANT pg_checkpoint TO {{ postgresql_rewind_user }};

@@ -7,9 +7,9 @@ __postgresql_packages:
   - python3-psycopg2
   - python3-cryptography
 
-# Settings that a cluster needs to be the same on all of its servers, and safe ones for the rest.
+# Settings that must be identical on all nodes, and safe defaults for the rest.
 __postgresql_settings:
-  # An old postgresql.conf is left as it is. One that names another directory counts more than what PostgreSQL is started with.
+  # A pre-existing postgresql.conf is kept, and a data_directory in it would override the -D option.
   data_directory: "{{ postgresql_data_directory }}"
   listen_addresses: "*"
   port: "{{ postgresql_port }}"
@@ -25,18 +25,18 @@ __postgresql_settings:
   hot_standby: true
   wal_log_hints: true
   max_connections: 200
-  # The cluster asks as a superuser, and so do backups, exporters and whoever finds out why all other places are taken.
+  # The cluster manager connects as a superuser, as do backups, exporters and an operator investigating exhausted connections.
   superuser_reserved_connections: 10
   max_wal_senders: 10
   max_replication_slots: 10
-  # Enough for a standby that was away for a moment, bounded so that one that never returns does not fill the disk.
+  # Enough for a short standby outage, and bounded so that a standby that never returns cannot fill the disk.
   wal_keep_size: 512MB
   max_slot_wal_keep_size: 8GB
-  # For backups and subscribers. A standby of the cluster asks for a shorter one in its primary_conninfo.
+  # For backups and subscribers. The cluster's standbys set a shorter value in their primary_conninfo.
   wal_sender_timeout: "{{ postgresql_timeouts.wal_sender_timeout }}"
   wal_receiver_timeout: "{{ postgresql_timeouts.wal_receiver_timeout }}"
   wal_receiver_status_interval: "{{ postgresql_timeouts.wal_receiver_status_interval }}"
-  # A promotion that arrives while the standby gets over the loss of its primary waits for this: 5 s, if left alone.
+  # A promotion request that arrives just after the loss of the primary waits this long; the default is 5 s.
   wal_retrieve_retry_interval: 500ms
   tcp_keepalives_idle: 5
   tcp_keepalives_interval: 2

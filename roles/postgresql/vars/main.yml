@@ -1,33 +1,33 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A check run before the first deploy has no PostgreSQL to ask, and shows what it can.
+# False in check mode before the first deploy, when PostgreSQL is not installed yet.
 __postgresql_deployed: "{{ not ansible_check_mode or __postgresql_packages is subset((host_installed | default('')).split()) }}"
 
-# What may come together with the packages of other roles: all, where no repository has to be added first.
+# Packages that can be installed together with those of other roles: all, unless a repository must be added first.
 __postgresql_early_packages: "{{ __postgresql_common_packages if postgresql_packages_from == 'pgdg' else __postgresql_packages }}"
 
-# What the settings of the archive are, beside those of the platform.
+# The settings for WAL archiving.
 __postgresql_archive:
-  # The standby, too: a primary that is lost takes along what it had not archived yet, and no restore passes that gap.
+  # The standby archives too: a lost primary takes its unarchived WAL with it, and no restore can cross that gap.
   archive_mode: always
   archive_library: basic_archive
-  # A server that is taken over may have one. From PostgreSQL 16 on nothing is archived with both, and the log fills the disk.
+  # An adopted server may have one. From PostgreSQL 16 on, setting both archives nothing, and WAL fills the disk.
   archive_command: ""
   basic_archive.archive_directory: "{{ postgresql_archive_directory }}"
 
-# PGOPTIONS of the cluster's own scripts: as postgres, and as a role that is no superuser.
+# PGOPTIONS for the cluster's own scripts: as postgres, and as an unprivileged role.
 __postgresql_session: "{{ postgresql_version | pgha.cluster.session_options }}"
 __postgresql_unprivileged_session: "{{ postgresql_version | pgha.cluster.session_options(superuser=false) }}"
 
 __postgresql_try: /usr/local/sbin/pgha-try
 
-# What stands in the directory of its configuration, beside the settings and the server's own certificate.
+# The configuration files, except the server certificate and key.
 __postgresql_main: "{{ postgresql_config_directory }}/postgresql.conf"
 __postgresql_log: "/var/log/postgresql/postgresql-{{ postgresql_version }}-{{ postgresql_cluster }}.log"
 __postgresql_files:
   - {path: "{{ postgresql_data_directory | dirname }}", state: directory, owner: postgres, group: postgres, mode: "0755"}
   - {path: "{{ postgresql_config_directory }}/conf.d", state: directory, owner: postgres, group: postgres, mode: "0755"}
-  # Only placed, never replaced: the resource agent appends its include lines to it.
+  # Created once, never replaced: the resource agent appends its include lines to it.
   - path: "{{ __postgresql_main }}"
     owner: postgres
     group: postgres
@@ -37,23 +37,23 @@ __postgresql_files:
   - path: "{{ __postgresql_try }}"
     mode: "0755"
     content: "{{ lookup('ansible.builtin.template', 'pgha-try.j2') }}"
-  # A running server goes on with its old entries when it cannot read the new ones. One that starts with them ends at once.
-  # Addresses and names are read before that: only an operator's own entries can be wrong.
+  # A running server ignores an invalid file, but fails at its next start. Addresses and names are validated earlier, so only the
+  # operator's own entries can be wrong.
   - path: "{{ postgresql_config_directory }}/pg_hba.conf"
     owner: postgres
     group: postgres
     mode: "0640"
     content: "{{ lookup('ansible.builtin.template', 'pg_hba.conf.j2') }}"
     validate: "{{ (__postgresql_try ~ ' hba %s') if postgresql_hba else '' }}"
-    # Somebody's rules of access, on a server whose PostgreSQL was here before.
+    # Keep the access rules of an adopted server.
     backup: "{{ postgresql_taken_over }}"
   - path: "{{ postgresql_config_directory }}/start.conf"
     owner: postgres
     group: postgres
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'start.conf.j2') }}"
-  # PostgreSQL itself reads the file before it takes its place: a name or a value that it does not know would keep it from
-  # starting, perhaps months later, on the night when it has to.
+  # PostgreSQL validates the file before it is installed. An unknown name or value would otherwise fail the next start, which may be
+  # months later, during a failover.
   - path: "{{ postgresql_config_directory }}/conf.d/50-pgha.conf"
     owner: postgres
     group: postgres
@@ -65,7 +65,7 @@ __postgresql_files:
     group: postgres
     mode: "0644"
     content: "{{ postgresql_tls_ca_certificate }}"
-# Who may take which role over the socket.
+# Maps operating system users to roles for socket connections.
 __postgresql_ident_files:
   - path: "{{ postgresql_config_directory }}/pg_ident.conf"
     owner: postgres
@@ -74,28 +74,28 @@ __postgresql_ident_files:
     content: "{{ lookup('ansible.builtin.template', 'pg_ident.conf.j2') }}"
     backup: "{{ postgresql_taken_over }}"
 
-# Without it PostgreSQL reads the file in the data directory, which a clone brings along. It needs a restart, so that a
-# server without such users is left as it is.
+# By default PostgreSQL reads the file in the data directory, which a clone overwrites. Changing the setting needs a restart, so it is
+# set only if there are socket users.
 __postgresql_ident:
   ident_file: "{{ postgresql_config_directory }}/pg_ident.conf"
 
-# Where a module finds this server, and as whom it asks it.
+# The module options that locate this PostgreSQL instance.
 __postgresql_place:
   data_directory: "{{ postgresql_data_directory }}"
   bin_directory: "{{ postgresql_bin_directory }}"
   port: "{{ postgresql_port }}"
   owner: postgres
 
-# Another release of the distribution may sort texts in another order, with the same PostgreSQL.
+# Collations can differ between releases of the distribution, even with the same PostgreSQL version.
 __postgresql_release: "{{ postgresql_version }} of {{ ansible_facts['distribution'] }} {{ ansible_facts['distribution_major_version'] }}"
 
-# What the file of settings holds.
+# The contents of 50-pgha.conf.
 __postgresql_wanted: >-
   {{ __postgresql_settings | combine(__postgresql_archive if postgresql_archive_directory else {},
   __postgresql_ident if postgresql_socket_users else {}, postgresql_settings) }}
 
-# Reads a file of settings as a starting server does, and starts none. Ours are known to go together; of others PostgreSQL has to say so, and
-# that takes a cluster of its own. As root, too, as long as -C comes first.
+# Validates a settings file without starting a server. The role's defaults are known to be consistent; custom settings need the full
+# check on a temporary cluster. postgres runs as root only if -C is its first option.
 __postgresql_try_settings: >-
   {{ __postgresql_try ~ ' settings %s' if postgresql_settings
   else postgresql_bin_directory ~ '/postgres -C port -c config_file=%s -c data_directory=' ~ postgresql_data_directory

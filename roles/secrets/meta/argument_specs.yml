@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Makes the cluster's secrets once and reads them
+    short_description: Generate the cluster's secrets once and load them
     description:
-      - Runs on the controller. Makes the file with passwords, the keys of corosync and of the failover agents, and the certificate
-        authority when it is missing, never changes it afterwards, and reads it into C(secrets_values).
-      - The file may be encrypted with ansible-vault after it was made.
+      - Runs on the controller. If the secrets file is missing, generates the passwords, the Corosync and pgha-agent keys, and the
+        certificate authority. Never changes an existing file. Loads it into C(secrets_values).
+      - The file may be encrypted with ansible-vault afterwards.
     options:
       secrets_file:
         type: str
@@ -15,7 +15,7 @@ argument_specs:
       secrets_new_cluster:
         type: bool
         default: true
-        description: The cluster is still to be made. For one that exists a missing file is an error, and none is made.
+        description: Whether the cluster is new. For an existing cluster a missing file is an error and is not generated.
       secrets_cluster_name:
         type: str
         default: pgha
@@ -23,4 +23,4 @@ argument_specs:
       secrets_ca_days:
         type: int
         default: 7300
-        description: Days that the certificate authority is valid. Long, because nobody watches it.
+        description: The lifetime of the certificate authority in days. It is long because nothing renews it.

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: Makes the secrets of a cluster once and reads them
+  description: Generate the secrets of a cluster once and load them
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

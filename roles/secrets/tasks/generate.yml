@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make the key of the certificate authority
+- name: Generate the key of the certificate authority
   community.crypto.openssl_privatekey_pipe:
     type: ECC
     curve: secp256r1
@@ -9,7 +9,7 @@
   changed_when: false
   no_log: true
 
-- name: Make the request of the certificate authority
+- name: Create the signing request of the certificate authority
   community.crypto.openssl_csr_pipe:
     privatekey_content: "{{ __secrets_ca_key.privatekey }}"
     common_name: "{{ secrets_cluster_name }} certificate authority"
@@ -22,12 +22,12 @@
   changed_when: false
   no_log: true
 
-- name: Make the certificate of the certificate authority
+- name: Self-sign the certificate of the certificate authority
   community.crypto.x509_certificate_pipe:
     provider: selfsigned
     privatekey_content: "{{ __secrets_ca_key.privatekey }}"
     csr_content: "{{ __secrets_ca_request.csr }}"
-    # A server whose clock is behind must not refuse it.
+    # Backdated, so that a node whose clock is behind accepts it.
     selfsigned_not_before: "-1d"
     selfsigned_not_after: "+{{ secrets_ca_days }}d"
   register: __secrets_ca_certificate
@@ -35,7 +35,7 @@
   changed_when: false
   no_log: true
 
-- name: Choose the values
+- name: Generate the passwords and keys
   ansible.builtin.set_fact:
     __secrets_generated:
       replication_password: "{{ lookup('ansible.builtin.password', '/dev/null', length=40, chars=['ascii_letters', 'digits']) }}"
@@ -47,12 +47,12 @@
       tls_ca_key: "{{ __secrets_ca_key.privatekey }}"
   no_log: true
 
-- name: Store the values once, for their owner alone
+- name: Write the secrets file
   ansible.builtin.copy:
     dest: "{{ secrets_file }}"
     content: |
       ---
-      # Secrets of the cluster {{ secrets_cluster_name }}, made once. Keep this file: without it no server can be added.
+      # Secrets of the cluster {{ secrets_cluster_name }}, generated once. Keep this file: no node can be added without it.
       # It may be encrypted in place: ansible-vault encrypt {{ secrets_file | basename }}
       {{ {'pgha_secrets': __secrets_generated} | to_nice_yaml(indent=2, width=1000) }}
     mode: "0600"

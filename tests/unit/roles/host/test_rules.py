@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters that share a vote host: each closes its ports there, and none locks the other one out."""
+"""Clusters that share a witness: each restricts its ports there without locking the other out."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ RULE = re.compile(
 
 
 def placed(tmp_path: Path) -> list[str]:
-    """Return the files of all clusters as the role makes them."""
+    """Return the rule files of all clusters as the role renders them."""
     play = {
         "hosts": "all",
         "gather_facts": False,
@@ -50,7 +50,7 @@ def placed(tmp_path: Path) -> list[str]:
 
 @pytest.fixture(scope="module")
 def rules(tmp_path_factory: pytest.TempPathFactory) -> str:
-    """All rules of a vote host, in the order in which the kernel asks them."""
+    """All rules of a witness, in the order in which the kernel evaluates them."""
     files = placed(tmp_path_factory.mktemp("rules"))
     assert len(files) == len(SERVERS)
     jumps = re.findall(r"jump (\w+)", (ROLE / "templates/cluster.nft.j2").read_text("utf-8"))
@@ -64,14 +64,14 @@ def rules(tmp_path_factory: pytest.TempPathFactory) -> str:
 @pytest.mark.parametrize(
     ("source", "verdict"), [(SERVERS["orders"], "accept"), (SERVERS["stock"], "accept"), ("10.80.0.11", "drop")]
 )
-def test_who_reaches_a_port_that_two_clusters_have_closed(rules: str, source: str, verdict: str) -> None:
-    """The kernel takes the first rule that fits. (Not so across tables: what one of them drops stays dropped.)"""
+def test_a_port_shared_by_two_clusters_accepts_the_sources_of_both(rules: str, source: str, verdict: str) -> None:
+    """Within a table the first matching rule wins. Across tables any drop is final."""
     found = [one["verdict"] for one in RULE.finditer(rules) if one["sources"] in (None, source)]
     assert found[0] == verdict
 
 
-def test_rules_are_loaded_only_where_that_changes_something(tmp_path: Path) -> None:
-    """One module less on each server, in every deploy that has nothing to change."""
+def test_rules_are_loaded_only_when_needed(tmp_path: Path) -> None:
+    """This saves one module call per host in a deploy without changes."""
     load = yaml.safe_load((ROLE / "tasks/rules.yml").read_text("utf-8"))[-1]
     del load["pgha.cluster.daemon"]
     load["ansible.builtin.debug"] = {"msg": "loads on {{ inventory_hostname }}"}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""PostgreSQL reads who may connect, and the settings that somebody has chosen, before they take their place."""
+"""PostgreSQL validates pg_hba.conf and custom settings before they are installed."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from jinja2 import Template
 ROLE = PROJECT / "roles/postgresql"
 
 
-def test_no_file_takes_its_place_unread() -> None:
-    """A server that runs goes on with its old entries, and does not start the next time."""
+def test_pg_hba_conf_is_validated_before_it_is_installed() -> None:
+    """A running server would ignore an invalid file, and then fail at its next start."""
     files = yaml.safe_load((ROLE / "vars/main.yml").read_text("utf-8"))["__postgresql_files"]
     paths = [one["path"] for one in files]
     entries = next(one for one in files if one["path"].endswith("/pg_hba.conf"))
@@ -26,8 +26,8 @@ def test_no_file_takes_its_place_unread() -> None:
     assert paths.index("{{ __postgresql_try }}") < paths.index(entries["path"])
 
 
-def tried(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, what: str, answer: str) -> subprocess.CompletedProcess[str]:
-    """Try a file, with a PostgreSQL that answers in this way; nothing is left of it."""
+def run_pgha_try(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, what: str, answer: str) -> subprocess.CompletedProcess[str]:
+    """Run pgha-try against a fake postgres that runs ``answer``, and check that it cleans up."""
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     programs.add("runuser", 'shift 3; exec "$@"')
     programs.add("install", 'shift 2; exec cp "$@"')
@@ -48,20 +48,20 @@ def tried(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, what: str, answer: st
 
 
 @pytest.mark.parametrize(("answer", "rc"), [("exit 0", 0), ("echo 'FATAL: line 2' >&2; exit 1", 1)])
-def test_postgresql_has_the_last_word(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, answer: str, rc: int) -> None:
-    done = tried(tmp_path, monkeypatch, "hba", answer)
+def test_the_verdict_of_postgresql_is_passed_on(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, answer: str, rc: int) -> None:
+    done = run_pgha_try(tmp_path, monkeypatch, "hba", answer)
     assert (done.returncode, done.stderr) == (rc, "FATAL: line 2\n" if rc else "")
 
 
 @pytest.mark.parametrize(
-    ("megabytes", "huge", "said"),
+    ("megabytes", "huge", "message"),
     [("1", "off", ""), ("999999999", "off", "lower shared_buffers"), ("1", "on", "vm.nr_hugepages")],
 )
-def test_settings_with_which_it_could_not_start_are_told_now(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, megabytes: str, huge: str, said: str
+def test_settings_that_would_prevent_a_start_are_refused(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, megabytes: str, huge: str, message: str
 ) -> None:
-    """The next start may be that of all servers, after a power loss."""
+    """The next start may be that of all nodes, after a power failure."""
     answers = f"""case $* in *page_size) echo 0 ;; *size) echo {megabytes} ;; *in_huge_pages) echo 999999999 ;;
         *huge_pages) echo {huge} ;; esac"""
-    done = tried(tmp_path, monkeypatch, "settings", answers)
-    assert (done.returncode, said in done.stderr) == (1 if said else 0, True), done.stderr
+    done = run_pgha_try(tmp_path, monkeypatch, "settings", answers)
+    assert (done.returncode, message in done.stderr) == (1 if message else 0, True), done.stderr

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passwords go to PostgreSQL as a statement, and a database may log its statements."""
+"""Passwords are sent in SQL statements, which the server must not log."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ import yaml
 from ansible_collections.pgha.cluster.plugins.filter.postgres_session import session_options
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
-# Each of them writes the statement down by itself. Tried with PostgreSQL 15.
-WRITE_DOWN = {
+# Each of these settings can record a statement by itself (checked on PostgreSQL 15).
+LOGGING_OFF = {
     "log_statement": "none",
     "log_min_duration_statement": "-1",
     "log_min_duration_sample": "-1",
@@ -22,7 +22,7 @@ WRITE_DOWN = {
 }
 
 
-def test_no_statement_with_a_password_is_written_down() -> None:
+def test_no_statement_with_a_password_is_logged() -> None:
     sending = [
         task
         for path in PROJECT.glob("roles/*/tasks/*.yml")
@@ -33,4 +33,4 @@ def test_no_statement_with_a_password_is_written_down() -> None:
     for task in sending:
         assert "session_options(password=true)" in task["environment"]["PGOPTIONS"], task["name"]
     settings = dict(re.findall(r"-c (\S+)=(\S+)", session_options("15", password=True)))
-    assert settings.items() >= WRITE_DOWN.items()
+    assert settings.items() >= LOGGING_OFF.items()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Secrets are made for a cluster that is made, and for no other."""
+"""Secrets are generated only for a new cluster."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 from ansible_collections.pgha.cluster.tests.support.playbooks import play_here
 
 
-def test_a_cluster_that_exists_gets_no_other_secrets(tmp_path: Path) -> None:
+def test_an_existing_cluster_gets_no_new_secrets(tmp_path: Path) -> None:
     place = tmp_path / "secrets.yml"
     role = {
         "ansible.builtin.include_role": {"name": "pgha.cluster.secrets"},
