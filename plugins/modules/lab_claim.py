@@ -2,21 +2,21 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Name, subnets and settings of a lab, checked and reserved."""
+"""Validates a lab and reserves its name and subnets."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lab_claim
-short_description: Checks that a lab can be made on this machine and reserves its name and subnets
+short_description: Validate a lab and reserve its name and subnets
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the machine that carries the lab.
-  - Refuses, before anything is made, when the machine cannot carry the lab or when name, addresses or subnets are
-    wrong or taken. All problems are named at once.
-  - Records the lab in its directory, so that another lab made at the same time cannot take the same subnets.
+  - Runs on the lab host.
+  - Fails before creating anything if the host cannot run the lab, or if its name, addresses or subnets are invalid or
+    taken. All problems are reported together.
+  - Records the lab in its directory, so that a lab created concurrently cannot take the same subnets.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -51,21 +51,21 @@ options:
         type: dict
         required: true
       bmc_address:
-        description: Where the server's management controller listens; an address of the network C(management).
+        description: The address of the server's BMC, in the network C(management).
         type: str
         required: true
       bmc_port:
-        description: The port it listens on.
+        description: The port of the BMC.
         type: int
         default: 623
       bmc_username:
-        description: The name that logs in there.
+        description: The user name of the BMC.
         type: str
         default: admin
       kind:
         description:
-          - C(container) boots systemd with this machine's kernel. C(machine) has a kernel of its own, with memory and
-            disks, for what a container cannot have, such as DRBD.
+          - A C(container) boots systemd on the host's kernel. A C(machine) has its own kernel, memory and disks, for
+            features such as DRBD.
         type: str
         default: container
       memory:
@@ -73,31 +73,31 @@ options:
         type: int
         default: 1024
       disks:
-        description: Disks of a machine, beside the one that it boots from, in the order of their devices.
+        description: The additional disks of a machine, in device order.
         type: list
         elements: dict
         default: []
         suboptions:
           name:
-            description: Its name, by which it is found below C(/dev/disk/by-id) after C(lab-).
+            description: The disk's name. It appears as C(/dev/disk/by-id/lab-<name>).
             type: str
             required: true
           megabytes:
-            description: Its size in MiB. A disk that another server serves has the size that it has there.
+            description: The size in MiB. The size of an iSCSI disk is set on the server that exports it.
             type: int
             default: 0
           shared:
-            description: Whether all servers that have a disk of this name have the same one.
+            description: Whether all servers with a disk of this name share it.
             type: bool
             default: false
           server:
             description:
-              - The machine that has this disk and serves it over iSCSI, in the network C(replication).
-              - Empty for a disk that is built in.
+              - The machine that exports this disk over iSCSI, in the network C(replication).
+              - Empty for a local disk.
             type: str
             default: ""
   drop:
-    description: Servers that a lab that exists may lose. It may always get more.
+    description: Servers that may be removed from an existing lab. Adding servers is always allowed.
     type: list
     elements: str
     default: []
@@ -121,12 +121,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lab:
-  description: The lab with everything that follows from its settings.
+  description: The lab, including all derived values.
   returned: always
   type: dict
   sample: {name: demo, directory: /var/lib/pgha-lab/demo, bmc_interface: bmc-demo}
 runtime:
-  description: The container runtime that works on this machine.
+  description: The container runtime that works on this host.
   returned: always
   type: str
   sample: runc
@@ -142,7 +142,7 @@ from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.lab import plan
-from ..module_utils.lab.gateway import Claims, Machine
+from ..module_utils.lab.gateway import Claims, Host
 from ..module_utils.lab.model import Lab, wanted_lab
 
 DISK = {
@@ -176,59 +176,59 @@ ARGUMENTS = {
 }
 
 
-MEND = "mend this and run it again"
-MOVE = "take other subnets: -e lab_prefix=172.28 here and with every other playbook, or make demo PREFIX=172.28"
+FIX = "fix this and run it again"
+MOVE = "choose other subnets: pass -e lab_prefix=172.28 to this and every other playbook, or make demo PREFIX=172.28"
 
 
-def refuse(lab: str, problems: list[str], way_out: str = MEND) -> None:
+def refuse(lab: str, problems: list[str], advice: str = FIX) -> None:
     """Raise when there are problems."""
     if problems:
         raise PghaError(
-            f"The lab {lab} cannot be made: " + "; ".join(problems) + ".",
-            next_step=f"nothing was changed; {way_out}",
+            f"The lab {lab} cannot be created: " + "; ".join(problems) + ".",
+            next_step=f"nothing was changed; {advice}",
         )
 
 
-def machine_problems(machine: Machine, lab: Lab, recorded: Lab | None, space: int) -> list[str]:
-    """Say why this machine cannot carry the lab."""
-    if not machine.is_root():
-        return ["only root can make containers with their own networks: run this as root"]
+def host_problems(host: Host, lab: Lab, recorded: Lab | None, space: int) -> list[str]:
+    """Return why this host cannot run the lab."""
+    if not host.is_root():
+        return ["only root can create containers with their own networks: run this as root"]
     problems = []
-    if not machine.makes_namespaces():
-        problems.append("this machine gives no network namespaces, without which podman runs no servers")
-    if any(server.is_machine for server in lab.servers) and not machine.makes_taps():
-        problems.append("this machine has no /dev/net/tun, without which servers with their own kernel get no network")
-    free = machine.free_mebibytes("/var/lib/containers")
+    if not host.has_namespaces():
+        problems.append("this host allows no network namespaces, which podman needs")
+    if any(server.is_machine for server in lab.servers) and not host.has_tap_devices():
+        problems.append("this host has no /dev/net/tun, which servers with their own kernel need")
+    free = host.free_mebibytes("/var/lib/containers")
     if recorded is None and free < space:
         problems.append(f"{free} MiB are free in /var/lib/containers, a lab needs {space} MiB")
     return problems
 
 
-def claim(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
-    """Check, and record unless it is recorded."""
+def claim(module: AnsibleModule, host: Host) -> dict[str, Any]:
+    """Validate the lab and record its claim."""
     options = module.params
     claims = Claims(Path(options["root"]))
     directory = f"{options['root']}/{options['name']}"
     lab = wanted_lab(options["name"], directory, options["release"], options["networks"], options["servers"])
     refuse(lab.name, plan.lab_problems(lab))
     recorded = claims.read(lab.name)
-    refuse(lab.name, machine_problems(machine, lab, recorded, options["space"]))
+    refuse(lab.name, host_problems(host, lab, recorded, options["space"]))
     if module.check_mode:
-        changed = _claim(claims, machine, lab, options["drop"], write=False)
+        changed = _claim(claims, host, lab, options["drop"], write=False)
     else:
         with claims.lock():
-            changed = _claim(claims, machine, lab, options["drop"], write=True)
-    return {"changed": changed, "lab": lab.as_result(), "runtime": machine.runtime()}
+            changed = _claim(claims, host, lab, options["drop"], write=True)
+    return {"changed": changed, "lab": lab.as_result(), "runtime": host.runtime()}
 
 
-def _claim(claims: Claims, machine: Machine, lab: Lab, drop: Sequence[str], *, write: bool) -> bool:
+def _claim(claims: Claims, host: Host, lab: Lab, drop: Sequence[str], *, write: bool) -> bool:
     recorded = claims.read(lab.name)
     if recorded is not None:
         different = plan.differences(recorded, lab, drop)
         if different:
             raise PghaError(
                 f"The lab {lab.name} exists with other settings: {'; '.join(different)}.",
-                next_step=f"remove it first (lab_state=absent, lab_name={lab.name}); its servers' data goes with it",
+                next_step=f"remove it first (lab_state=absent, lab_name={lab.name}), which deletes its servers' data",
             )
         if recorded.servers == lab.servers:
             return False
@@ -236,7 +236,7 @@ def _claim(claims: Claims, machine: Machine, lab: Lab, drop: Sequence[str], *, w
             claims.write(lab)
         return True
     others = [other for other in claims.all() if other.name != lab.name]
-    refuse(lab.name, plan.collisions(lab, others, machine.routes(), machine.podman_networks()), MOVE)
+    refuse(lab.name, plan.collisions(lab, others, host.routes(), host.podman_networks()), MOVE)
     if write:
         claims.write(lab)
     return True
@@ -245,7 +245,7 @@ def _claim(claims: Claims, machine: Machine, lab: Lab, drop: Sequence[str], *, w
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: claim(module, Machine(run)))
+    finish(module, lambda: claim(module, Host(run)))
 
 
 if __name__ == "__main__":

@@ -2,22 +2,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keys, identities and configuration of a lab."""
+"""Writes the keys, identities and configuration of a lab."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lab_files
-short_description: Places the files of a lab
+short_description: Write the keys and configuration files of a lab
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the machine that carries the lab, after M(pgha.cluster.lab_claim).
-  - Makes once the key that logs in to the servers, a host key for each server, and the password of the
-    management controllers.
-  - Writes what follows from the lab's settings, that is the hardware identity of each server, the configuration of its
-    management controller and the file by which ssh knows the servers.
+  - Runs on the lab host, after M(pgha.cluster.lab_claim).
+  - Generates the SSH login key, a host key for each server and the BMC password, once.
+  - Writes each server's hardware identity and BMC configuration, and the lab's C(known_hosts) file.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -30,21 +28,21 @@ options:
     type: path
     default: /var/lib/pgha-lab
   state:
-    description: Whether the files exist. With V(absent) the lab's whole directory goes, and its claim to its subnets.
+    description: Whether the files exist. V(absent) removes the lab's directory and releases its subnets.
     type: str
     choices: [present, absent]
     default: present
 """
 
 EXAMPLES = r"""
-- name: Place the files of the lab
+- name: Write the files of the lab
   pgha.cluster.lab_files:
     name: demo
 """
 
 RETURN = r"""
 files:
-  description: Paths below the lab's directory that were made or written, or in check mode would be.
+  description: The paths that were written, or would be in check mode, relative to the lab's directory.
   returned: always
   type: list
   elements: str
@@ -64,8 +62,8 @@ from ..module_utils.lab.gateway import Claims
 from ..module_utils.lab.plan import is_lab_name
 
 
-def place(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
-    """Make what is missing, write what differs, look again."""
+def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
+    """Create what is missing, write what differs, and verify."""
     options = module.params
     if options["state"] == "absent":
         return remove(module)
@@ -79,7 +77,7 @@ def place(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
     if missing and module.check_mode:
         outdated = []
     else:
-        files.make()
+        files.create()
         outdated = files.outdated()
     if not module.check_mode:
         for file in outdated:
@@ -96,10 +94,10 @@ def place(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
 
 
 def remove(module: AnsibleModule) -> dict[str, Any]:
-    """Remove the lab's directory, if that is what it is."""
+    """Remove the lab's directory, provided that the name is a valid lab name."""
     options = module.params
     if not is_lab_name(options["name"]):
-        raise PghaError(f"{options['name']!r} is no name of a lab.", next_step="give the lab's name as lab_name")
+        raise PghaError(f"{options['name']!r} is not a valid lab name.", next_step="correct lab_name")
     directory = Path(options["root"]) / options["name"]
     exists = directory.exists()
     if not module.check_mode:
@@ -122,7 +120,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    finish(module, lambda: place(module, run))
+    finish(module, lambda: ensure(module, run))
 
 
 if __name__ == "__main__":

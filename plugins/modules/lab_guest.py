@@ -2,34 +2,34 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What lab servers with a kernel of their own boot."""
+"""Builds the kernel and root disk of lab machines."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lab_guest
-short_description: Builds what a lab's machines boot, once
+short_description: Build the kernel and root disk of lab machines
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the machine that carries the lab. Builds with mmdebstrap the disk that servers with a kernel of their own
-    boot from, and keeps it in a volume of podman together with User Mode Linux.
-  - Nothing that the packages bring is enabled on it.
-  - The volume is named after a checksum of everything it is built of, and is built only when it does not exist.
+  - Runs on the lab host. Builds with mmdebstrap the root disk of servers that have their own kernel, and stores it in a
+    podman volume together with User Mode Linux.
+  - The services of the installed packages are disabled.
+  - The volume is named after a checksum of its inputs, and is built only if it does not exist.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.lab
 options:
   files:
-    description: Directories whose files are laid over the root, one after the other.
+    description: Directories that are copied over the root file system, in order.
     type: list
     elements: path
     required: true
 """
 
 EXAMPLES = r"""
-- name: Build what machines boot
+- name: Build the root disk
   pgha.cluster.lab_guest:
     release: bookworm
     packages: [systemd, systemd-sysv, dbus, udev, openssh-server, python3]
@@ -55,7 +55,7 @@ from ..module_utils.lab.guest import Recipe, Volumes
 from ..module_utils.lab.image import build_lock
 
 
-def provide(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
+def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
     """Build the volume unless it exists."""
     options = module.params
     recipe = Recipe(options["release"], options["packages"], options["files"])
@@ -69,7 +69,7 @@ def provide(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
                 return result
             volumes.build(recipe)
         if not volumes.exists(recipe.volume):
-            raise PghaError(f"The volume {recipe.volume} was built and is not there.", next_step="run it again")
+            raise PghaError(f"The volume {recipe.volume} is missing after its build.", next_step="run this again")
     return result | {"changed": True, "diff": {"before": "", "after": f"{recipe.volume}\n"}}
 
 
@@ -83,7 +83,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    finish(module, lambda: provide(module, run))
+    finish(module, lambda: ensure(module, run))
 
 
 if __name__ == "__main__":

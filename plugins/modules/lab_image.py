@@ -2,25 +2,25 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The image that lab servers are made of."""
+"""Builds the container image of lab servers."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lab_image
-short_description: Builds the image of a lab's servers, once
+short_description: Build the container image of lab servers
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the machine that carries the lab. Builds a minimal Debian with mmdebstrap and imports it into podman.
-  - The image is named after a checksum of everything it is built of, and is built only when that name does not exist.
+  - Runs on the lab host. Builds a minimal Debian with mmdebstrap and imports it into podman.
+  - The image is named after a checksum of its inputs, and is built only if it does not exist.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.lab
 options:
   files:
-    description: A directory whose files are laid over the image's root.
+    description: A directory that is copied over the image's root file system.
     type: path
     required: true
 """
@@ -51,7 +51,7 @@ from ..module_utils.common.runner import Runner, run
 from ..module_utils.lab.image import Images, build_lock, contents, reference
 
 
-def provide(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
+def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
     """Build the image unless it exists."""
     options = module.params
     files = Path(options["files"])
@@ -78,7 +78,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    finish(module, lambda: provide(module, run))
+    finish(module, lambda: ensure(module, run))
 
 
 if __name__ == "__main__":

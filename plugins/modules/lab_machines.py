@@ -2,22 +2,21 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Servers and management controllers of a lab, made, mended or taken away."""
+"""Creates, repairs or removes the servers and BMCs of a lab."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lab_machines
-short_description: Makes the servers of a lab, or takes them away
+short_description: Create or remove the servers of a lab
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the machine that carries the lab, after M(pgha.cluster.lab_claim) and after image, networks and the files
-    of the servers are in place.
-  - With O(state=present) every server of the lab exists, has power and all its cables, is not frozen, and its
-    management controller runs. What is there already is left alone.
-  - With O(state=absent) containers, management controllers and their addresses are gone, also those of a half-made lab.
+  - Runs on the lab host, after M(pgha.cluster.lab_claim) and once the image, networks and files exist.
+  - With O(state=present) every server exists, is powered on, connected and not frozen, and its BMC runs. Existing
+    servers are not recreated.
+  - With O(state=absent) the containers, BMCs and BMC addresses are removed, even those of a partial lab.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
@@ -36,16 +35,16 @@ options:
     default: present
   only:
     description:
-      - With O(state=absent), the servers that are taken away from a lab that stays. It need not have them.
-      - An empty list takes away all of them.
+      - With O(state=absent), the servers to remove from the lab. Unknown names are ignored.
+      - An empty list removes all of them.
     type: list
     elements: str
     default: []
   image:
-    description: The image that new servers are made of.
+    description: The image for new servers.
     type: str
   guest:
-    description: The volume with what new machines boot. A lab without machines needs none.
+    description: The volume that new machines boot from. A lab without machines needs none.
     type: str
     default: ""
   runtime:
@@ -54,19 +53,19 @@ options:
     default: crun
   shares:
     description:
-      - Weight of each new server where the machine's processors are short, from 2 to 262144.
-      - A session of the machine, such as one worker of Ansible, has 1024.
+      - The CPU weight of each new server, from 2 to 262144.
+      - A session on the host, such as one Ansible worker, has 1024.
     type: int
     default: 8192
 """
 
 EXAMPLES = r"""
-- name: Make and start the servers
+- name: Create and start the servers
   pgha.cluster.lab_machines:
     name: demo
     image: localhost/pgha-lab:bookworm-0123456789ab
 
-- name: Take them away
+- name: Remove them
   pgha.cluster.lab_machines:
     name: demo
     state: absent
@@ -78,7 +77,7 @@ steps:
   returned: always
   type: list
   elements: str
-  sample: [make n1, power on n1]
+  sample: [create n1, power on n1]
 """
 
 from pathlib import Path
@@ -91,36 +90,38 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.lab.gateway import Claims, LabGateway
 from ..module_utils.lab.model import Lab
-from ..module_utils.lab.plan import Mould, Observed, Step, absent_plan, drop_plan, present_plan
+from ..module_utils.lab.plan import Observed, ServerTemplate, Step, absent_plan, drop_plan, present_plan
 
 
-def steps_for(options: dict[str, Any], lab: Lab, seen: Observed) -> list[Step]:
-    """Return what is to be done."""
+def steps_for(options: dict[str, Any], lab: Lab, observed: Observed) -> list[Step]:
+    """Return the plan."""
     if options["state"] == "absent":
-        return drop_plan(lab, seen, options["only"]) if options["only"] else absent_plan(lab, seen)
-    return present_plan(lab, seen, Mould(options["image"], options["runtime"], options["shares"], options["guest"]))
+        return drop_plan(lab, observed, options["only"]) if options["only"] else absent_plan(lab, observed)
+    return present_plan(
+        lab, observed, ServerTemplate(options["image"], options["runtime"], options["shares"], options["guest"])
+    )
 
 
-def bring(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
+def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
     """Read, plan, apply, read again."""
     options = module.params
     lab = Claims(Path(options["root"])).read(options["name"])
     if lab is None:
         if options["state"] == "present" and module.check_mode:
-            return {"changed": True, "steps": ["make every server of the lab"], "diff": {"before": "", "after": ""}}
+            return {"changed": True, "steps": ["create every server of the lab"], "diff": {"before": "", "after": ""}}
         if options["state"] == "present":
             raise PghaError(f"The lab {options['name']} is not reserved.", next_step="run lab_claim first")
         lab = Lab(options["name"], f"{options['root']}/{options['name']}", "", (), ())
     gateway = LabGateway(lab, runner)
-    seen = gateway.observe()
-    steps = steps_for(options, lab, seen)
+    observed = gateway.observe()
+    steps = steps_for(options, lab, observed)
     if not module.check_mode:
-        gateway.remember_all(seen)
+        gateway.store_ids(observed)
         gateway.apply_all(steps)
-        left = steps_for(options, lab, gateway.observe())
-        if left:
+        remaining = steps_for(options, lab, gateway.observe())
+        if remaining:
             raise PghaError(
-                f"The lab {lab.name} is not as it should be: still to do is " + ", ".join(s.title for s in left) + ".",
+                f"The lab {lab.name} is incomplete. Steps remaining: " + ", ".join(s.title for s in remaining) + ".",
                 next_step=f"read {lab.directory}/<server>/power.log and bmc/log",
             )
     titles = [step.title for step in steps]
@@ -147,7 +148,7 @@ def main() -> None:
         required_if=[("state", "present", ["image"])],
         supports_check_mode=True,
     )
-    finish(module, lambda: bring(module, run))
+    finish(module, lambda: ensure(module, run))
 
 
 if __name__ == "__main__":

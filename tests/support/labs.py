@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Labs as data, for tests that need one and no machine."""
+"""Lab definitions for tests that need no real lab."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab,
 
 
 def server(name: str, number: int, prefix: str = "10.78") -> dict[str, Any]:
-    """Return one server the way the filter lab_servers gives it."""
+    """Return one server as the filter lab_servers does."""
     networks = ("public", "replication", "management")
     return {
         "name": name,
-        "addresses": {network: f"{prefix}.{place}.{number}" for place, network in enumerate(networks)},
+        "addresses": {network: f"{prefix}.{index}.{number}" for index, network in enumerate(networks)},
         "bmc_address": f"{prefix}.2.{number + 100}",
         "bmc_port": 623,
         "bmc_username": "admin",
@@ -27,7 +27,7 @@ def lab_options(prefix: str = "10.78") -> dict[str, Any]:
     return {
         "release": "bookworm",
         "networks": {
-            network: f"{prefix}.{place}.0/24" for place, network in enumerate(("public", "replication", "management"))
+            network: f"{prefix}.{index}.0/24" for index, network in enumerate(("public", "replication", "management"))
         },
         "servers": [server("n1", 11, prefix), server("n2", 12, prefix), server("v1", 19, prefix)],
     }

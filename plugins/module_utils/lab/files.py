@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files of a lab: keys, identities, and the configuration of its management controllers.
+"""The files of a lab: SSH keys, hardware identities and BMC configuration.
 
 This module util is private to the collection.
 """
@@ -20,7 +20,7 @@ from ..common.runner import Runner
 from . import san
 from .model import Lab, Server
 
-# IPMI 2.0 takes no more than 20 characters, and its older half no more than 16.
+# IPMI 2.0 allows 20 characters, IPMI 1.5 only 16.
 PASSWORD_LENGTH = 16
 KEY_SECONDS = 60.0
 
@@ -33,7 +33,7 @@ mc_enable 0x20
 
 @dataclass(frozen=True)
 class File:
-    """One wanted file, by its path below the lab's directory."""
+    """One desired file. Its path is relative to the lab's directory."""
 
     path: str
     content: str
@@ -41,7 +41,7 @@ class File:
 
 
 def bmc_configuration(lab: Lab, server: Server, password: str) -> str:
-    """Return the configuration of a server's management controller."""
+    """Return the ipmi_sim configuration of a server's BMC."""
     methods = "\n".join(
         f"    allowed_auths_{level} none md2 md5 straight" for level in ("callback", "user", "operator", "admin")
     )
@@ -61,7 +61,7 @@ set_working_mc 0x20
 
 
 def directories(lab: Lab) -> list[tuple[str, int]]:
-    """Return the directories of a lab with their modes; what lies in them is kept."""
+    """Return the directories of a lab with their modes. Their contents are preserved."""
     inside = (("hardware/dmi/id", 0o755), ("journal", 0o755), ("bmc", 0o700), ("cut", 0o755), ("interfaces", 0o755))
     shared = [("disks", 0o700)] if any(disk.shared for server in lab.servers for disk in server.disks) else []
     return [
@@ -84,7 +84,7 @@ def server_files(lab: Lab, server: Server, password: str) -> Iterable[File]:
 
 
 def known_hosts(lab: Lab, public_keys: Mapping[str, str]) -> File:
-    """Return the file by which ssh knows the servers: nobody has to trust a key on first sight."""
+    """Return the lab's known_hosts file, so that no host key has to be trusted on first use."""
     return File(
         "known_hosts",
         "".join(
@@ -109,13 +109,13 @@ class LabFiles:
         return {"ssh/id_ed25519": f"lab {self.lab.name}", **servers}
 
     def missing(self) -> list[str]:
-        """Return what is made once: directories, keys and the password that are not there."""
+        """Return the missing items among those created only once: directories, keys and the password."""
         wanted = [path for path, _mode in directories(self.lab)]
         wanted += [f"{path}.pub" for path in self.keys()] + ["bmc_password"]
         return [path for path in wanted if not (self.root / path).exists()]
 
     def outdated(self) -> list[File]:
-        """Return the files that are missing or say something else; needs everything that is made once."""
+        """Return the files that are missing or differ. Requires the keys and the password."""
         password = (self.root / "bmc_password").read_text(encoding="utf-8").strip()
         public_keys = {
             server.name: (self.root / server.name / "ssh_host_ed25519_key.pub").read_text(encoding="utf-8")
@@ -123,33 +123,33 @@ class LabFiles:
         }
         wanted = [file for server in self.lab.servers for file in server_files(self.lab, server, password)]
         wanted.append(known_hosts(self.lab, public_keys))
-        return [file for file in wanted if not self._is(file)]
+        return [file for file in wanted if not self._is_current(file)]
 
-    def _is(self, file: File) -> bool:
+    def _is_current(self, file: File) -> bool:
         path = self.root / file.path
         return path.exists() and path.read_text(encoding="utf-8") == file.content
 
-    def make(self) -> None:
-        """Make what is made once."""
+    def create(self) -> None:
+        """Create the missing directories, keys and password."""
         for path, mode in directories(self.lab):
             (self.root / path).mkdir(mode=mode, parents=True, exist_ok=True)
         for path, comment in self.keys().items():
             if not (self.root / f"{path}.pub").exists():
-                self._make_key(self.root / path, comment)
+                self._generate_key(self.root / path, comment)
         if not (self.root / "bmc_password").exists():
             letters = string.ascii_letters + string.digits
-            text = "".join(secrets.choice(letters) for _place in range(PASSWORD_LENGTH))
+            text = "".join(secrets.choice(letters) for _position in range(PASSWORD_LENGTH))
             self.write(File("bmc_password", text + "\n", 0o600))
 
-    def _make_key(self, path: Path, comment: str) -> None:
+    def _generate_key(self, path: Path, comment: str) -> None:
         path.unlink(missing_ok=True)
         argv = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", str(path)]
         done = self.runner(argv, timeout=KEY_SECONDS)
         if done.rc != 0:
-            raise PghaError("A key of the lab could not be made.", ran=argv, said=done.stderr)
+            raise PghaError("An SSH key of the lab could not be generated.", ran=argv, said=done.stderr)
 
     def write(self, file: File) -> None:
-        """Write one file; a reader sees it whole or not at all, and nobody else sees a secret in between."""
+        """Write one file atomically, with its final mode from the start."""
         path = self.root / file.path
         draft = path.with_name(path.name + ".new")
         draft.unlink(missing_ok=True)

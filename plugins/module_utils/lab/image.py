@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The image that lab servers are made of: a plain Debian, built once for its inputs and kept.
+"""Builds the container image of lab servers: a minimal Debian, cached by a checksum of its inputs.
 
 This module util is private to the collection.
 """
@@ -20,10 +20,10 @@ from ..common.runner import Runner
 from .gateway import LOCKS
 
 BUILD_SECONDS = 900.0
-ASK_SECONDS = 60.0
+QUERY_SECONDS = 60.0
 REPOSITORY = "localhost/pgha-lab"
 
-# What must not be the same on every server, or belongs to the machine that builds.
+# Files that must differ between servers, or that come from the build host.
 FRESH_HOOKS = ('rm -f "$1"/etc/ssh/ssh_host_* "$1"/etc/hosts "$1"/etc/hostname',)
 QUIET_HOOK = (
     'systemctl --root="$1" --quiet mask apt-daily.timer apt-daily-upgrade.timer console-getty.service getty.target'
@@ -43,7 +43,7 @@ def contents(directory: Path) -> dict[str, bytes]:
 
 
 def digest(words: Iterable[str], files: dict[str, bytes]) -> str:
-    """Return a short checksum of words and files."""
+    """Return a short checksum of strings and files."""
     total = hashlib.sha256()
     for word in words:
         total.update(word.encode() + b"\0")
@@ -53,7 +53,7 @@ def digest(words: Iterable[str], files: dict[str, bytes]) -> str:
 
 
 def reference(release: str, packages: Sequence[str], files: dict[str, bytes]) -> str:
-    """Return the image's name; it changes when anything changes that the image is built of."""
+    """Return the image's name, which changes whenever an input changes."""
     return f"{REPOSITORY}:{release}-{digest((release, *sorted(packages), *_HOOKS), files)}"
 
 
@@ -69,25 +69,23 @@ def build_argv(release: str, packages: Sequence[str], files: Path, target: Path)
 
 @contextlib.contextmanager
 def build_lock() -> Iterator[None]:
-    """Let one build run at a time: who comes second finds the image made."""
+    """Serialise builds, so that a second run finds the image already built."""
     with (LOCKS / "pgha-lab-image.lock").open("a", encoding="utf-8") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         yield
 
 
 class Images:
-    """The images of this machine."""
+    """The podman images on this host."""
 
     def __init__(self, runner: Runner) -> None:
         self.runner = runner
 
     def exists(self, name: str) -> bool:
-        """Return whether an image is there; podman answers 1 for no."""
-        done = self.runner(["podman", "image", "exists", name], timeout=ASK_SECONDS)
+        """Return whether an image exists; podman exits with 1 if not."""
+        done = self.runner(["podman", "image", "exists", name], timeout=QUERY_SECONDS)
         if done.rc not in (0, 1):
-            raise PghaError(
-                "podman does not work on this machine.", ran=["podman", "image", "exists"], said=done.stderr
-            )
+            raise PghaError("podman does not work on this host.", ran=["podman", "image", "exists"], said=done.stderr)
         return done.rc == 0
 
     def _run(self, argv: list[str]) -> None:
@@ -97,13 +95,13 @@ class Images:
                 "The image of the lab's servers could not be built.",
                 ran=argv,
                 said=done.stderr[-2000:],
-                next_step="see whether apt reaches its sources (apt-get update), then run it again",
+                next_step="check that `apt-get update` works, then run this again",
             )
 
     def build(self, name: str, release: str, packages: Sequence[str], files: Path) -> None:
-        """Build an image; it gets its name as the last thing, so that an interrupted build leaves none."""
-        with tempfile.TemporaryDirectory(prefix="pgha-lab-", dir="/var/tmp") as place:
-            archive = Path(place) / "root.tar"
+        """Build an image. It is tagged last, so that an interrupted build leaves none."""
+        with tempfile.TemporaryDirectory(prefix="pgha-lab-", dir="/var/tmp") as directory:
+            archive = Path(directory) / "root.tar"
             self._run(build_argv(release, packages, files, archive))
             self._run(
                 [

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a lab is: networks, servers, management controllers. Frozen, and plain data on the way in and out.
+"""The immutable model of a lab: networks, servers and BMCs.
 
 This module util is private to the collection.
 """
@@ -16,13 +16,13 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
-# Any fixed value: it only keeps the identities of lab servers apart from those of everything else.
+# An arbitrary UUID namespace for the hardware identities of lab servers.
 _IDENTITIES = uuid.UUID("9a5f6d0e-5d3c-4a5e-9d6e-6f1a5d0c7b42")
 
 
 @dataclass(frozen=True)
 class Network:
-    """One network of a lab; its bridge holds the first address, through which the servers reach this machine.
+    """One network of a lab. Its bridge has the first address, through which the servers reach the host.
 
     :ivar name: public, replication or management.
     :ivar subnet: in CIDR notation.
@@ -37,16 +37,16 @@ class Network:
 
     @property
     def gateway(self) -> str:
-        """The address of this machine on the network."""
+        """The host's address on the network."""
         return str(next(ipaddress.IPv4Network(self.subnet).hosts()))
 
 
 @dataclass(frozen=True)
 class Disk:
-    """A disk of a machine beside the one that it boots from.
+    """An additional disk of a machine.
 
-    :ivar shared: all servers of the lab that name it have the same disk.
-    :ivar server: the machine that has it, and serves it over iSCSI; empty for a disk that is built in.
+    :ivar shared: all servers with a disk of this name share it.
+    :ivar server: the machine that exports it over iSCSI; empty for a local disk.
     """
 
     name: str
@@ -60,8 +60,8 @@ class Server:
     """One lab server.
 
     :ivar addresses: network name to address.
-    :ivar bmc_address: where its management controller listens.
-    :ivar kind: container, with this machine's kernel, or machine, with one of its own.
+    :ivar bmc_address: the address of its BMC.
+    :ivar kind: container, which uses the host's kernel, or machine, which has its own.
     :ivar memory: in MiB; a container has no limit.
     :ivar disks: of a machine, in the order of their devices.
     """
@@ -77,17 +77,17 @@ class Server:
 
     @property
     def is_machine(self) -> bool:
-        """Whether it has a kernel of its own."""
+        """Whether it has its own kernel."""
         return self.kind == "machine"
 
     @property
     def built_in(self) -> tuple[Disk, ...]:
-        """The disks that it has without any other server."""
+        """Its local disks, as opposed to iSCSI disks."""
         return tuple(disk for disk in self.disks if not disk.server)
 
 
 def server_of(data: Mapping[str, Any]) -> Server:
-    """Read a server from plain data; unknown keys are left out, and one without a kind is a container."""
+    """Read a server from plain data. Unknown keys are ignored, and the default kind is container."""
     return Server(
         name=data["name"],
         addresses=dict(data["addresses"]),
@@ -108,11 +108,11 @@ def server_of(data: Mapping[str, Any]) -> Server:
     )
 
 
-def is_unmistakable(identity: uuid.UUID) -> bool:
-    """Tell whether an identity in SMBIOS byte order makes no valid one in the order that the IPMI standard wants.
+def is_unambiguous(identity: uuid.UUID) -> bool:
+    """Return whether a UUID in SMBIOS byte order is invalid in IPMI byte order.
 
-    Servers answer in either order. ipmitool guesses by which of them gives a known version (1 to 5); an identity
-    that makes sense both ways would be shown wrongly.
+    BMCs use either order, and ipmitool picks the one that yields a known UUID version (1 to 5). It may show a UUID that
+    is valid both ways incorrectly.
     """
     version_in_ipmi_order = identity.bytes_le[::-1][6] >> 4
     return not 1 <= version_in_ipmi_order <= 5
@@ -120,7 +120,7 @@ def is_unmistakable(identity: uuid.UUID) -> bool:
 
 @dataclass(frozen=True)
 class Lab:
-    """A lab as it is wanted, and as its claim file records it."""
+    """The desired state of a lab, as recorded in its claim file."""
 
     name: str
     directory: str
@@ -130,10 +130,10 @@ class Lab:
 
     @property
     def bmc_interface(self) -> str:
-        """The interface of this machine that holds the addresses of all management controllers of the lab.
+        """The host interface with the addresses of the lab's BMCs.
 
-        A bridge without ports. It stays when the last server of a network dies and podman removes that network's
-        bridge: a management controller must answer when its server is off, that is what it is for.
+        It is a bridge without ports. podman removes a network's own bridge when its last server stops, but a BMC must
+        respond while its server is off.
         """
         return f"bmc-{self.name}"
 
@@ -142,21 +142,20 @@ class Lab:
         return f"pgha-{self.name}-{server.name}"
 
     def identity(self, server: Server) -> uuid.UUID:
-        """The hardware identity of a server, known to the server and to its management controller."""
+        """The hardware UUID of a server, which both the server and its BMC report."""
         return next(
             candidate
             for number in itertools.count()
-            if is_unmistakable(candidate := uuid.uuid5(_IDENTITIES, f"{self.name}/{server.name}/{number}"))
+            if is_unambiguous(candidate := uuid.uuid5(_IDENTITIES, f"{self.name}/{server.name}/{number}"))
         )
 
     def hardware_address(self, server: Server, network: str) -> str:
-        """The address of a server's network card, locally administered.
+        """The locally administered MAC address of a server's interface.
 
-        Like a real card's it outlives a reboot. With a new one after each start, everybody who has the old one in his
-        ARP cache would send into the void for several seconds.
+        It is stable across reboots. Otherwise peers with the old address in their ARP cache would lose several seconds.
         """
         digest = hashlib.sha256(f"{self.name}/{server.name}/{network}".encode()).hexdigest()
-        return ":".join(["02", *(digest[place : place + 2] for place in range(0, 10, 2))])
+        return ":".join(["02", *(digest[offset : offset + 2] for offset in range(0, 10, 2))])
 
     def as_claim(self) -> dict[str, Any]:
         """Return what is recorded on disk."""
@@ -166,7 +165,7 @@ class Lab:
         }
 
     def as_result(self) -> dict[str, Any]:
-        """Return plain data for playbooks, with everything derived spelled out."""
+        """Return plain data for playbooks, including all derived values."""
         claim = self.as_claim()
         for data, network in zip(claim["networks"], self.networks, strict=True):
             data["gateway"] = network.gateway
@@ -177,7 +176,7 @@ class Lab:
 
 
 def lab_of(data: Mapping[str, Any]) -> Lab:
-    """Read a lab back from plain data, such as a claim file or a result; unknown keys are left out."""
+    """Read a lab from plain data, such as a claim file or a result. Unknown keys are ignored."""
     return Lab(
         name=data["name"],
         directory=data["directory"],
@@ -193,7 +192,7 @@ def lab_of(data: Mapping[str, Any]) -> Lab:
 def wanted_lab(
     name: str, directory: str, release: str, networks: Mapping[str, str], servers: list[Mapping[str, Any]]
 ) -> Lab:
-    """Build a lab of what an inventory says, unchecked."""
+    """Build a lab from inventory values, without validating them."""
     return Lab(
         name=name,
         directory=directory,

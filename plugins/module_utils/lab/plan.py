@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stands against a lab, and what is missing of it.
+"""Validates a lab and plans the steps that create or remove it.
 
-Pure: data in; reasons or steps out.
+Pure.
 
 This module util is private to the collection.
 """
@@ -15,26 +15,26 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from .hardware import hull_command, hull_options, own_files, server_problems
+from .hardware import launcher_command, launcher_options, server_problems, server_volumes
 from .model import Lab, Network, Server
 from .parse import Container
 
-# An interface name holds 15 characters, and one of them is bmc-<lab>.
+# An interface name has at most 15 characters, and one interface is named bmc-<lab>.
 _LAB_NAME = re.compile(r"[a-z][a-z0-9]{0,10}")
 RELEASES = ("bookworm", "trixie")
 
 
 def is_lab_name(name: str) -> bool:
-    """Tell whether a lab may be called so; what may not is no directory to be removed either."""
+    """Return whether this is a valid lab name. No directory with any other name is ever removed."""
     return _LAB_NAME.fullmatch(name) is not None
 
 
 @dataclass(frozen=True)
 class Step:
-    """One command that brings a lab nearer to what is wanted.
+    """One command of a plan.
 
-    :ivar server: steps of one server need its earlier ones; those of different servers do not need each other.
-    :ivar creates: the command prints the id of the container that it makes.
+    :ivar server: the steps of one server run in order; those of different servers are independent.
+    :ivar creates: the command prints the ID of the container that it creates.
     """
 
     title: str
@@ -45,12 +45,12 @@ class Step:
 
 @dataclass(frozen=True)
 class Observed:
-    """A lab as it was found on this machine.
+    """The current state of a lab.
 
     :ivar containers: by name.
     :ivar bmc_addresses: None when the interface does not exist.
-    :ivar power: server name to the words of ``server NAME status``.
-    :ivar bmc: server name to the words of ``bmc NAME status``.
+    :ivar power: server name to the output of ``server NAME status``, split into words.
+    :ivar bmc: server name to the output of ``bmc NAME status``.
     """
 
     containers: Mapping[str, Container]
@@ -68,28 +68,28 @@ def _subnet(network: Network) -> ipaddress.IPv4Network | None:
 
 def _address_problems(lab: Lab) -> Iterable[str]:
     subnets = {network.name: _subnet(network) for network in lab.networks}
-    seen: dict[str, str] = {network.gateway: "this machine" for network in lab.networks if _subnet(network)}
+    seen: dict[str, str] = {network.gateway: "this host" for network in lab.networks if _subnet(network)}
     for server in lab.servers:
         for network, address in [*server.addresses.items(), ("management", server.bmc_address)]:
             what = f"{server.name}'s BMC" if address == server.bmc_address else f"{server.name} ({network})"
             subnet = subnets.get(network)
             if network not in subnets:
-                yield f"{what} has an address on {network}, which is no network of the lab"
+                yield f"{what} has an address on {network}, which is not a network of the lab"
                 continue
             try:
                 parsed = ipaddress.IPv4Address(address)
             except ValueError:
-                yield f"{address!r} is no IPv4 address: {what}"
+                yield f"{address!r} is not an IPv4 address: {what}"
                 continue
             if subnet and (parsed not in subnet or parsed in (subnet.network_address, subnet.broadcast_address)):
-                yield f"{address} of {what} is no usable address of {subnet}"
+                yield f"{address} of {what} is not a usable address of {subnet}"
             if address in seen:
                 yield f"{address} is used twice: by {seen[address]} and by {what}"
             seen[address] = what
 
 
 def lab_problems(lab: Lab) -> list[str]:
-    """Say what is wrong with a lab in itself."""
+    """Return the problems with a lab's own settings."""
     problems = []
     if not is_lab_name(lab.name):
         problems.append(f"lab_name {lab.name!r}: use up to 11 lower-case letters and digits, a letter first")
@@ -98,7 +98,7 @@ def lab_problems(lab: Lab) -> list[str]:
     if not lab.servers:
         problems.append("the lab has no servers")
     problems += [
-        f"{network.subnet!r} of the network {network.name} is no IPv4 network such as 10.78.0.0/24"
+        f"{network.subnet!r} of the network {network.name} is not an IPv4 network such as 10.78.0.0/24"
         for network in lab.networks
         if _subnet(network) is None
     ]
@@ -118,7 +118,7 @@ def collisions(
     routes: Sequence[ipaddress.IPv4Network],
     podman: Mapping[str, Sequence[ipaddress.IPv4Network]],
 ) -> list[str]:
-    """Say which of the lab's subnets are taken: by another lab, by another network of podman, or by a route."""
+    """Return which of the lab's subnets are taken by another lab, another podman network or a route."""
     own = {network.podman for network in lab.networks}
     problems = []
     for network in lab.networks:
@@ -138,16 +138,16 @@ def collisions(
         ]:
             problems.append(f"{subnet} ({network.name}) belongs to podman's network {taken_by[0]}")
         elif taken_by := [str(route) for route in routes if subnet.overlaps(route)]:
-            problems.append(f"{subnet} ({network.name}) is in use: this machine has a route to {taken_by[0]}")
+            problems.append(f"{subnet} ({network.name}) is in use: this host has a route to {taken_by[0]}")
     return problems
 
 
 def differences(recorded: Lab, wanted: Lab, drop: Sequence[str] = ()) -> list[str]:
-    """Say in what an existing lab differs from the wanted one, so that it cannot become that one.
+    """Return the differences that prevent converting an existing lab to the desired one.
 
-    It may get more servers.
+    Adding servers is allowed.
 
-    :param drop: servers that it may lose.
+    :param drop: servers that may be removed.
     """
     problems = []
     if recorded.release != wanted.release:
@@ -157,20 +157,20 @@ def differences(recorded: Lab, wanted: Lab, drop: Sequence[str] = ()) -> list[st
         problems.append(f"its networks are {has}, not {wants}")
     servers = {server.name: server for server in wanted.servers}
     if any(server.name in servers and server != servers[server.name] for server in recorded.servers):
-        problems.append("its servers have other addresses, or are of another kind, memory or disks")
-    left = [server.name for server in recorded.servers if server.name not in servers and server.name not in drop]
-    if left:
-        problems.append(f"it has {', '.join(left)}, too; lab_drop takes such servers away, with their data")
+        problems.append("its servers differ in addresses, kind, memory or disks")
+    extra = [server.name for server in recorded.servers if server.name not in servers and server.name not in drop]
+    if extra:
+        problems.append(f"it also has {', '.join(extra)}; list a server in lab_drop to remove it with its data")
     return problems
 
 
 @dataclass(frozen=True)
-class Mould:
-    """What all servers of a lab are made of.
+class ServerTemplate:
+    """The settings shared by all new servers of a lab.
 
-    :ivar runtime: the container runtime that works on this machine; runc where it has cgroups v1 and v2 side by side.
-    :ivar shares: weight of each server where this machine's processors are short; a group of processes has 1024.
-    :ivar guest: the volume with what machines boot.
+    :ivar runtime: the container runtime that works on this host; runc with hybrid cgroups.
+    :ivar shares: the CPU weight of each server; the default of a cgroup is 1024.
+    :ivar guest: the volume that machines boot from.
     """
 
     image: str
@@ -179,26 +179,34 @@ class Mould:
     guest: str = ""
 
 
-def create_argv(lab: Lab, server: Server, mould: Mould) -> tuple[str, ...]:
-    """Return the command that makes a server, still without power.
+def create_argv(lab: Lab, server: Server, template: ServerTemplate) -> tuple[str, ...]:
+    """Return the command that creates a server without starting it.
 
-    The hosts file is the server's own, not podman's. The journal is kept outside: what a server said before its power
-    was cut is the first thing to read after a failed test. The limits spare podman from raising any, which a machine
-    that is itself contained may forbid.
+    The server manages its own /etc/hosts. Its journal is stored on the host, so that it can be read after a power cut.
+    The explicit ulimits keep podman from raising any, which a containerised host may forbid.
 
-    Where podman keeps the control groups itself, all of its containers together would weigh as much as one session of
-    this machine, such as a single worker of Ansible, and a busy controller would let a cluster miss its deadlines. So
-    each server stands beside the sessions there, with a weight of its own.
+    Under podman's own parent cgroup, all containers together would have the CPU weight of one host session, such as one
+    Ansible worker, and a busy controller would make the cluster miss its timeouts. So each server gets a top-level
+    cgroup with its own weight.
     """
-    place = f"{lab.directory}/{server.name}"
+    directory = f"{lab.directory}/{server.name}"
     networks = {network.name: network for network in lab.networks}
     return (
-        *("podman", "--runtime", mould.runtime, "create", "--name", lab.container(server), "--hostname", server.name),
+        *(
+            "podman",
+            "--runtime",
+            template.runtime,
+            "create",
+            "--name",
+            lab.container(server),
+            "--hostname",
+            server.name,
+        ),
         *("--label", f"pgha.lab={lab.name}", "--label", f"pgha.release={lab.release}"),
-        *("--pidfile", f"{place}/pid", "--privileged", "--no-hosts"),
+        *("--pidfile", f"{directory}/pid", "--privileged", "--no-hosts"),
         *("--ulimit", "nofile=20000:20000", "--ulimit", "nproc=30000:30000", "--shm-size", "1g"),
-        *(("--cgroup-parent", "/") if mould.runtime == "runc" else ()),
-        *("--cpu-shares", str(mould.shares)),
+        *(("--cgroup-parent", "/") if template.runtime == "runc" else ()),
+        *("--cpu-shares", str(template.shares)),
         *(
             word
             for network, address in server.addresses.items()
@@ -208,19 +216,19 @@ def create_argv(lab: Lab, server: Server, mould: Mould) -> tuple[str, ...]:
                 f",interface_name={networks[network].interface}",
             )
         ),
-        *(word for mount in own_files(lab, server) for word in ("--volume", mount)),
-        *(hull_options(lab, server, mould.guest) if server.is_machine else ("--systemd=always",)),
-        mould.image,
-        *(hull_command(lab, server) if server.is_machine else ()),
+        *(word for mount in server_volumes(lab, server) for word in ("--volume", mount)),
+        *(launcher_options(lab, server, template.guest) if server.is_machine else ("--systemd=always",)),
+        template.image,
+        *(launcher_command(lab, server) if server.is_machine else ()),
     )
 
 
-def _server_steps(lab: Lab, server: Server, seen: Observed, mould: Mould) -> Iterable[Step]:
+def _server_steps(lab: Lab, server: Server, seen: Observed, template: ServerTemplate) -> Iterable[Step]:
     name = server.name
     program = f"{lab.directory}/server"
     power = seen.power.get(name, ("off",))
     if lab.container(server) not in seen.containers:
-        yield Step(f"make {name}", create_argv(lab, server, mould), name, creates=True)
+        yield Step(f"create {name}", create_argv(lab, server, template), name, creates=True)
     if "frozen" in power:
         yield Step(f"thaw {name}", (program, name, "thaw"), name)
     for word in power:
@@ -234,29 +242,29 @@ def _server_steps(lab: Lab, server: Server, seen: Observed, mould: Mould) -> Ite
         yield Step(f"start the BMC of {name}", (f"{lab.directory}/bmc", name, "start"), name)
 
 
-def present_plan(lab: Lab, seen: Observed, mould: Mould) -> list[Step]:
-    """Return what is missing until every server of the lab is on, whole and connected, and its BMC answers."""
+def present_plan(lab: Lab, seen: Observed, template: ServerTemplate) -> list[Step]:
+    """Return the steps until every server is on, thawed and connected, and its BMC responds."""
     steps = []
     device = lab.bmc_interface
     if seen.bmc_addresses is None:
         steps += [
-            Step(f"make {device}", ("ip", "link", "add", "name", device, "up", "type", "bridge")),
+            Step(f"create {device}", ("ip", "link", "add", "name", device, "up", "type", "bridge")),
         ]
     steps += [
         Step(
-            f"give {device} the address {server.bmc_address}",
+            f"add the address {server.bmc_address} to {device}",
             ("ip", "address", "add", f"{server.bmc_address}/32", "dev", device),
         )
         for server in lab.servers
         if server.bmc_address not in (seen.bmc_addresses or ())
     ]
     for server in lab.servers:
-        steps += _server_steps(lab, server, seen, mould)
+        steps += _server_steps(lab, server, seen, template)
     return steps
 
 
 def drop_plan(lab: Lab, seen: Observed, names: Sequence[str]) -> list[Step]:
-    """Return what is still to be taken away of some servers of a lab that stays."""
+    """Return the steps that remove some servers from a lab."""
     steps = []
     for server in (server for server in lab.servers if server.name in names):
         if seen.bmc.get(server.name, "off") != "off":
@@ -266,12 +274,12 @@ def drop_plan(lab: Lab, seen: Observed, names: Sequence[str]) -> list[Step]:
             steps.append(Step(f"remove {lab.container(server)}", remove))
         if server.bmc_address in (seen.bmc_addresses or ()):
             delete = ("ip", "address", "delete", f"{server.bmc_address}/32", "dev", lab.bmc_interface)
-            steps.append(Step(f"take the address {server.bmc_address} away", delete))
+            steps.append(Step(f"remove the address {server.bmc_address}", delete))
     return steps
 
 
 def absent_plan(lab: Lab, seen: Observed) -> list[Step]:
-    """Return what is still to be taken away; what was half made is taken away as well."""
+    """Return the steps that remove a lab, even a partial one."""
     steps = [
         Step(f"stop the BMC of {name}", (f"{lab.directory}/bmc", name, "stop"))
         for name, state in seen.bmc.items()

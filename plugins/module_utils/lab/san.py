@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Disks that one machine of a lab serves to others over iSCSI, as a SAN does.
+"""Disks that one lab machine exports to others over iSCSI, like a SAN.
 
-The kernel's own target serves them, so that the server is a machine, too. Of what else Debian has, tgt knows no
-PREEMPT AND ABORT, by which fence_scsi takes a key away, and loses a key with the connection; istgt mixes the keys up
-when one of them goes.
+It uses the kernel's target, so the exporting server must be a machine too. Debian's alternatives do not work: tgt lacks
+PREEMPT AND ABORT, which fence_scsi needs, and loses a key with its connection; istgt confuses the keys when one is
+removed.
 
-Pure: a lab in; reasons, and what its servers run at boot, out.
+Pure: it validates a lab and returns the scripts that its servers run at boot.
 
 This module util is private to the collection.
 """
@@ -18,23 +18,23 @@ from collections.abc import Iterable, Mapping
 
 from .model import Disk, Lab, Server
 
-# The way to the disks. Neither clients nor management go over it, and corosync has other ones: a server that has lost
-# this cable has lost its disk and nothing else.
+# The iSCSI network. Clients and management do not use it and Corosync has other links, so cutting it takes away only
+# the disk.
 NETWORK = "replication"
 PORT = 3260
-QUALIFIED = "iqn.2026-01.internal.pgha"
-# As many letters as the disk's own identity has room for.
-LONGEST_NAME = 12
+IQN_PREFIX = "iqn.2026-01.internal.pgha"
+# The name must fit into the disk's serial number.
+MAX_NAME_LENGTH = 12
 
-# Where the hull lays what the guest runs, and its name as an initiator.
-PLACES = {"san": "/lab/guest/san", "initiatorname": "/lab/guest/root/etc/iscsi/initiatorname.iscsi"}
+# Where the container provides the guest's boot script and initiator name.
+MOUNT_POINTS = {"san": "/lab/guest/san", "initiatorname": "/lab/guest/root/etc/iscsi/initiatorname.iscsi"}
 
 _TARGET = """\
-# Who is registered on a disk is in this server's memory, and gone after a power cut. Nothing in the lab fences it.
+# Reservation keys are kept in this server's memory and lost in a power cut. Nothing in the lab fences this server.
 modprobe --all target_core_iblock iscsi_target_mod
 mountpoint --quiet /sys/kernel/config || mount -t configfs none /sys/kernel/config
 """
-# For servers that are named, and no others: a key then belongs to the server, and outlives its connection.
+# With explicit ACLs a key belongs to the initiator and survives its connection.
 _DISK = """\
 udevadm wait --timeout=60 /dev/disk/by-id/lab-{name}
 core=/sys/kernel/config/target/core/iblock_0/{name}
@@ -51,21 +51,21 @@ _INITIATOR = """\
 mkdir -p $group/acls/{initiator}/lun_0
 ln -s $group/lun/lun_0 $group/acls/{initiator}/lun_0/{name}
 """
-# The door last: a login that is refused counts as a session, and the next one has another name in the registrations.
-_OPEN = """\
+# Open the portal last: a refused login counts as a session, and the next one would register under another name.
+_PORTAL = """\
 echo 1 > $group/enable
 mkdir $group/np/{portal}
 """
-# What lies over the kernel's classes keeps the names that it has seen, and sessions come and go.
-_REACH = """\
+# The overlay on /sys/class caches names, but iSCSI sessions come and go.
+_INITIATOR_SETUP = """\
 modprobe --all iscsi_tcp sd_mod
 for class in /run/sysfs/class/iscsi_* /run/sysfs/class/scsi_*; do
     place=/sys/class/${class##*/}
     mountpoint --quiet $place || mount --bind $class $place
 done
 """
-# A power cut right after a boot leaves the target's record empty, and iscsiadm replaces none that it cannot read.
-# 15 is a session that is there already.
+# A power cut right after boot leaves an empty node record, which iscsiadm does not replace.
+# Exit status 15 means that the session already exists.
 _LOGIN = """\
 rm -rf /etc/iscsi/nodes/{target} /var/lib/iscsi/nodes/{target}
 iscsiadm --mode node --op new --targetname {target} --portal {portal},1
@@ -75,87 +75,87 @@ udevadm wait --timeout=60 {device}
 
 
 def qualified(name: str) -> str:
-    """Return the name of a disk or a server by which iSCSI knows it."""
-    return f"{QUALIFIED}:{name}"
+    """Return the iSCSI qualified name of a disk or server."""
+    return f"{IQN_PREFIX}:{name}"
 
 
 def serial(name: str) -> str:
-    """Return the serial number of a disk: its name in hexadecimal, so that whoever writes an inventory can tell it."""
+    """Return a disk's serial number: its name in hexadecimal, so that an inventory can predict it."""
     return name.encode().hex().ljust(25, "0")
 
 
 def device(name: str) -> str:
-    """Return the name of a served disk that never changes: the kernel's target makes it of the serial number."""
+    """Return the stable device path of an exported disk, which the kernel derives from the serial number."""
     return f"/dev/disk/by-id/scsi-36001405{serial(name)}"
 
 
 def portal(server: Server) -> str:
-    """Return where a server serves its disks."""
+    """Return a server's iSCSI portal."""
     return f"{server.addresses.get(NETWORK, '')}:{PORT}"
 
 
-def reached(server: Server) -> list[Disk]:
-    """Return the disks that a server has from another one."""
+def imported(server: Server) -> list[Disk]:
+    """Return the disks that a server imports."""
     return [disk for disk in server.disks if disk.server]
 
 
 def initiators(lab: Lab, server: Server, disk: Disk) -> list[str]:
-    """Return who has a disk of this server over iSCSI."""
+    """Return the servers that import a disk of this server."""
     wanted = (server.name, disk.name)
-    return [one.name for one in lab.servers if wanted in [(own.server, own.name) for own in reached(one)]]
+    return [one.name for one in lab.servers if wanted in [(own.server, own.name) for own in imported(one)]]
 
 
 def _disk_problems(lab: Lab, server: Server, disk: Disk) -> Iterable[str]:
     what = f"the disk {disk.name} of {server.name}"
-    by = next((one for one in lab.servers if one.name == disk.server), None)
+    target = next((one for one in lab.servers if one.name == disk.server), None)
     if disk.shared or disk.megabytes:
-        yield f"{what} is served by {disk.server}: shared and megabytes are said there, if at all"
-    if by is None or not by.is_machine:
-        yield f"{what} is served by {disk.server}, which is no machine of the lab"
+        yield f"{what} is served by {disk.server}: set shared and megabytes there, if at all"
+    if target is None or not target.is_machine:
+        yield f"{what} is served by {disk.server}, which is not a machine of the lab"
         return
-    if disk.name not in [own.name for own in by.built_in if not own.shared]:
-        yield f"{what} is served by {disk.server}, which has no disk {disk.name} of its own"
-    if len(disk.name) > LONGEST_NAME:
-        yield f"{what} is served: its name may have up to {LONGEST_NAME} letters"
-    for one in (server, by):
+    if disk.name not in [own.name for own in target.built_in if not own.shared]:
+        yield f"{what} is served by {disk.server}, which has no unshared local disk {disk.name}"
+    if len(disk.name) > MAX_NAME_LENGTH:
+        yield f"{what} is served over iSCSI, so its name may have at most {MAX_NAME_LENGTH} characters"
+    for one in (server, target):
         if NETWORK not in one.addresses:
             yield f"{one.name} has no address in the network {NETWORK}, over which disks are served"
 
 
 def problems(lab: Lab) -> list[str]:
-    """Say what stands against the disks that are served."""
-    found = [text for server in lab.servers for disk in reached(server) for text in _disk_problems(lab, server, disk)]
+    """Return the problems with the lab's iSCSI disks."""
+    found = [text for server in lab.servers for disk in imported(server) for text in _disk_problems(lab, server, disk)]
     return list(dict.fromkeys(found))
 
 
-def _serving(lab: Lab, server: Server) -> str:
+def _target_script(lab: Lab, server: Server) -> str:
     lines = ""
     for disk in server.built_in:
         names = initiators(lab, server, disk)
         if names:
             lines += _DISK.format(name=disk.name, serial=serial(disk.name), target=qualified(disk.name))
             lines += "".join(_INITIATOR.format(name=disk.name, initiator=qualified(name)) for name in names)
-            lines += _OPEN.format(portal=portal(server))
+            lines += _PORTAL.format(portal=portal(server))
     return _TARGET + lines if lines else ""
 
 
-def _reaching(lab: Lab, server: Server) -> str:
+def _initiator_script(lab: Lab, server: Server) -> str:
     servers = {one.name: one for one in lab.servers}
     lines = "".join(
         _LOGIN.format(target=qualified(disk.name), portal=portal(servers[disk.server]), device=device(disk.name))
-        for disk in reached(server)
+        for disk in imported(server)
     )
-    return _REACH + lines if lines else ""
+    return _INITIATOR_SETUP + lines if lines else ""
 
 
 def files(lab: Lab, server: Server) -> Mapping[str, str]:
-    """Return what a server runs at boot for its own disks and those of others, and who it is to them; by file."""
-    commands = _serving(lab, server) + _reaching(lab, server)
+    """Return a server's iSCSI boot script and initiator name, by file name."""
+    commands = _target_script(lab, server) + _initiator_script(lab, server)
     if not commands:
         return {}
     return {"san": commands, "initiatorname": f"InitiatorName={qualified(server.name)}\n"}
 
 
-def places(lab: Lab, server: Server) -> Mapping[str, str]:
-    """Return where a server's hull has each of these files."""
-    return {name: PLACES[name] for name in files(lab, server)}
+def mount_points(lab: Lab, server: Server) -> Mapping[str, str]:
+    """Return the mount point of each of these files in the server's container."""
+    return {name: MOUNT_POINTS[name] for name in files(lab, server)}

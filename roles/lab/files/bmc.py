@@ -1,16 +1,16 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The simulated management controller of one lab server: a process of the host, whatever happens to the server.
+"""Controls the simulated BMC of one lab server. It runs on the host, independently of the server.
 
-``bmc NAME start``    start it unless it runs; a silent one speaks again, any other one does its work again
-``bmc NAME stop``     dead: its port is closed, whoever asks is told so at once
-``bmc NAME hang``     silent: requests vanish, as behind a cut management cable
-``bmc NAME refuse``   it answers, and refuses to switch anything
-``bmc NAME blind``    it answers, and can neither tell the power nor switch it
-``bmc NAME lie``      it says that it has switched what it was told to, and has not
-``bmc NAME resume``   end of the silence
-``bmc NAME status``   on, off, silent, refusing, blind, lying, or stale (it runs, but with an older configuration)
+``bmc NAME start``    start it, or clear any fault of a running one
+``bmc NAME stop``     kill it: its port is closed, so requests fail at once
+``bmc NAME hang``     suspend it: requests time out, as with a cut management cable
+``bmc NAME refuse``   it responds, but rejects power commands
+``bmc NAME blind``    it responds, but can neither report nor switch the power
+``bmc NAME lie``      it reports power commands as successful without executing them
+``bmc NAME resume``   undo ``hang``
+``bmc NAME status``   on, off, silent, refusing, blind, lying, or stale (running with an older configuration)
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ from collections.abc import Sequence
 from machine import read
 
 LAB = os.path.dirname(os.path.realpath(__file__))
-DEATH_SECONDS = 10.0
+EXIT_SECONDS = 10.0
 
 
 def is_stopped(stat: str) -> bool:
-    """Tell from the text of ``/proc/<pid>/stat`` whether a process is stopped; its name may hold anything."""
+    """Return whether ``/proc/<pid>/stat`` shows a stopped process. Its name may contain any character."""
     return stat.rpartition(")")[2].split()[:1] == ["T"]
 
 
@@ -41,19 +41,19 @@ class Bmc:
         self.directory = os.path.join(LAB, name, "bmc")
         self.pidfile = os.path.join(self.directory, "pid")
         self.configuration = os.path.join(self.directory, "lan.conf")
-        # What the program "server" reads when the simulator calls it, and what it notes there.
+        # The program "server" reads the fault mode from one file, and stores the faked power state in the other.
         self.mode = os.path.join(self.directory, "mode")
         self.claimed = os.path.join(self.directory, "claimed")
 
     def pid(self) -> int | None:
-        """Return the process that serves this BMC's configuration, None when there is none."""
+        """Return the PID of this BMC's ipmi_sim, or None."""
         text = read(self.pidfile)
         if not text or self.configuration not in read(f"/proc/{text}/cmdline").split("\0"):
             return None
         return int(text)
 
-    def behave(self, mode: str) -> None:
-        """Let it refuse, be blind, lie, or do its work (no mode)."""
+    def set_mode(self, mode: str) -> None:
+        """Set the fault mode: refuse, blind, lie, or empty for none."""
         for path in (self.mode, self.claimed):
             with contextlib.suppress(FileNotFoundError):
                 os.unlink(path)
@@ -62,8 +62,8 @@ class Bmc:
                 file.write(mode)
 
     def start(self) -> None:
-        """Start it unless it runs; it outlives whoever starts it."""
-        self.behave("")
+        """Start it in its own session, unless it is running."""
+        self.set_mode("")
         if self.pid() is not None:
             self.send(signal.SIGCONT)
             return
@@ -77,14 +77,14 @@ class Bmc:
             file.write(str(process.pid))
 
     def send(self, number: signal.Signals) -> None:
-        """Send a signal to it, if it runs; after a deadly one it is gone."""
+        """Send it a signal if it is running. After SIGKILL, wait until it has exited."""
         pid = self.pid()
         if pid is None:
             return
         pidfd = os.pidfd_open(pid)
         signal.pidfd_send_signal(pidfd, number)
-        if number == signal.SIGKILL and not select.select([pidfd], [], [], DEATH_SECONDS)[0]:
-            raise TimeoutError(f"the BMC process {pid} did not die within {DEATH_SECONDS:g} seconds")
+        if number == signal.SIGKILL and not select.select([pidfd], [], [], EXIT_SECONDS)[0]:
+            raise TimeoutError(f"the BMC process {pid} did not exit within {EXIT_SECONDS:g} seconds")
 
     def status(self) -> str:
         """Return on, off, silent, refusing, blind, lying or stale."""
@@ -99,7 +99,7 @@ class Bmc:
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Carry out one request."""
+    """Run one command."""
     match list(arguments):
         case [name, "start"]:
             Bmc(name).start()
@@ -108,7 +108,7 @@ def main(arguments: Sequence[str]) -> int:
         case [name, "hang"]:
             Bmc(name).send(signal.SIGSTOP)
         case [name, "refuse" | "blind" | "lie" as mode]:
-            Bmc(name).behave(mode)
+            Bmc(name).set_mode(mode)
         case [name, "resume"]:
             Bmc(name).send(signal.SIGCONT)
         case [name, "status"]:

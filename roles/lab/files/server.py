@@ -1,15 +1,15 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Power button, power cord and cables of one lab server.
+"""Controls the power and the network cables of one lab server.
 
-``server NAME on | off | reset | status``          the power button; ``off`` is the cord, not a shutdown
-``server NAME freeze | thaw``                      stop every process of the server where it stands, and let it go on
-``server NAME cut NETWORK | plug NETWORK``         pull a network cable, and put it back
+``server NAME on | off | reset | status``          power control; ``off`` is a power cut, not a shutdown
+``server NAME freeze | thaw``                      suspend or resume every process of the server
+``server NAME cut NETWORK | plug NETWORK``         disconnect or reconnect a network cable
 ``server NAME get power``, ``set power 0|1``, ``set reset 1``, ``set shutdown 1``: how ipmi_sim calls this program
 
-It stands in the directory of its lab and knows its servers from there. A fencing device waits for it, so it starts in
-milliseconds: only modules of the standard library that load fast, and the kernel's own state instead of podman's.
+It is installed in the lab's directory and finds the servers there. Fence agents wait for it, so it must start within
+milliseconds: it imports only fast standard modules and reads the kernel's state instead of asking podman.
 """
 
 from __future__ import annotations
@@ -29,10 +29,10 @@ from machine import RefusedError, Running, host_index, read, run
 
 LAB = os.path.dirname(os.path.realpath(__file__))
 LAB_NAME = os.path.basename(LAB)
-DEATH_SECONDS = 10.0
+EXIT_SECONDS = 10.0
 FREEZE_SECONDS = 10.0
 SHUTDOWN_SIGNAL = signal.SIGRTMIN + 4
-"""What systemd as PID 1 takes as "power off", the way it takes an ACPI power button."""
+"""systemd as PID 1 treats this like the ACPI power button."""
 
 
 class Server:
@@ -47,7 +47,7 @@ class Server:
 
     @contextlib.contextmanager
     def lock(self, what: str = "power") -> Iterator[int]:
-        """Serialise: an "off" that overtakes an "on" would leave a server running that is believed dead."""
+        """Serialise power commands. If "off" overtook "on", a server believed to be off would be running."""
         descriptor = os.open(os.path.join(self.directory, f"{what}.lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX)
@@ -56,7 +56,7 @@ class Server:
             os.close(descriptor)
 
     def running(self) -> Running | None:
-        """Return the server's first process, None when it is off."""
+        """Return the server's init process, or None if it is off."""
         text, container_id = read(self.directory, "pid"), read(self.directory, "container_id")
         if not text or not container_id:
             return None
@@ -71,7 +71,7 @@ class Server:
         return Running(pid, pidfd, container_id)
 
     def starting(self) -> bool:
-        """Return whether a start is under way; its process holds this lock, so that its death ends the claim."""
+        """Return whether a start is in progress. The starting process holds this lock until it exits."""
         with open(os.path.join(self.directory, "starting.lock"), "a", encoding="utf-8") as file:
             try:
                 fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -85,18 +85,18 @@ class Server:
         """A server that is being started counts as on: it may write at any moment."""
         return self.starting() or self.running() is not None
 
-    def answered(self, what: str, value: str) -> bool:
-        """Return whether a management controller that does not work (see the program bmc) has dealt with a request."""
+    def fault_handles(self, what: str, value: str) -> bool:
+        """Apply the BMC's fault mode (see the program bmc); return whether that has handled the request."""
         mode = read(self.directory, "bmc", "mode")
         if mode in ("refuse", "blind"):
-            raise RefusedError(f"the management controller of {self.name} refuses")
+            raise RefusedError(f"the BMC of {self.name} refuses the command")
         if mode == "lie" and what == "power":
             with open(os.path.join(self.directory, "bmc", "claimed"), "w", encoding="utf-8") as file:
                 file.write(value)
         return mode == "lie"
 
     def off(self) -> None:
-        """Cut the power: first the network, the clients' last, as a dead machine sends no FIN nor RST."""
+        """Cut the power. The networks go down first, the clients' last, because a dead server sends no FIN or RST."""
         machine = self.running()
         if machine is None:
             return
@@ -104,16 +104,16 @@ class Server:
         machine.inside("ip", "-batch", "-", stdin=downs)
         freezer, _frozen, thawed = machine.freezer()
         signal.pidfd_send_signal(machine.pidfd, signal.SIGKILL)
-        # A frozen process keeps its death to itself until it is thawed.
+        # A frozen process exits only once it is thawed.
         with contextlib.suppress(FileNotFoundError), open(freezer, "w", encoding="utf-8") as file:
             file.write(thawed)
-        if not machine.exited(DEATH_SECONDS):
-            raise RefusedError(f"{self.name} did not die within {DEATH_SECONDS:g} seconds")
+        if not machine.exited(EXIT_SECONDS):
+            raise RefusedError(f"{self.name} did not stop within {EXIT_SECONDS:g} seconds")
 
     def start(self) -> None:
-        """Start the container and wait for it; a cable that was pulled stays pulled.
+        """Start the container and wait for it. A cut cable stays cut.
 
-        Podman gives every interface a default route, and whichever came first wins; a server has one, on eth0.
+        podman gives every interface a default route; all but the one on eth0 are removed.
         """
         if self.running() is not None:
             return
@@ -127,12 +127,12 @@ class Server:
         machine.inside("ip", "-batch", "-", stdin="".join(flushes))
 
     def clean_up(self) -> None:
-        """Let podman see that the server is off.
+        """Make podman notice that the server is off.
 
-        Right after a power cut it still believes in a running server, or holds on to the dead one's network: a start
-        would then do nothing, or put the server into that network with all its links down.
+        Right after a power cut podman may still consider it running, or keep its network namespace. A start would then
+        do nothing, or reuse that namespace with all links down.
         """
-        deadline = time.monotonic() + DEATH_SECONDS
+        deadline = time.monotonic() + EXIT_SECONDS
         while True:
             try:
                 run("podman", "container", "cleanup", self.container)
@@ -142,15 +142,15 @@ class Server:
             else:
                 return
 
-    def press(self) -> None:
-        """Press the power button and come back at once, as a BMC does; the child keeps the caller's lock."""
+    def start_in_background(self) -> None:
+        """Start the server in the background, as a BMC does. The child inherits the caller's lock."""
         with self.lock("starting"):
             if os.fork() != 0:
                 return
             os.setsid()
-            nothing = os.open(os.devnull, os.O_RDWR)
+            null = os.open(os.devnull, os.O_RDWR)
             log = os.open(os.path.join(self.directory, "power.log"), os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
-            for descriptor, target in ((nothing, 0), (log, 1), (log, 2)):
+            for descriptor, target in ((null, 0), (log, 1), (log, 2)):
                 os.dup2(descriptor, target)
             try:
                 self.start()
@@ -166,7 +166,7 @@ class Server:
             signal.pidfd_send_signal(machine.pidfd, SHUTDOWN_SIGNAL)
 
     def freeze(self, frozen: bool) -> None:
-        """Stop every process where it stands, or let them go on."""
+        """Suspend or resume every process."""
         machine = self.must_run()
         path, freeze, thaw = machine.freezer()
         wanted = freeze if frozen else thaw
@@ -179,7 +179,7 @@ class Server:
             time.sleep(0.01)
 
     def is_frozen(self) -> bool:
-        """Return whether somebody froze the server."""
+        """Return whether the server is frozen."""
         machine = self.running()
         if machine is None:
             return False
@@ -187,7 +187,7 @@ class Server:
         return read(path) == frozen
 
     def must_run(self) -> Running:
-        """Return the running server or refuse."""
+        """Return the running server, or raise RefusedError."""
         machine = self.running()
         if machine is None:
             raise RefusedError(f"{self.name} is off")
@@ -198,7 +198,7 @@ class Server:
         return sorted(os.listdir(os.path.join(self.directory, "cut")))
 
     def cable(self, network: str) -> str:
-        """Return the host's end of a cable; taking that end down is what a pulled cable looks like inside."""
+        """Return the host side of a veth pair. Taking it down looks like a pulled cable to the server."""
         interface = read(self.directory, "interfaces", network)
         if not interface:
             raise RefusedError(f"{self.name} has no network {network}")
@@ -209,11 +209,11 @@ class Server:
         raise RefusedError(f"the cable of {self.name} to {network} is gone")
 
     def pin_bridges(self) -> None:
-        """Let the networks' bridges keep their hardware address whatever is plugged in or dies.
+        """Pin the MAC addresses of the networks' bridges.
 
-        A bridge takes the least address of its ports, so that the death of one server can change it. The other servers
-        then send to an address that is gone, until they ask anew after half a minute: neither a fence device nor a
-        client would be reached by the survivor. No switch or gateway does that.
+        By default a bridge takes the lowest address of its ports, so stopping one server can change it. The other
+        servers would then reach neither fence devices nor clients until their ARP entry expires after half a minute.
+        Real switches and gateways do not behave like that.
         """
         for network in os.listdir(os.path.join(self.directory, "interfaces")):
             bridge = os.path.basename(os.path.realpath(os.path.join("/sys/class/net", self.cable(network), "master")))
@@ -226,7 +226,7 @@ class Server:
             pass
 
     def plug(self, network: str) -> None:
-        """Put a cable back."""
+        """Reconnect a cable."""
         with contextlib.suppress(FileNotFoundError):
             os.unlink(os.path.join(self.directory, "cut", network))
         if self.running() is not None:
@@ -234,12 +234,12 @@ class Server:
 
 
 def power(server: Server, wanted: str) -> None:
-    """Do what the power button, the power cord or the BMC was asked."""
+    """Carry out a power command."""
     with server.lock():
         if wanted in ("off", "reset"):
             server.off()
         if wanted in ("press", "reset"):
-            server.press()
+            server.start_in_background()
         if wanted == "on":
             with server.lock("starting"):
                 server.start()
@@ -256,14 +256,14 @@ def describe(server: Server) -> str:
     return " ".join(words)
 
 
-def obey(server: Server, words: Sequence[str]) -> None:
-    """Carry out one request; what ipmi_sim reads goes to standard output."""
+def dispatch(server: Server, words: Sequence[str]) -> None:
+    """Run one command. ipmi_sim reads the result from standard output."""
     match list(words):
         case ["get", "power"] if read(server.directory, "bmc", "mode") == "blind":
-            raise RefusedError(f"the management controller of {server.name} does not see its server")
+            raise RefusedError(f"the BMC of {server.name} cannot read the power state")
         case ["get", "power"]:
             print(f"power:{read(server.directory, 'bmc', 'claimed') or int(server.is_on())}")
-        case ["set", what, value] if server.answered(what, value):
+        case ["set", what, value] if server.fault_handles(what, value):
             pass
         case ["set", "power", level] if level in ("0", "1"):
             power(server, "press" if level == "1" else "off")
@@ -280,16 +280,16 @@ def obey(server: Server, words: Sequence[str]) -> None:
             with server.lock():
                 (server.cut if wanted == "cut" else server.plug)(network)
         case _:
-            raise RefusedError(f"I do not understand {' '.join(words)}\n\n{__doc__}")
+            raise RefusedError(f"unknown command: {' '.join(words)}\n\n{__doc__}")
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Carry out one request; ipmi_sim takes any output on standard error as a failure's reason."""
+    """Run one command. ipmi_sim treats any output on standard error as an error message."""
     if not arguments:
         print(__doc__)
         return 2
     try:
-        obey(Server(arguments[0]), arguments[1:])
+        dispatch(Server(arguments[0]), arguments[1:])
     except RefusedError as reason:
         print(reason, file=sys.stderr)
         return 1

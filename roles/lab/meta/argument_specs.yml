@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Throw-away servers on one machine
+    short_description: Create disposable servers on one host
     description:
-      - Runs on the machine that carries the lab, as root. Makes servers as podman containers that boot systemd and sshd, up to
-        three networks, and a simulated IPMI management controller for each server whose power button acts on that server.
-      - Run again, it completes a half-made lab, starts what is off, thaws what is frozen and plugs in what was cut.
+      - Runs on the lab host, as root. Creates podman containers that boot systemd and sshd, up to three networks, and for each server a
+        simulated IPMI BMC that controls its power.
+      - A repeated run completes a partial lab, and starts, thaws and reconnects its servers.
     options:
       lab_name:
         type: str
@@ -16,7 +16,7 @@ argument_specs:
         type: str
         choices: [present, absent]
         default: present
-        description: Whether the lab exists. C(absent) takes servers, their data, networks and management controllers away.
+        description: Whether the lab exists. C(absent) removes the servers, their data, the networks and the BMCs.
       lab_release:
         type: str
         choices: [bookworm, trixie]
@@ -47,23 +47,23 @@ argument_specs:
           bmc_address:
             type: str
             required: true
-            description: Address of its management controller, in the network C(management).
+            description: The address of its BMC, in the network C(management).
           bmc_port:
             type: int
-            description: Port of its management controller.
+            description: The port of its BMC.
           bmc_username:
             type: str
-            description: Name that logs in to its management controller.
+            description: The user name of its BMC.
           kind:
             type: str
-            description: C(container), with the kernel of this machine, or C(machine), with a kernel, memory and disks of its own.
+            description: C(container), which uses the host's kernel, or C(machine), with its own kernel, memory and disks.
           memory:
             type: int
             description: Memory of a machine in MiB.
           disks:
             type: list
             elements: dict
-            description: Disks of a machine beside the one that it boots from, C(/dev/ubdb) first.
+            description: The additional disks of a machine, starting at C(/dev/ubdb).
             options:
               name:
                 type: str
@@ -71,32 +71,32 @@ argument_specs:
                 description: Its name; the disk is C(/dev/disk/by-id/lab-<name>).
               megabytes:
                 type: int
-                description: Its size in MiB, where it is built in.
+                description: The size of a local disk in MiB.
               shared:
                 type: bool
-                description: Whether all servers of the lab that have a disk of this name have the same one.
+                description: Whether all servers with a disk of this name share it.
               server:
                 type: str
-                description: The machine that has this disk and serves it over iSCSI.
+                description: The machine that exports this disk over iSCSI.
       lab_drop:
         type: list
         elements: str
         default: []
-        description: Servers that are taken away from a lab that stays, with their data. C(lab_servers) must not name them.
+        description: Servers to remove from the lab, with their data. One that is still in C(lab_servers) is recreated empty.
       lab_space:
         type: int
         default: 4096
-        description: Free space in MiB below C(/var/lib) without which no new lab is begun.
+        description: The free space in MiB that a new lab requires below C(/var/lib).
       lab_boot_seconds:
         type: int
         default: 120
-        description: Seconds within which a server has to let us in.
+        description: How many seconds to wait for SSH on each server.
       lab_shares:
         type: int
         default: 8192
         description: >-
-          Weight of each new server where the machine's processors are short; a session of the machine, such as one worker of
-          Ansible, has 1024. Of two labs side by side, the one whose cluster must not miss a deadline gets more.
+          The CPU weight of each new server. A session on the host, such as one Ansible worker, has 1024. With two labs, give more to the
+          one whose cluster must not miss its timeouts.
       lab_image_packages:
         type: list
         elements: str
@@ -118,7 +118,7 @@ argument_specs:
           - systemd
           - systemd-sysv
           - tzdata
-        description: What the servers have from the start, as Debian's installer would leave them. Another list is another image.
+        description: The base packages of every server, as after Debian's installer. Changing the list builds a new image.
       lab_machine_packages:
         type: list
         elements: str
@@ -147,5 +147,4 @@ argument_specs:
           - sudo
           - xfsprogs
         description: >-
-          What machines have besides, since installing is slow there. None of it is enabled. Another list is another disk
-          that machines boot from.
+          Additional packages for machines, where installing is slow. Their services are disabled. Changing the list builds a new root disk.

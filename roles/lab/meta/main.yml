@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: Throw-away servers with networks and management controllers on one machine
+  description: Create disposable servers with networks and BMCs on one host
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

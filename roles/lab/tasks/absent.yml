@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Remove the servers and their management controllers
+- name: Remove the servers and their BMCs
   pgha.cluster.lab_machines:
     name: "{{ lab_name }}"
     root: "{{ lab_root }}"
@@ -14,7 +14,7 @@
   loop_control:
     loop_var: __lab_network
 
-# The claim goes with the directory, as the last thing: until then nobody else takes the subnets.
+# The claim is removed last, with the directory, so that no other lab takes the subnets earlier.
 - name: Remove the files
   pgha.cluster.lab_files:
     name: "{{ lab_name }}"

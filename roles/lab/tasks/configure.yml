@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Reserve name and subnets
+- name: Reserve the name and subnets
   pgha.cluster.lab_claim:
     name: "{{ lab_name }}"
     root: "{{ lab_root }}"
@@ -11,14 +11,14 @@
     space: "{{ lab_space }}"
   register: __lab_claim
 
-- name: Provide the image of the servers
+- name: Build the container image
   pgha.cluster.lab_image:
     release: "{{ lab_release }}"
     packages: "{{ lab_image_packages }}"
     files: "{{ role_path }}/files/image"
   register: __lab_image
 
-- name: Provide what machines boot
+- name: Build the kernel and root disk of the machines
   pgha.cluster.lab_guest:
     release: "{{ lab_release }}"
     packages: "{{ lab_image_packages + __lab_machine_base + lab_machine_packages }}"
@@ -28,8 +28,8 @@
   when: __lab_claim.lab.servers | selectattr('kind', 'eq', 'machine') | length > 0
   register: __lab_guest
 
-# Without podman's name service: lab servers resolve names the way real ones do.
-- name: Make the networks
+# Without podman's DNS, so that lab servers resolve names as real ones do.
+- name: Create the networks
   containers.podman.podman_network:
     name: "{{ __lab_network.podman }}"
     subnet: "{{ __lab_network.subnet }}"
@@ -40,13 +40,13 @@
     loop_var: __lab_network
     label: "{{ __lab_network.podman }} {{ __lab_network.subnet }}"
 
-- name: Place keys, identities and the configuration of the management controllers
+- name: Write the keys, identities and BMC configuration
   pgha.cluster.lab_files:
     name: "{{ lab_name }}"
     root: "{{ lab_root }}"
 
-# The interpreter's options (no environment, no site packages) halve the time until a fencing device gets its answer.
-- name: Place the power buttons
+# The interpreter options (no environment, no site packages) halve the response time to a fence agent.
+- name: Install the lab's programs
   pgha.cluster.place:
     files:
       - path: "{{ __lab_directory }}/machine.py"
@@ -58,8 +58,8 @@
       - path: "{{ __lab_directory }}/bmc"
         mode: "0755"
         content: "{{ __lab_interpreter ~ lookup('ansible.builtin.file', 'bmc.py', rstrip=false) }}"
-      - path: "{{ __lab_directory }}/hull"
+      - path: "{{ __lab_directory }}/uml_launcher"
         mode: "0755"
-        content: "{{ __lab_interpreter ~ lookup('ansible.builtin.file', 'hull.py', rstrip=false) }}"
+        content: "{{ __lab_interpreter ~ lookup('ansible.builtin.file', 'uml_launcher.py', rstrip=false) }}"
   vars:
     __lab_interpreter: "#!/usr/bin/python3 -ES\n"

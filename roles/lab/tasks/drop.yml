@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The lab still knows these servers, and is told afterwards that they are gone. Their journals stay until the lab goes.
-- name: Remove single servers and their management controllers
+# The claim still lists these servers and is updated afterwards. Their journals are kept until the lab is removed.
+- name: Remove the dropped servers and their BMCs
   pgha.cluster.lab_machines:
     name: "{{ lab_name }}"
     root: "{{ lab_root }}"

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Nothing starts by being installed: openipmi's service would look for the machine's own management controller.
-- name: Install what carries the lab
+# No service is started: openipmi's would probe for the host's own BMC.
+- name: Install podman and the lab's tools
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
     __common_packages: "{{ __lab_packages + [__lab_preflight.runtime] }}"

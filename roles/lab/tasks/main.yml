@@ -10,7 +10,7 @@
   when: lab_state == 'present'
   tags: [lab_install]
 
-- name: Take servers away
+- name: Drop servers
   ansible.builtin.import_tasks: drop.yml
   when: lab_state == 'present' and lab_drop | length > 0
   tags: [lab_configure]

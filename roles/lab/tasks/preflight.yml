@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# In check mode the module looks and reserves nothing: a machine that cannot carry the lab is left as it was found.
-- name: Check that this machine can carry the lab
+# In check mode the module reserves nothing, so a host that cannot run the lab is left unchanged.
+- name: Check that this host can run the lab
   pgha.cluster.lab_claim:
     name: "{{ lab_name }}"
     root: "{{ lab_root }}"

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make and start the servers and their management controllers
+- name: Create and start the servers and their BMCs
   pgha.cluster.lab_machines:
     name: "{{ lab_name }}"
     root: "{{ lab_root }}"
@@ -9,7 +9,7 @@
     runtime: "{{ __lab_preflight.runtime }}"
     shares: "{{ lab_shares }}"
 
-- name: Wait until the servers let us in
+- name: Wait for SSH on the servers
   ansible.builtin.wait_for:
     host: "{{ __lab_server.addresses.values() | first }}"
     port: 22
@@ -21,7 +21,7 @@
     label: "{{ __lab_server.name }}"
   when: not ansible_check_mode
 
-- name: Ask each management controller whose it is
+- name: Check that each BMC responds
   ansible.builtin.command:
     argv:
       - ipmitool

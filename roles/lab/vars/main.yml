@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# netavark needs iptables and does not depend on it.
+# netavark needs iptables but does not declare that dependency.
 __lab_packages:
   - conmon
   - e2fsprogs
@@ -13,7 +13,7 @@ __lab_packages:
   - openssh-client
   - patchelf
   - podman
-# What a server with a kernel of its own needs to find its disks.
+# A machine needs these to find its disks.
 __lab_machine_base:
   - e2fsprogs
   - udev

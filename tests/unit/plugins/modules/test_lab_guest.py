@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around what machines boot."""
+"""The module lab_guest."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.modules import module_with
 
 
 class Podman:
-    """Podman's volumes and the programs that build a disk."""
+    """Fakes podman's volumes and the tools that build a disk."""
 
     def __init__(self, place: Path) -> None:
         self.place = place
@@ -51,40 +51,40 @@ def podman(tmp_path: Path) -> Podman:
     return Podman(tmp_path)
 
 
-def provide(podman: Podman, check_mode: bool = False, packages: Sequence[str] = ("a",)) -> dict[str, Any]:
-    """Run the module's work."""
+def ensure(podman: Podman, check_mode: bool = False, packages: Sequence[str] = ("a",)) -> dict[str, Any]:
+    """Run the module's logic."""
     params = {"release": "bookworm", "packages": list(packages), "files": [str(podman.place / "files")]}
-    return lab_guest.provide(module_with(check_mode, **params), podman)
+    return lab_guest.ensure(module_with(check_mode, **params), podman)
 
 
-def test_the_quartet(podman: Podman) -> None:
-    assert provide(podman, check_mode=True)["changed"] is True
+def test_check_mode_and_idempotence(podman: Podman) -> None:
+    assert ensure(podman, check_mode=True)["changed"] is True
     assert podman.volumes == []
-    result = provide(podman)
+    result = ensure(podman)
     assert result["changed"] is True
     assert podman.volumes == [result["volume"]]
-    assert provide(podman, check_mode=True)["changed"] is False
-    assert provide(podman)["changed"] is False
+    assert ensure(podman, check_mode=True)["changed"] is False
+    assert ensure(podman)["changed"] is False
 
 
-def test_other_packages_and_other_files_make_another_disk(podman: Podman) -> None:
-    volumes = {provide(podman)["volume"], provide(podman, packages=["b"])["volume"]}
+def test_other_packages_or_files_build_another_disk(podman: Podman) -> None:
+    volumes = {ensure(podman)["volume"], ensure(podman, packages=["b"])["volume"]}
     (podman.place / "files/new").write_text("x")
-    assert len(volumes | {provide(podman)["volume"]}) == 3
+    assert len(volumes | {ensure(podman)["volume"]}) == 3
 
 
-def test_an_interrupted_build_is_done_again(podman: Podman) -> None:
+def test_an_interrupted_build_is_repeated(podman: Podman) -> None:
     podman.fails = "mke2fs"
     with pytest.raises(PghaError, match="could not be built"):
-        provide(podman)
+        ensure(podman)
     podman.fails = ""
-    assert provide(podman)["changed"] is True
+    assert ensure(podman)["changed"] is True
     assert len(podman.volumes) == 1
 
 
-def test_nothing_starts_by_being_installed(podman: Podman) -> None:
-    """A corosync of one server and a PostgreSQL that starts at boot would be there before the first deploy."""
-    provide(podman)
+def test_installed_services_are_disabled(podman: Podman) -> None:
+    """Otherwise a one-node Corosync and a PostgreSQL that starts at boot would exist before the first deploy."""
+    ensure(podman)
     build = next(words for words in podman.ran if words[0] == "mmdebstrap" and "bookworm" in words)
     hooks = [word.split("=", 1)[1] for word in build if "-hook=" in word]
     assert any("create_main_cluster = false" in word for word in build if word.startswith("--essential-hook="))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around servers and management controllers, on a machine that only remembers."""
+"""The module lab_machines, on a fake host."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ from ansible_collections.pgha.cluster.tests.support.labs import some_lab
 from ansible_collections.pgha.cluster.tests.support.modules import module_with
 
 
-class Machine:
-    """Podman, ip and the lab's programs, as far as the module can tell."""
+class FakeHost:
+    """Fakes podman, ip and the lab's programs."""
 
     def __init__(self, root: Path) -> None:
         self.root = root
@@ -31,7 +31,7 @@ class Machine:
         self.bmc: dict[str, str] = {}
         self.ran: list[str] = []
         self.fails = ""
-        self.deaf = False
+        self.ignores_commands = False
 
     def __call__(
         self, argv: Sequence[str], *, timeout: float, stdin: str | None = None, env: Mapping[str, str] | None = None
@@ -49,10 +49,10 @@ class Machine:
             state = self.power if words[0] == "server" else self.bmc
             return Completed(0, state.get(words[1], "off"), "")
         self.ran.append(" ".join(words[:3]))
-        return Completed(0, "" if self.deaf else self.do(words), "")
+        return Completed(0, "" if self.ignores_commands else self.do(words), "")
 
     def do(self, words: list[str]) -> str:
-        """Carry out what changes something, and print what it would."""
+        """Apply a modifying command and return its output."""
         if "create" in words:
             name = words[words.index("--name") + 1]
             self.containers[name] = f"id-of-{name}"
@@ -74,8 +74,8 @@ class Machine:
 
 
 @pytest.fixture
-def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
-    """Return a machine on which a lab was claimed and its files were placed."""
+def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeHost:
+    """Return a host with a claimed lab and its files."""
     lab = some_lab(root=str(tmp_path))
     Claims(tmp_path).write(lab)
     for server in lab.servers:
@@ -84,90 +84,90 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
         (tmp_path / "demo" / program).touch()
     monkeypatch.setattr(gateway, "INTERFACES", tmp_path / "interfaces")
     monkeypatch.setattr("shutil.which", lambda _name: "/usr/bin/podman")
-    return Machine(tmp_path)
+    return FakeHost(tmp_path)
 
 
-def bring(machine: Machine, check_mode: bool = False, state: str = "present", **changes: Any) -> dict[str, Any]:
-    """Run the module's work."""
+def ensure(host: FakeHost, check_mode: bool = False, state: str = "present", **changes: Any) -> dict[str, Any]:
+    """Run the module's logic."""
     fixed = {
         "name": "demo",
-        "root": str(machine.root),
+        "root": str(host.root),
         "image": "image",
         "guest": "",
         "runtime": "crun",
         "shares": 1024,
     }
     params: dict[str, Any] = {**fixed, "only": [], "state": state, **changes}
-    return lab_machines.bring(module_with(check_mode, **params), machine)
+    return lab_machines.ensure(module_with(check_mode, **params), host)
 
 
-def test_the_quartet(machine: Machine) -> None:
-    assert bring(machine, check_mode=True)["changed"] is True
-    assert machine.ran == []
-    assert bring(machine)["changed"] is True
-    assert bring(machine, check_mode=True)["changed"] is False
-    assert bring(machine)["changed"] is False
+def test_check_mode_and_idempotence(host: FakeHost) -> None:
+    assert ensure(host, check_mode=True)["changed"] is True
+    assert host.ran == []
+    assert ensure(host)["changed"] is True
+    assert ensure(host, check_mode=True)["changed"] is False
+    assert ensure(host)["changed"] is False
 
 
-def test_the_power_button_learns_by_which_id_it_knows_its_server(machine: Machine) -> None:
-    bring(machine)
-    assert (machine.root / "demo/n1/container_id").read_text() == "id-of-pgha-demo-n1"
+def test_the_container_id_is_stored(host: FakeHost) -> None:
+    ensure(host)
+    assert (host.root / "demo/n1/container_id").read_text() == "id-of-pgha-demo-n1"
 
 
-def test_a_run_that_was_interrupted_before_the_id_was_written_is_mended(machine: Machine) -> None:
-    bring(machine)
-    (machine.root / "demo/n2/container_id").unlink()
-    bring(machine)
-    assert (machine.root / "demo/n2/container_id").read_text() == "id-of-pgha-demo-n2"
+def test_a_missing_container_id_is_restored(host: FakeHost) -> None:
+    ensure(host)
+    (host.root / "demo/n2/container_id").unlink()
+    ensure(host)
+    assert (host.root / "demo/n2/container_id").read_text() == "id-of-pgha-demo-n2"
 
 
-def test_the_quartet_of_removal(machine: Machine) -> None:
-    bring(machine)
-    assert bring(machine, check_mode=True, state="absent")["changed"] is True
-    assert len(machine.containers) == 3
-    assert bring(machine, state="absent")["changed"] is True
-    assert machine.containers == {}
-    assert set(machine.bmc.values()) == {"off"}
-    assert bring(machine, check_mode=True, state="absent")["changed"] is False
-    assert bring(machine, state="absent")["changed"] is False
+def test_check_mode_and_idempotence_of_removal(host: FakeHost) -> None:
+    ensure(host)
+    assert ensure(host, check_mode=True, state="absent")["changed"] is True
+    assert len(host.containers) == 3
+    assert ensure(host, state="absent")["changed"] is True
+    assert host.containers == {}
+    assert set(host.bmc.values()) == {"off"}
+    assert ensure(host, check_mode=True, state="absent")["changed"] is False
+    assert ensure(host, state="absent")["changed"] is False
 
 
-def test_the_quartet_of_a_single_server_that_goes(machine: Machine) -> None:
-    bring(machine)
+def test_check_mode_and_idempotence_of_dropping_a_server(host: FakeHost) -> None:
+    ensure(host)
     gone: dict[str, Any] = {"state": "absent", "only": ["n2"]}
-    assert bring(machine, check_mode=True, **gone)["changed"] is True
-    assert len(machine.containers) == 3
-    assert bring(machine, **gone)["changed"] is True
-    assert set(machine.containers) == {"pgha-demo-n1", "pgha-demo-v1"}
-    assert machine.bmc["n2"] == "off"
-    assert bring(machine, check_mode=True, **gone)["changed"] is False
-    assert bring(machine, **gone)["changed"] is False
+    assert ensure(host, check_mode=True, **gone)["changed"] is True
+    assert len(host.containers) == 3
+    assert ensure(host, **gone)["changed"] is True
+    assert set(host.containers) == {"pgha-demo-n1", "pgha-demo-v1"}
+    assert host.bmc["n2"] == "off"
+    assert ensure(host, check_mode=True, **gone)["changed"] is False
+    assert ensure(host, **gone)["changed"] is False
 
 
-def test_a_step_that_fails_is_named_and_the_others_still_end(machine: Machine) -> None:
-    machine.fails = "n2 on"
+def test_a_failed_step_is_reported_and_the_other_servers_complete(host: FakeHost) -> None:
+    host.fails = "n2 on"
     with pytest.raises(PghaError, match="Could not power on n2"):
-        bring(machine)
-    assert machine.power == {"n1": "on", "v1": "on"}
-    machine.fails = ""
-    assert bring(machine)["steps"] == ["power on n2", "start the BMC of n2"]
+        ensure(host)
+    assert host.power == {"n1": "on", "v1": "on"}
+    host.fails = ""
+    assert ensure(host)["steps"] == ["power on n2", "start the BMC of n2"]
 
 
-def test_steps_that_change_nothing_are_a_failure(machine: Machine) -> None:
-    machine.deaf = True
-    with pytest.raises(PghaError, match="still to do is make bmc-demo"):
-        bring(machine)
+def test_steps_that_change_nothing_are_a_failure(host: FakeHost) -> None:
+    host.ignores_commands = True
+    with pytest.raises(PghaError, match="Steps remaining: create bmc-demo"):
+        ensure(host)
 
 
-def test_without_a_claim_there_is_nothing_to_make_and_nothing_to_remove(machine: Machine) -> None:
-    (machine.root / "demo/lab.json").unlink()
+def test_without_a_claim_nothing_is_created_or_removed(host: FakeHost) -> None:
+    (host.root / "demo/lab.json").unlink()
     with pytest.raises(PghaError, match="not reserved"):
-        bring(machine)
-    assert bring(machine, check_mode=True)["steps"] == ["make every server of the lab"]
-    assert bring(machine, state="absent")["changed"] is False
+        ensure(host)
+    assert ensure(host, check_mode=True)["steps"] == ["create every server of the lab"]
+    assert ensure(host, state="absent")["changed"] is False
 
 
-def test_a_silent_podman_is_an_error_and_not_an_empty_lab(machine: Machine) -> None:
-    machine.fails = "podman ps"
-    with pytest.raises(PghaError, match="podman did not answer"):
-        bring(machine, state="absent")
+def test_a_failing_podman_is_an_error_and_not_an_empty_lab(host: FakeHost) -> None:
+    host.fails = "podman ps"
+    with pytest.raises(PghaError, match="podman failed"):
+        ensure(host, state="absent")

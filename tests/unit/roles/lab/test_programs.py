@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pure parts of a lab's power button, and of its management controllers' switch."""
+"""The pure parts of the lab's programs server and bmc."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ CONTAINER = "3c9ea3fa5575f2434daa3ae5bb3277b33cc0aec9b9fc6f9eb417f2ff0d425084"
 
 @pytest.fixture(scope="module", autouse=True)
 def programs_on_path() -> Iterator[None]:
-    """Let the programs find each other, as they do in a lab's directory."""
+    """Let the programs import each other, as they do in a lab's directory."""
     sys.path.insert(0, str(PROJECT / "roles/lab/files"))
     yield
     sys.path.pop(0)
@@ -59,13 +59,13 @@ def test_the_freezer_of_another_container_is_never_taken(machine: ModuleType) ->
         machine.freezer_of((FIXTURES / "kernel/6.18/cgroup_hybrid").read_text(), "f" * 64)
 
 
-def test_the_hosts_end_of_a_cable(machine: ModuleType) -> None:
+def test_the_host_side_of_a_veth_pair(machine: ModuleType) -> None:
     assert machine.host_index((FIXTURES / "iproute2/6.1/link_show.txt").read_text()) == 544
     with pytest.raises(machine.RefusedError):
         machine.host_index("1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536")
 
 
-def test_a_program_that_fails_is_refused_with_what_it_said(machine: ModuleType) -> None:
+def test_a_failed_command_is_reported_with_its_output(machine: ModuleType) -> None:
     with pytest.raises(machine.RefusedError, match=r"ls .* failed: .*/no/such/file"):
         machine.run("ls", "/no/such/file")
 
@@ -74,7 +74,7 @@ def test_a_missing_file_reads_as_empty(machine: ModuleType, tmp_path: Path) -> N
     assert machine.read(str(tmp_path), "nothing") == ""
 
 
-def test_a_stopped_process_is_told_from_a_sleeping_one_whatever_its_name() -> None:
+def test_a_stopped_process_is_recognised_whatever_its_name() -> None:
     bmc = importlib.import_module("bmc")
     sleeping = (FIXTURES / "kernel/6.18/stat_sleeping").read_text()
     assert not bmc.is_stopped(sleeping)
@@ -82,9 +82,7 @@ def test_a_stopped_process_is_told_from_a_sleeping_one_whatever_its_name() -> No
     assert not bmc.is_stopped("1 (a) T b) S 1 1")
 
 
-def test_a_server_that_the_lab_does_not_have(
-    machine: ModuleType, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
+def test_an_unknown_server_is_refused(machine: ModuleType, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     server = importlib.import_module("server")
     monkeypatch.setattr(server, "LAB", str(tmp_path))
     (tmp_path / "n1/cut").mkdir(parents=True)
@@ -95,7 +93,7 @@ def test_a_server_that_the_lab_does_not_have(
             server.Server(name)
 
 
-def test_power_is_on_while_a_start_is_under_way(
+def test_power_is_on_while_a_start_is_in_progress(
     machine: ModuleType, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     server = importlib.import_module("server")
@@ -107,8 +105,8 @@ def test_power_is_on_while_a_start_is_under_way(
     assert not n1.is_on()
 
 
-def test_a_process_that_is_not_the_containers_is_no_server(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """A process number from before a reboot may belong to anybody: hitting it would be a disaster."""
+def test_a_process_outside_the_container_is_not_the_server(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    """After a reboot a stored PID may belong to any process, which must not be killed."""
     server = importlib.import_module("server")
     monkeypatch.setattr(server, "LAB", str(tmp_path))
     (tmp_path / "n1/cut").mkdir(parents=True)
@@ -138,23 +136,23 @@ def n1(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> tuple[ModuleType, Mod
     return bmc, server
 
 
-def test_a_management_controller_that_lies_says_done_and_does_nothing(
+def test_a_lying_bmc_reports_success_and_does_nothing(
     n1: tuple[ModuleType, ModuleType], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     bmc, server = n1
     monkeypatch.setattr(server.Server, "is_on", lambda _self: True)
     monkeypatch.setattr(server, "power", lambda *_words: pytest.fail("the power was switched"))
     assert bmc.main(["n1", "lie"]) == 0
-    for words, told in (([], "power:1"), (["set", "power", "0"], "power:0"), (["set", "reset", "1"], "power:0")):
+    for words, reported in (([], "power:1"), (["set", "power", "0"], "power:0"), (["set", "reset", "1"], "power:0")):
         assert server.main(["n1", *words]) == 0 if words else True
         assert server.main(["n1", "get", "power"]) == 0
-        assert capsys.readouterr().out.strip() == told
-    bmc.Bmc("n1").behave("")
+        assert capsys.readouterr().out.strip() == reported
+    bmc.Bmc("n1").set_mode("")
     server.main(["n1", "get", "power"])
     assert capsys.readouterr().out.strip() == "power:1"
 
 
-def test_a_management_controller_that_refuses_switches_nothing_and_tells_the_truth(
+def test_a_refusing_bmc_switches_nothing_and_reports_the_real_state(
     n1: tuple[ModuleType, ModuleType], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     bmc, server = n1
@@ -166,7 +164,7 @@ def test_a_management_controller_that_refuses_switches_nothing_and_tells_the_tru
     assert capsys.readouterr().out.strip() == "power:0"
 
 
-def test_a_blind_management_controller_does_not_call_a_server_off(
+def test_a_blind_bmc_does_not_report_a_server_as_off(
     n1: tuple[ModuleType, ModuleType], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     bmc, server = n1
@@ -177,13 +175,11 @@ def test_a_blind_management_controller_does_not_call_a_server_off(
     assert capsys.readouterr().out == ""
 
 
-def test_the_power_cord_asks_no_management_controller(
-    n1: tuple[ModuleType, ModuleType], monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_power_cut_bypasses_the_bmc(n1: tuple[ModuleType, ModuleType], monkeypatch: pytest.MonkeyPatch) -> None:
     bmc, server = n1
-    pulled: list[str] = []
-    monkeypatch.setattr(server, "power", lambda _server, wanted: pulled.append(wanted))
+    commands: list[str] = []
+    monkeypatch.setattr(server, "power", lambda _server, wanted: commands.append(wanted))
     for mode in ("lie", "refuse", "blind"):
         bmc.main(["n1", mode])
         assert server.main(["n1", "off"]) == 0
-    assert pulled == ["off"] * 3
+    assert commands == ["off"] * 3

@@ -23,9 +23,9 @@ from ansible_collections.pgha.cluster.tests.support.labs import some_lab
 def fake_keygen(
     argv: Sequence[str], *, timeout: float, stdin: str | None = None, env: Mapping[str, str] | None = None
 ) -> Completed:
-    """Write what ssh-keygen would."""
+    """Write the files that ssh-keygen would."""
     path = Path(argv[argv.index("-f") + 1])
-    assert not path.exists(), "ssh-keygen would ask a person whether to overwrite"
+    assert not path.exists(), "ssh-keygen would prompt before overwriting"
     path.write_text("private\n")
     Path(f"{path}.pub").write_text(f"ssh-ed25519 AAAA{path.parent.name} comment\n")
     return Completed(0, "", "")
@@ -39,8 +39,8 @@ def files(tmp_path: Path) -> LabFiles:
 
 
 def write_all(files: LabFiles) -> None:
-    """Make and write everything."""
-    files.make()
+    """Create and write all files."""
+    files.create()
     for file in files.outdated():
         files.write(file)
 
@@ -52,29 +52,29 @@ def test_after_writing_nothing_is_missing_or_outdated(files: LabFiles) -> None:
     assert files.outdated() == []
 
 
-def test_what_is_made_once_is_kept(files: LabFiles) -> None:
+def test_the_password_is_generated_only_once(files: LabFiles) -> None:
     write_all(files)
     password = (files.root / "bmc_password").read_text()
-    files.make()
+    files.create()
     assert (files.root / "bmc_password").read_text() == password
 
 
-def test_an_interrupted_key_is_made_anew(files: LabFiles) -> None:
+def test_an_incomplete_key_is_generated_again(files: LabFiles) -> None:
     write_all(files)
     (files.root / "n1/ssh_host_ed25519_key.pub").unlink()
     assert files.missing() == ["n1/ssh_host_ed25519_key.pub"]
-    files.make()
+    files.create()
     assert files.missing() == []
 
 
-def test_secrets_are_for_their_owner_alone(files: LabFiles) -> None:
+def test_secrets_are_readable_only_by_their_owner(files: LabFiles) -> None:
     write_all(files)
     for path in ("bmc_password", "n1/bmc/lan.conf"):
         assert (files.root / path).stat().st_mode & 0o077 == 0, path
     assert files.root.joinpath("ssh").stat().st_mode & 0o077 == 0
 
 
-def test_ssh_knows_every_server_at_every_address(files: LabFiles) -> None:
+def test_known_hosts_lists_every_address(files: LabFiles) -> None:
     write_all(files)
     lines = (files.root / "known_hosts").read_text().splitlines()
     assert "10.78.2.11 ssh-ed25519 AAAAn1" in lines
@@ -93,7 +93,7 @@ def test_a_read_only_file_can_be_replaced(files: LabFiles) -> None:
     assert (files.root / "n1/hardware/dmi/id/product_uuid").read_text() == "new\n"
 
 
-def test_server_and_management_controller_have_the_same_identity(files: LabFiles) -> None:
+def test_a_server_and_its_bmc_have_the_same_identity(files: LabFiles) -> None:
     lab = files.lab
     text = bmc_configuration(lab, lab.servers[0], "secret")
     guid = next(line.split()[1] for line in text.splitlines() if line.strip().startswith("guid"))
@@ -104,15 +104,15 @@ def test_server_and_management_controller_have_the_same_identity(files: LabFiles
     assert f'chassis_control "{lab.directory}/server n1"' in text
 
 
-def test_a_password_fits_what_ipmi_takes(files: LabFiles) -> None:
-    files.make()
+def test_the_password_fits_the_ipmi_limit(files: LabFiles) -> None:
+    files.create()
     password = (files.root / "bmc_password").read_text().strip()
     assert len(password) == 16
     assert password.isalnum()
 
 
-def test_a_key_that_cannot_be_made_is_an_error(tmp_path: Path) -> None:
+def test_a_failed_key_generation_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "demo").mkdir()
     broken = LabFiles(some_lab(root=str(tmp_path)), lambda *_args, **_options: Completed(1, "", "no entropy"))
     with pytest.raises(PghaError, match="key of the lab"):
-        broken.make()
+        broken.create()

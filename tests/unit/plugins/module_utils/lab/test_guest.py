@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.guest import MOUNTED, Recipe, kernel_argvs, root_argv
+from ansible_collections.pgha.cluster.plugins.module_utils.lab.guest import MOUNT_POINT, Recipe, kernel_argvs, root_argv
 
 PROJECT = Path(__file__).parents[5]
 
@@ -17,10 +17,10 @@ def recipe(*files: Path) -> Recipe:
     return Recipe("bookworm", ["a"], [str(path) for path in files])
 
 
-def test_the_kernel_finds_its_own_library_where_machines_have_it() -> None:
+def test_the_kernel_is_linked_to_the_libraries_in_the_volume() -> None:
     copy, patch = kernel_argvs(Path("/place"))[-2:]
     loader = patch[patch.index("--set-interpreter") + 1]
-    assert Path(loader).parent == Path(MOUNTED) == Path(patch[patch.index("--set-rpath") + 1])
+    assert Path(loader).parent == Path(MOUNT_POINT) == Path(patch[patch.index("--set-rpath") + 1])
     assert {Path(word).name for word in copy} >= {Path(loader).name, "libc.so.6"}
     assert patch[-1] == "/place/linux"
 
@@ -32,7 +32,7 @@ def test_the_disk_has_the_modules_of_the_kernel_that_was_fetched() -> None:
     assert argv[-2:] == ["bookworm", "/place/root"]
 
 
-def test_the_same_file_in_another_directory_makes_another_disk(tmp_path: Path) -> None:
+def test_the_order_of_the_directories_changes_the_volume_name(tmp_path: Path) -> None:
     for name in ("one", "two"):
         (tmp_path / name).mkdir()
     (tmp_path / "one/etc").write_text("x")
@@ -41,8 +41,8 @@ def test_the_same_file_in_another_directory_makes_another_disk(tmp_path: Path) -
     assert first != recipe(tmp_path / "two", tmp_path / "one").volume
 
 
-def test_a_unit_that_is_enabled_on_the_disk_is_there() -> None:
-    """A name that is misspelt would be left out without a word."""
+def test_every_enabled_unit_exists() -> None:
+    """A misspelt name would be ignored silently."""
     argv = root_argv(recipe(), Path("/place"))
     preset = next(word for word in argv if "enable %s" in word).split('" ', 1)[1].split(" >")[0].split()
     units = PROJECT / "roles/lab/files"

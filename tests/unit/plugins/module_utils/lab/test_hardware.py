@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Servers with a kernel of their own: what stands against them, and what carries them."""
+"""Servers with their own kernel: validation and container options."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.files import directories
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.hardware import LEAST_MEMORY
-from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import Mould, create_argv, lab_problems
+from ansible_collections.pgha.cluster.plugins.module_utils.lab.hardware import MIN_MEMORY
+from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import ServerTemplate, create_argv, lab_problems
 from ansible_collections.pgha.cluster.tests.support.labs import server, some_lab
 
 DATA = {"name": "data", "megabytes": 256}
@@ -19,7 +19,7 @@ SHARED = {"name": "all", "megabytes": 64, "shared": True}
 
 
 def machine(name: str = "n1", number: int = 11, **changes: Any) -> dict[str, Any]:
-    """Return a machine the way the filter lab_servers gives it."""
+    """Return a machine as the filter lab_servers does."""
     return server(name, number) | {"kind": "machine", "memory": 1024, "disks": [DATA]} | changes
 
 
@@ -32,10 +32,10 @@ def test_an_ordinary_machine_has_no_problem() -> None:
     [
         ([machine(kind="vm")], "lab_kind 'vm' of n1: use one of container, machine"),
         ([machine(kind="container")], "n1 has disks, which only a machine can have"),
-        ([machine(memory=LEAST_MEMORY - 1)], "n1 has 511 MiB of memory, a machine needs 512"),
-        ([machine(disks=[DATA, DATA])], "n1 has two disks that are called data"),
-        ([machine(disks=[DATA | {"name": "a,b"}])], "'a,b' of n1 is no name of a disk"),
-        ([machine(disks=[DATA | {"megabytes": 0}])], "the disk data of n1 holds 0 MiB"),
+        ([machine(memory=MIN_MEMORY - 1)], "n1 has 511 MiB of memory, a machine needs 512"),
+        ([machine(disks=[DATA, DATA])], "n1 has two disks named data"),
+        ([machine(disks=[DATA | {"name": "a,b"}])], "'a,b' of n1 is not a valid disk name"),
+        ([machine(disks=[DATA | {"megabytes": 0}])], "the disk data of n1 has an invalid size of 0 MiB"),
         ([machine(disks=[DATA | {"name": f"d{number}"} for number in range(8)])], "n1 has 8 disks"),
         (
             [machine(disks=[SHARED]), machine("n2", 12, disks=[SHARED | {"megabytes": 65}])],
@@ -43,20 +43,20 @@ def test_an_ordinary_machine_has_no_problem() -> None:
         ),
     ],
 )
-def test_wrong_hardware_is_named(servers: list[dict[str, Any]], problem: str) -> None:
+def test_invalid_hardware_is_reported(servers: list[dict[str, Any]], problem: str) -> None:
     assert [text for text in lab_problems(some_lab(servers=servers)) if problem in text]
 
 
 def argv_of(**changes: Any) -> tuple[str, ...]:
-    """Return the command that makes one machine."""
+    """Return the command that creates one machine."""
     lab = some_lab(servers=[machine(**changes)])
-    return create_argv(lab, lab.servers[0], Mould("image", "crun", 1024, "disk"))
+    return create_argv(lab, lab.servers[0], ServerTemplate("image", "crun", 1024, "disk"))
 
 
-def test_a_machine_is_made_with_its_hull_and_not_with_systemd() -> None:
+def test_a_machine_runs_the_launcher_instead_of_systemd() -> None:
     argv = argv_of(memory=768, disks=[DATA, SHARED])
     assert argv[argv.index("image") + 1 :] == (
-        *("/lab/hull", "--memory", "768", "--number", "0", "--disk", "data:256:own", "--disk", "all:64:shared"),
+        *("/lab/uml_launcher", "--memory", "768", "--number", "0", "--disk", "data:256:own", "--disk", "all:64:shared"),
     )
     assert "--systemd=always" not in argv
     volumes = [word for before, word in itertools.pairwise(argv) if before == "--volume"]
@@ -67,7 +67,7 @@ def test_a_machine_is_made_with_its_hull_and_not_with_systemd() -> None:
     assert "/lab/memory:rw,exec,size=832m" in argv
 
 
-def test_a_disk_of_ones_own_goes_with_the_server_and_a_shared_one_with_the_lab() -> None:
+def test_only_a_shared_disk_is_stored_in_the_lab_directory() -> None:
     assert not [word for word in argv_of() if word.endswith(":/lab/shared")]
     assert ("disks", 0o700) in directories(some_lab(servers=[machine(disks=[SHARED])]))
     assert ("disks", 0o700) not in directories(some_lab(servers=[machine()]))

@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.image import (
 )
 
 
-def test_the_name_follows_everything_that_goes_into_the_image() -> None:
+def test_the_name_depends_on_every_input() -> None:
     name = reference("bookworm", ["a", "b"], {"etc/x": b"1"})
     assert name.startswith("localhost/pgha-lab:bookworm-")
     assert name == reference("bookworm", ["b", "a"], {"etc/x": b"1"})
@@ -32,7 +32,7 @@ def test_the_name_follows_everything_that_goes_into_the_image() -> None:
     assert len(others | {name}) == 5
 
 
-def test_contents_are_files_by_their_place_in_the_image(tmp_path: Path) -> None:
+def test_contents_are_keyed_by_relative_path(tmp_path: Path) -> None:
     (tmp_path / "etc/systemd").mkdir(parents=True)
     (tmp_path / "etc/systemd/a.service").write_bytes(b"x")
     assert contents(tmp_path) == {"etc/systemd/a.service": b"x"}
@@ -45,8 +45,8 @@ def test_the_build_names_no_host_and_leaves_no_shared_host_key() -> None:
     assert any("ssh_host_" in word and word.startswith("--customize-hook=rm") for word in argv)
 
 
-class Machine:
-    """Commands that fail where told to, recorded."""
+class FakeRunner:
+    """A runner that records its commands and fails the configured one."""
 
     def __init__(self, fails: str = "") -> None:
         self.fails = fails
@@ -59,21 +59,21 @@ class Machine:
         return Completed(1 if argv[0] == self.fails else 0, "", "broken")
 
 
-def test_an_image_gets_its_name_after_it_was_built() -> None:
-    machine = Machine()
-    Images(machine).build("name", "bookworm", ["a"], Path("/files"))
-    assert machine.ran == ["mmdebstrap --quiet", "podman import"]
+def test_an_image_is_tagged_after_it_was_built() -> None:
+    runner = FakeRunner()
+    Images(runner).build("name", "bookworm", ["a"], Path("/files"))
+    assert runner.ran == ["mmdebstrap --quiet", "podman import"]
 
 
 def test_a_failed_build_imports_nothing() -> None:
-    machine = Machine(fails="mmdebstrap")
+    runner = FakeRunner(fails="mmdebstrap")
     with pytest.raises(PghaError, match="could not be built"):
-        Images(machine).build("name", "bookworm", ["a"], Path("/files"))
-    assert machine.ran == ["mmdebstrap --quiet"]
+        Images(runner).build("name", "bookworm", ["a"], Path("/files"))
+    assert runner.ran == ["mmdebstrap --quiet"]
 
 
 @pytest.mark.parametrize(("rc", "exists"), [(0, True), (1, False)])
-def test_podman_says_whether_an_image_exists(rc: int, exists: bool) -> None:
+def test_the_exit_status_of_podman_shows_whether_an_image_exists(rc: int, exists: bool) -> None:
     assert Images(lambda *_args, **_options: Completed(rc, "", "")).exists("name") is exists
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Texts of the kernel, podman and ip."""
+"""Parsing the output of the kernel, podman and ip."""
 
 from __future__ import annotations
 
@@ -39,19 +39,19 @@ def test_podman_networks_with_their_subnets() -> None:
     }
 
 
-def test_addresses_of_an_interface_without_those_of_ipv6() -> None:
+def test_addresses_omit_ipv6() -> None:
     text = (FIXTURES / "iproute2/6.1/address_show.json").read_text()
     assert parse.addresses(text) == ["10.78.2.111", "10.78.2.112", "10.78.2.119"]
 
 
 @pytest.mark.parametrize("read", [parse.containers, parse.podman_networks, parse.addresses])
-def test_nothing_is_nothing_and_nonsense_is_refused(read) -> None:  # type: ignore[no-untyped-def]
+def test_empty_output_is_empty_and_invalid_json_is_refused(read) -> None:  # type: ignore[no-untyped-def]
     assert not read("")
     with pytest.raises(ParseError):
         read("{")
 
 
 @pytest.mark.parametrize("read", [parse.containers, parse.podman_networks])
-def test_an_entry_of_another_kind_is_named(read) -> None:  # type: ignore[no-untyped-def]
+def test_an_invalid_entry_is_reported(read) -> None:  # type: ignore[no-untyped-def]
     with pytest.raises(ParseError, match="entry 0"):
         read('[{"subnets": [{}]}]')

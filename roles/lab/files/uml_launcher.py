@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hardware of a lab server that has a kernel of its own: first process of the container around it.
+"""Launches User Mode Linux for a lab server with its own kernel. It is PID 1 of the server's container.
 
-It hands the container's network cards over to the guest, boots User Mode Linux, boots it again when the guest wants to
-restart, and ends with it when the guest powers off. When this process dies, the kernel of the lab's machine takes
-everything in the container along: that is the power cord.
+It bridges the container's interfaces to the guest, boots the guest, boots it again on a reboot, and exits when it
+powers off. Killing this process kills everything in the container, which simulates a power cut.
 """
 
 from __future__ import annotations
@@ -28,15 +27,15 @@ from typing import Any
 LAB = Path("/lab")
 CONTROL = Path("/run/uml")
 SHUTDOWN_SIGNAL = signal.SIGRTMIN + 4
-"""What the power button sends; the same that systemd as first process would take as "power off"."""
+"""The power button's signal, the same that systemd as PID 1 treats as "power off"."""
 
-# How a request to User Mode Linux's management console begins, and how long its text may be.
+# The header and maximum text length of a request to User Mode Linux's management console.
 CONSOLE_MAGIC = 0xCAFEBABE
 CONSOLE_VERSION = 2
 CONSOLE_TEXT = 512
 CONSOLE_SECONDS = 2.0
 
-# What the guest's kernel says last. Anything else, such as a panic or a reset by sysrq, is a restart.
+# Kernel messages. Any other ending, such as a panic or a sysrq reset, counts as a reboot.
 BOOTED = "VFS: Mounted root"
 ENDINGS = ("reboot: Power down", "reboot: System halted")
 TAIL_BYTES = 4096
@@ -44,17 +43,17 @@ LARGE_JOURNAL = 16 * 2**20
 
 
 @dataclass(frozen=True)
-class Card:
-    """One network card: the container has it from podman, the guest gets it."""
+class Interface:
+    """A network interface that podman gives the container and that is passed on to the guest."""
 
     name: str
     address: str
-    hardware: str
+    mac: str
 
 
 @dataclass(frozen=True)
 class Disk:
-    """One disk beside the one that the guest boots from; a shared one lies where other servers have it, too."""
+    """An additional disk. A shared one is stored in a directory that other servers mount too."""
 
     name: str
     megabytes: int
@@ -68,63 +67,62 @@ class Disk:
 
 def disk_of(text: str) -> Disk:
     """Read ``NAME:MEGABYTES:own`` or ``NAME:MEGABYTES:shared``."""
-    name, megabytes, place = text.split(":")
-    return Disk(name, int(megabytes), place == "shared")
+    name, megabytes, sharing = text.split(":")
+    return Disk(name, int(megabytes), sharing == "shared")
 
 
-def cards_of(addresses: str) -> list[Card]:
-    """Return the cards out of ``ip -j address show``."""
-    cards = []
+def interfaces_of(addresses: str) -> list[Interface]:
+    """Return the interfaces from ``ip -j address show``."""
+    interfaces = []
     for item in json.loads(addresses):
         inet = [entry for entry in item.get("addr_info", []) if entry["family"] == "inet"]
         if item["ifname"].startswith("eth") and inet:
-            cards.append(Card(item["ifname"], f"{inet[0]['local']}/{inet[0]['prefixlen']}", item["address"]))
-    return sorted(cards, key=lambda card: card.name)
+            interfaces.append(Interface(item["ifname"], f"{inet[0]['local']}/{inet[0]['prefixlen']}", item["address"]))
+    return sorted(interfaces, key=lambda interface: interface.name)
 
 
 def gateway_of(routes: str) -> str:
-    """Return the default gateway out of ``ip -j route show default dev eth0``, empty when there is none."""
+    """Return the default gateway from ``ip -j route show default dev eth0``; empty if there is none."""
     return next((str(route["gateway"]) for route in json.loads(routes) if "gateway" in route), "")
 
 
-def bridge_batch(card: Card) -> list[str]:
-    """Return what joins a card of the container with the guest's.
+def bridge_batch(interface: Interface) -> list[str]:
+    """Return the ip commands that bridge a container interface to the guest.
 
-    The guest answers for the card's hardware address from now on. The container's end must have another one: a bridge
-    takes what is sent to the address of its own port for itself.
+    The guest takes over the MAC address. The container's side needs another one, because a bridge does not forward
+    frames addressed to one of its own ports.
     """
-    tap, bridge = f"tap-{card.name}", f"br-{card.name}"
+    tap, bridge = f"tap-{interface.name}", f"br-{interface.name}"
     return [
-        f"address flush dev {card.name}",
-        f"link set dev {card.name} address 06{card.hardware[2:]}",
+        f"address flush dev {interface.name}",
+        f"link set dev {interface.name} address 06{interface.mac[2:]}",
         f"link add name {bridge} type bridge stp_state 0 forward_delay 0 mcast_snooping 0",
         f"tuntap add dev {tap} mode tap",
-        f"link set dev {card.name} master {bridge}",
+        f"link set dev {interface.name} master {bridge}",
         f"link set dev {tap} master {bridge}",
         *(f"link set dev {device} addrgenmode none" for device in (bridge, tap)),
-        *(f"link set dev {device} up" for device in (card.name, tap, bridge)),
+        *(f"link set dev {device} up" for device in (interface.name, tap, bridge)),
     ]
 
 
-def guest_batch(cards: Sequence[Card], gateway: str) -> list[str]:
-    """Return what the guest does with its cards: the names and addresses that a container of the lab would have."""
+def guest_batch(interfaces: Sequence[Interface], gateway: str) -> list[str]:
+    """Return the ip commands that give the guest the interface names and addresses that a container would have."""
     lines = ["link set dev lo up"]
-    for number, card in enumerate(cards):
+    for number, interface in enumerate(interfaces):
         lines += [
-            f"link set dev vec{number} name {card.name}",
-            f"address add {card.address} brd + dev {card.name}",
-            f"link set dev {card.name} up",
+            f"link set dev vec{number} name {interface.name}",
+            f"address add {interface.address} brd + dev {interface.name}",
+            f"link set dev {interface.name} up",
         ]
     return [*lines, *([f"route add default via {gateway}"] if gateway else [])]
 
 
-def kernel_argv(name: str, memory: int, cards: Sequence[Card], disks: Sequence[Disk]) -> list[str]:
+def kernel_argv(name: str, memory: int, interfaces: Sequence[Interface], disks: Sequence[Disk]) -> list[str]:
     """Return the command that boots the guest.
 
-    Without gro the guest takes single frames, and bulk data such as DRBD's crawls at a hundredth of the speed. Without
-    noreboot the kernel would start itself again over processes of its last life. Five hundred terminals of a kind that
-    nobody has used for decades would be half the time of booting. By seccomp its programs start four times as fast as
-    when they are traced; a host that forbids it has the old way.
+    Without gro, bulk traffic such as DRBD's is a hundred times slower. Without noreboot, the kernel would restart
+    itself while processes of the previous boot still exist. Creating 500 legacy terminals would double the boot time.
+    With seccomp, programs start four times faster than with ptrace, the fallback on hosts that forbid it.
     """
     return [
         *(f"{LAB}/base/linux", "umid=guest", f"uml_dir={CONTROL}", f"mem={memory}M"),
@@ -134,27 +132,27 @@ def kernel_argv(name: str, memory: int, cards: Sequence[Card], disks: Sequence[D
             for number, disk in enumerate(disks, start=1)
         ),
         *(
-            f"vec{number}:transport=tap,ifname=tap-{card.name},mac={card.hardware},depth=128,gro=1"
-            for number, card in enumerate(cards)
+            f"vec{number}:transport=tap,ifname=tap-{interface.name},mac={interface.mac},depth=128,gro=1"
+            for number, interface in enumerate(interfaces)
         ),
         *("con=null", "con0=null,fd:1", "con1=null,fd:1", f"hostfs={LAB}/guest"),
         *(f"systemd.hostname={name}", "audit=0", "panic=1", "noreboot", "pty.legacy_count=0", "seccomp=auto"),
     ]
 
 
-def ended(said: str) -> bool:
-    """Tell from a guest's last words whether it powered off, or wants to boot again.
+def powered_off(output: str) -> bool:
+    """Return whether the console output shows a power-off rather than a reboot.
 
-    :raises RuntimeError: it never got as far as its root file system: another try would end the same way.
+    :raises RuntimeError: the guest never mounted its root file system, so another attempt would fail too.
     """
-    if BOOTED not in said:
+    if BOOTED not in output:
         raise RuntimeError("the guest did not boot")
-    return any(ending in said[-TAIL_BYTES:] for ending in ENDINGS)
+    return any(ending in output[-TAIL_BYTES:] for ending in ENDINGS)
 
 
-def ask(words: str) -> None:
-    """Say something to the guest's kernel through its management console; a guest without ears yet is left alone."""
-    text = words.encode()
+def send_to_console(command: str) -> None:
+    """Send a command to the guest's management console; do nothing if it is not listening yet."""
+    text = command.encode()
     request = struct.pack(f"=III{CONSOLE_TEXT}s", CONSOLE_MAGIC, CONSOLE_VERSION, len(text), text)
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as console, contextlib.suppress(OSError):
         console.bind("")
@@ -164,12 +162,12 @@ def ask(words: str) -> None:
 
 
 def press_button(_number: int, _frame: Any) -> None:
-    """Pass the power button on; the guest's systemd takes these three keys as "power off"."""
-    ask("cad")
+    """Forward the power button as Ctrl-Alt-Del, which the guest's systemd maps to "power off"."""
+    send_to_console("cad")
 
 
 def run(*argv: str, stdin: str = "") -> str:
-    """Run a program and return what it says."""
+    """Run a command and return its output."""
     return subprocess.run(argv, input=stdin, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
@@ -178,21 +176,20 @@ def batch(lines: Iterable[str]) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def stay_on(number: int) -> None:
-    """Keep this process, and all that it will start, on one processor.
+def pin_to_cpu(number: int) -> None:
+    """Pin this process and its children to one CPU.
 
-    The guest's kernel and each of its programs are processes here that take turns: a system call in the guest is a
-    change from one to the other and back. On two processors each change wakes one of them up, which takes several times
-    as long.
+    The guest's kernel and programs are host processes, and every guest system call switches between two of them. Across
+    CPUs each switch needs a wake-up, which is several times slower.
 
-    :param number: of this machine among the lab's; they spread over the processors there are.
+    :param number: this machine's index in the lab, which spreads the machines over the CPUs.
     """
     processors = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, {processors[number % len(processors)]})
 
 
 def make_disk(disk: Disk) -> None:
-    """Make a disk unless it is there; of a shared one any server may be the first, and all make the same."""
+    """Create a disk file unless it exists. Several servers may create a shared one concurrently."""
     descriptor = os.open(disk.path, os.O_RDWR | os.O_CREAT, 0o600)
     try:
         if os.fstat(descriptor).st_size == 0:
@@ -201,28 +198,28 @@ def make_disk(disk: Disk) -> None:
         os.close(descriptor)
 
 
-def take_over(name: str) -> list[Card]:
-    """Take the cards away from the container, and write down for the guest who it is."""
-    cards = cards_of(run("ip", "-j", "address", "show"))
+def prepare_guest(name: str) -> list[Interface]:
+    """Bridge the container's interfaces, and write the guest's name and network configuration."""
+    interfaces = interfaces_of(run("ip", "-j", "address", "show"))
     gateway = gateway_of(run("ip", "-j", "route", "show", "default", "dev", "eth0"))
     guest = LAB / "guest"
-    (guest / "network").write_text(batch(guest_batch(cards, gateway)))
+    (guest / "network").write_text(batch(guest_batch(interfaces, gateway)))
     for directory in ("root", "root/.ssh"):
         (guest / "root" / directory).chmod(0o700)
     (guest / "root/etc/hostname").write_text(f"{name}\n")
     shutil.copyfile("/etc/resolv.conf", guest / "root/etc/resolv.conf")
-    run("ip", "-batch", "-", stdin=batch(line for card in cards for line in bridge_batch(card)))
-    return cards
+    run("ip", "-batch", "-", stdin=batch(line for interface in interfaces for line in bridge_batch(interface)))
+    return interfaces
 
 
-def live(argv: Sequence[str], journal: Path) -> str:
-    """Boot the guest and return what it said once it has ended; the dead of other parents are buried on the way."""
+def run_guest(argv: Sequence[str], journal: Path) -> str:
+    """Boot the guest, reap orphans while it runs, and return its console output."""
     with journal.open("ab") as console:
         begin = console.seek(0, os.SEEK_END)
         kernel = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=console, stderr=console)
     while os.waitpid(-1, 0)[0] != kernel.pid:
         pass
-    # What the guest left behind would otherwise live on as processes of this machine, with its disks open.
+    # Leftover guest processes would keep running on the host with the disks open.
     with contextlib.suppress(ProcessLookupError):
         os.kill(-1, signal.SIGKILL)
     with contextlib.suppress(ChildProcessError):
@@ -234,7 +231,7 @@ def live(argv: Sequence[str], journal: Path) -> str:
 
 
 def main() -> int:
-    """Be the hardware until the guest powers off."""
+    """Run the guest until it powers off."""
     parser = argparse.ArgumentParser()
     parser.add_argument("--memory", type=int, required=True)
     parser.add_argument("--number", type=int, required=True)
@@ -242,19 +239,19 @@ def main() -> int:
     options = parser.parse_args()
     name = socket.gethostname()
     signal.signal(SHUTDOWN_SIGNAL, press_button)
-    stay_on(options.number)
+    pin_to_cpu(options.number)
     journal = LAB / "journal/console.log"
     if journal.exists() and journal.stat().st_size > LARGE_JOURNAL:
         journal.rename(journal.with_suffix(".old"))
     (LAB / "own").mkdir(exist_ok=True)
     for disk in options.disk:
         make_disk(disk)
-    argv = kernel_argv(name, options.memory, take_over(name), options.disk)
+    argv = kernel_argv(name, options.memory, prepare_guest(name), options.disk)
     os.environ["TMPDIR"] = f"{LAB}/memory"
     while True:
-        # Of a life that ended with a power cut: the kernel would take one of our processes for its own.
+        # A PID file left by a power cut could make the kernel mistake another process for a running instance.
         shutil.rmtree(CONTROL, ignore_errors=True)
-        if ended(live(argv, journal)):
+        if powered_off(run_guest(argv, journal)):
             return 0
 
 
