@@ -1,17 +1,25 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# First: each later task is faster by it.
-- name: Keep Ansible's modules compiled, and updates that stop the cluster's services for an hour that somebody chooses
+- name: Create the library directory and exclude the cluster's packages from unattended upgrades
   pgha.cluster.place:
     files:
       - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
-      - {path: /usr/local/lib/pgha/python, state: directory, mode: "0755"}
-      - path: /usr/local/lib/pgha/python/usercustomize.py
-        mode: "0644"
-        content: "{{ lookup('ansible.builtin.file', 'usercustomize.py', rstrip=false) }}"
       - path: "{{ __host_held_back_file }}"
         mode: "0644"
         content: "{{ __host_held_back }}"
+
+# Earlier releases installed a Python start-up hook here, which cached compiled modules in /run/pgha-bytecode.
+- name: Remove the obsolete Python start-up hook
+  ansible.builtin.file:
+    path: /usr/local/lib/pgha/python
+    state: absent
+  register: __host_hook
+
+- name: Remove the hook's cache  # noqa: no-handler
+  ansible.builtin.file:
+    path: /run/pgha-bytecode
+    state: absent
+  when: __host_hook is changed
 
 # One module call is faster than every role querying the package manager and systemd. The roles skip what is already there.
 - name: Collect the installed packages and running services
