@@ -113,9 +113,14 @@ sanity: venv ## ansible-test sanity, all of its tests
 	tools/sanity
 
 .PHONY: docs
-docs: venv ## Check the modules' and roles' documentation and the changelog
+docs: venv ## Lint the plugin documentation and the changelog, and build the manual into build/docs/html
 	antsibull-docs lint-collection-docs --plugin-docs --validate-collection-refs=self .
 	antsibull-changelog lint
+	python tools/manual.py
+
+.PHONY: reference
+reference: venv ## Regenerate docs/reference from the code
+	PYTHONPATH=$(COLLECTIONS) python tools/reference.py
 
 .PHONY: molecule
 molecule: test-core ## The same as test-core

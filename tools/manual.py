@@ -23,7 +23,7 @@ CONFIGURATION = ROOT / "docs" / "site"
 NAVIGATION = {
     "Overview": ["docs/choosing-a-stack", "docs/architecture", "docs/limits", "docs/benchmarks"],
     "Operation": ["docs/installing", "docs/guides/README", "docs/runbooks/README"],
-    "Look-up": ["docs/reference/README", "collection/index", "docs/glossary", "CHANGELOG"],
+    "Look-up": ["docs/reference/README", "Plugins <collection/index>", "docs/glossary", "Changelog <CHANGELOG>"],
     "Development": ["CONTRIBUTING", "docs/testing", "docs/adr/README"],
 }
 """The top level of the site. A directory's README adds the pages that its tables link to."""

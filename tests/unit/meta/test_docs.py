@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the pages promise exists: every link, every command, and for every safety rule its tests."""
+"""Everything that the manual refers to exists: links, commands, variables, files, and the tests that ADRs cite."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
 
 from . import house
 
@@ -26,14 +27,14 @@ def test_every_safety_rule_has_a_page_in_the_index(number: int) -> None:
 
 
 @pytest.mark.parametrize("page", RULES, ids=house.name_of)
-def test_a_safety_rule_names_its_danger_its_decision_and_tests(page: Path) -> None:
+def test_a_safety_rule_has_danger_decision_and_proof(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     assert re.findall(r"^## (.*)", text, re.MULTILINE) == ["Danger", "Decision", "Proof"]
     assert PROOF.findall(text.split("## Proof")[1])
 
 
 @pytest.mark.parametrize("page", sorted(set(ADR.glob("*.md")) - {ADR / "template.md"}), ids=house.name_of)
-def test_the_tests_that_a_decision_names_exist(page: Path) -> None:
+def test_cited_tests_exist(page: Path) -> None:
     for path, test in PROOF.findall(page.read_text(encoding="utf-8")):
         source = house.ROOT / path
         assert source.exists(), f"{path} does not exist"
@@ -47,10 +48,52 @@ def test_links_playbooks_and_make_targets_exist() -> None:
         text = page.read_text(encoding="utf-8")
         links = [target for target in re.findall(r"\]\(([^)#]+)[^)]*\)", text) if "://" not in target]
         missing += [f"{house.name_of(page)}: {target}" for target in links if not (page.parent / target).exists()]
-        for playbook in re.findall(r"\bplaybooks/[\w/]+\.yml", text):
+        by_name = re.findall(r"ansible-playbook .*pgha\.cluster\.(\w+)", text)
+        for playbook in re.findall(r"\bplaybooks/[\w/]+\.yml", text) + [f"playbooks/{name}.yml" for name in by_name]:
             if not (house.ROOT / playbook).exists():
                 missing.append(f"{house.name_of(page)}: {playbook}")
-        for target in re.findall(r"(?:`|^    )make ([a-z-]+)", text, re.MULTILINE):
+        for target in re.findall(r"(?:`|^ *)make ([a-z-]+)", text, re.MULTILINE):
             if not re.search(rf"^{target}:", makefile, re.MULTILINE) and not target.startswith("molecule-"):
                 missing.append(f"{house.name_of(page)}: make {target}")
     assert not missing
+
+
+def test_variables_in_the_manual_exist() -> None:
+    groups_and_roles = {"database", "vote", "secrets", "replication", "rewind", "monitor"}
+    unknown = [
+        f"{house.name_of(page)}: pgha_{name}"
+        for page in house.files("README.md", "docs/*.md")
+        for name in re.findall(r"\bpgha_([a-z_]+)", page.read_text(encoding="utf-8"))
+        if name not in VARIABLES and name not in groups_and_roles
+    ]
+    assert not unknown
+
+
+def _anchors(page: Path) -> set[str]:
+    headings = re.findall(r"^#+ (.*)", page.read_text(encoding="utf-8"), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+@pytest.fixture(scope="module")
+def sources() -> dict[Path, str]:
+    """The text of the shipped code, without its READMEs."""
+    paths = house.files("plugins", "playbooks", "roles", "inventories")
+    return {path: path.read_text(encoding="utf-8") for path in paths if path.suffix != ".md"}
+
+
+def test_pages_that_messages_and_comments_refer_to_exist(sources: dict[Path, str]) -> None:
+    missing = [
+        f"{house.name_of(path)}: {page}#{anchor}"
+        for path, text in sources.items()
+        for page, anchor in re.findall(r"\b(docs/[\w/-]+\.md)(?:#([\w-]+))?", text)
+        if not (house.ROOT / page).exists() or (anchor and anchor not in _anchors(house.ROOT / page))
+    ]
+    assert not missing
+
+
+def test_the_code_mentions_every_file_in_the_reference(sources: dict[Path, str]) -> None:
+    code = "\n".join(sources.values())
+    files = house.load(house.ROOT / "tools" / "reference.yml")["files"]
+    # The code composes most paths, so only the last literal component is compared.
+    names = {path: re.findall(r"[\w.-]{5,}", re.sub(r"<\w+>", "/", path))[-1].strip(".-") for path in files}
+    assert not [path for path, name in names.items() if name not in code]
