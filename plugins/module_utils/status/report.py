@@ -116,7 +116,7 @@ def _judge_lost(report: Report, expected: Expected, view: Mapping[str, Any], pri
             mend += f" Or, only after you have seen with your own eyes that {name} is off, {vouch}"
         if primaries and expected.mode == "strict":
             # It never goes on without one, whatever is proven.
-            mend = "bring it back, or put a new machine in its place: docs/runbooks/add_standby.md"
+            mend = "bring it back, or put a new machine in its place: docs/guides/standbys.md"
         report.add(f"{name} is lost and nobody has proven that it is off: {why}.{effect}", mend)
 
 
