@@ -23,7 +23,7 @@ files:
   /etc/pgha/fencing: the credentials of the other nodes' fence devices
   /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
   /etc/pgha/relays: the relay configurations, on the witness (`vote`)
-  /etc/pgha-rules.d: nftables rules, one file per cluster
+  /etc/pgha-rules.nft: loads the nftables rules from `/etc/pgha-rules.d`, one file per cluster
   /etc/corosync/authkey: the Corosync key
   /etc/drbd.d/<resource>.res: the DRBD resource, `pgha` by default
   /etc/sysctl.d/50-pgha.conf: kernel settings
