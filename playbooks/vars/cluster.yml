@@ -1,9 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What every playbook derives from the inventory, evaluated where it is used.
+__pgha_leaving: "{{ pgha_leaving | default('') }}"
 pgha_servers: >-
   {{ hostvars | pgha.cluster.servers(groups['pgha_database'] | default([]), groups['pgha_vote'] | default([]),
-  pgha_leaving | default('')) }}
+  __pgha_leaving) }}
 # Worked out of every server's variables; a long playbook does that once, and keeps it as a fact of the same name. (A condition
 # here would not do: Jinja looks up every name of an expression, whichever branch it takes.) A server keeps the number by which
 # the cluster knows it, once the playbook has looked at the servers.
@@ -28,7 +29,7 @@ pgha_module_environment:
 # the inventory sets itself: the roles' defaults, which refer to this, are not in there.
 pgha_timeouts: >-
   {{ pgha_failure_tolerance_seconds | pgha.cluster.normalise('failure_tolerance_seconds') | pgha.cluster.timeouts(stack=__pgha_stack,
-  nodes=groups['pgha_database'] | difference([pgha_leaving | default('')]) | length,
+  nodes=groups['pgha_database'] | difference([__pgha_leaving]) | length,
   ping_targets=pgha_ping_targets | pgha.cluster.normalise('ping_targets') | length,
   variables=hostvars[inventory_hostname], settings=__pgha_postgresql_settings) }}
 corosync_timeouts: "{{ pgha_timeouts.corosync }}"

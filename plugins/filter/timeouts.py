@@ -14,24 +14,26 @@ from ansible.errors import AnsibleFilterError
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.timeouts import derive, tolerance_of
 from ..module_utils.inventory.timeout_rules import explicit_of
+from ..module_utils.stacks.registry import stack_named
 
 
 def timeouts(
     tolerance: Any,
     *,
-    stack: str = "pacemaker",
+    stack: str | None = None,
     nodes: int = 2,
     ping_targets: int = 1,
     variables: Mapping[str, Any] | None = None,
     settings: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
-    """Return the timeouts of one node. Explicit values that cannot be read are left to the inventory check."""
+    """Return the timeouts of one node. Invalid explicit values are left for inventory validation to report."""
     explicit, _wrong = explicit_of({} if variables is None else variables, settings or {})
     try:
         seconds = tolerance_of(tolerance)
     except PghaError as error:
         raise AnsibleFilterError(error.as_result()["msg"]) from error
-    return asdict(derive(seconds, explicit, stack=stack, nodes=int(nodes), ping_targets=int(ping_targets)))
+    profile = stack_named(stack).inventory_rules.timeouts
+    return asdict(derive(seconds, explicit, profile=profile, nodes=int(nodes), ping_targets=int(ping_targets)))
 
 
 class FilterModule:

@@ -2,20 +2,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is wrong with an inventory."""
+"""Validates an inventory."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_check
-short_description: Refuses an inventory that cannot become a cluster
+short_description: Validate the inventory of a cluster
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the controller before any server is touched, and fails with every problem at once.
-  - Takes the values as they were written, of whatever type, and judges them as
-    P(pgha.cluster.normalise#filter) reads them.
+  - Runs on the controller before any host is changed, and reports all problems at once.
+  - Accepts values of any type, and normalises them like P(pgha.cluster.normalise#filter) before it checks them.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -27,7 +26,7 @@ attributes:
     support: full
 options:
   servers:
-    description: What the filter P(pgha.cluster.servers#filter) returned.
+    description: The result of the filter P(pgha.cluster.servers#filter).
     type: raw
     required: true
   values:
@@ -53,7 +52,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lines:
-  description: What a deploy will do, for a person.
+  description: A summary of the cluster that the inventory defines.
   returned: success
   type: list
   elements: str
@@ -66,13 +65,14 @@ from ansible.module_utils.common.parameters import remove_values
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
+from ..module_utils.common.ip import HAS_NETADDR
 from ..module_utils.inventory import validation
-from ..module_utils.inventory.parsing import Problem, mapping
 from ..module_utils.inventory.variables import canonical, canonical_server, conflicting_prefixes
+from ..module_utils.model.inventory import Problem, mapping
 
 
 def _secrets(servers: Any) -> set[str]:
-    """Return what nobody may read of the servers: how to switch them off, and how to log in to one."""
+    """Return the values that must be masked: fence device secrets and connection strings."""
     listed = [mapping(canonical_server(server)) for server in servers] if isinstance(servers, list) else []
     found = [mapping(server.get("settings")).get("primary_conninfo") for server in listed]
     for server in listed:
@@ -94,7 +94,7 @@ def _prefixes(servers: Any, values: dict[str, Any]) -> list[Problem]:
     ]
 
 
-def _judge(servers: Any, values: dict[str, Any]) -> dict[str, Any]:
+def _validate(servers: Any, values: dict[str, Any]) -> dict[str, Any]:
     prefixes = _prefixes(servers, values)
     servers = [canonical_server(server) for server in servers] if isinstance(servers, list) else servers
     values = {name: canonical(name, value) for name, value in values.items()}
@@ -103,28 +103,28 @@ def _judge(servers: Any, values: dict[str, Any]) -> dict[str, Any]:
         listing = "\n".join(f"  - {problem}" for problem in found)
         raise PghaError(
             f"The inventory has {len(found)} problem(s):\n{listing}",
-            next_step="correct the inventory and run this again. No server was touched.",
+            next_step="correct the inventory and run this again. No host was changed.",
         )
     return {
         "changed": False,
-        "lines": validation.announcement(values, servers),
+        "lines": validation.summary(values, servers),
         "warnings": validation.warnings(values, servers),
     }
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments. It names servers and addresses, and no secrets."""
-    if not validation.HAS_NETADDR:
+    """Return the result for validated arguments, with all secrets masked."""
+    if not HAS_NETADDR:
         raise PghaError(missing_required_lib("netaddr"))
     secrets = _secrets(params["servers"])
     try:
-        return dict(remove_values(_judge(params["servers"], params["values"] or {}), secrets))
-    except PghaError as wrong:
-        raise PghaError(remove_values(wrong.message, secrets), next_step=wrong.next_step) from None
+        return dict(remove_values(_validate(params["servers"], params["values"] or {}), secrets))
+    except PghaError as error:
+        raise PghaError(remove_values(error.message, secrets), next_step=error.next_step) from None
 
 
 ARGUMENTS: dict[str, Any] = {
-    # With the passwords of their fence devices, so that they must not reach the system's log.
+    # Contains the passwords of the fence devices, which must not reach the system log.
     "servers": {"type": "raw", "required": True, "no_log": True},
     "values": {"type": "dict"},
 }
@@ -133,7 +133,7 @@ ARGUMENTS: dict[str, Any] = {
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    # Of the servers everything would be hidden else, also their names.
+    # Otherwise no_log would mask every value in servers, including the host names.
     module.no_log_values = _secrets(module.params["servers"])
     finish(module, lambda: decide(module.params))
 

@@ -101,7 +101,7 @@ class Wanted:
         except KeyError as unknown:
             raise PghaError(f"{self.path} cannot get its owner.", said=str(unknown.args[0])) from unknown
         if self.content is not None:
-            write(self.path, self.content, (owner, group, self.mode))
+            write_atomically(self.path, self.content, self.mode, (owner, group))
             return
         if not self.path.parent.exists():
             # Whoever is to use the one has to come to it, whatever the umask is.
@@ -129,23 +129,41 @@ def attributes_of(seen: os.stat_result) -> str:
     return f"{owner}:{group} {stat.S_IMODE(seen.st_mode):04o}"
 
 
-def write(path: Path, content: bytes, attributes: tuple[int, int, int]) -> None:
-    """Replace a file, or a link of its name, as a whole.
+def write_atomically(path: Path, content: bytes | str, mode: int, owner: tuple[int, int] | None = None) -> None:
+    """Replace a file, or a symbolic link of that name, atomically and durably.
 
-    :param attributes: its user, its group and its mode.
+    A power cut leaves either the old or the new content, and the new content once this has returned.
+
+    :param content: a string is encoded as UTF-8, and bytes that were read with ``surrogateescape`` are restored.
+    :param owner: the UID and GID; by default those of this process.
     """
-    # mkstemp's file is readable by its owner alone from its first moment.
+    # mkstemp creates the file with mode 0600 and never follows a link.
     handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
-    beside = Path(name)
+    temporary = Path(name)
     try:
         with os.fdopen(handle, "wb") as file:
-            file.write(content)
+            file.write(content.encode(errors="surrogateescape") if isinstance(content, str) else content)
             file.flush()
-            os.fchown(handle, *attributes[:2])
-            os.fchmod(handle, attributes[2])
-            # A power cut within half a minute would leave the new name without its content.
+            if owner is not None:
+                os.fchown(handle, *owner)
+            os.fchmod(handle, mode)
             os.fsync(handle)
-        beside.replace(path)
+        temporary.replace(path)
     except BaseException:
-        beside.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
         raise
+    sync(path.parent)
+
+
+def sync(path: Path) -> None:
+    """Flush a file or a directory to disk."""
+    handle = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(handle)
+    finally:
+        os.close(handle)
+
+
+def write(path: Path, content: bytes, attributes: tuple[int, int, int]) -> None:
+    """Call :func:`write_atomically` with a UID, GID and mode."""
+    write_atomically(path, content, attributes[2], attributes[:2])

@@ -84,9 +84,12 @@ def show(run: Runner, unit: str, names: Iterable[str]) -> str:
     return done.stdout
 
 
-def look(run: Runner, unit: str) -> Unit:
+def read_unit(run: Runner, unit: str) -> Unit:
     """Ask systemd what a unit is now."""
     return Unit.of(unit, show(run, unit, PROPERTIES))
+
+
+look = read_unit
 
 
 def newer_than(since: float, paths: Sequence[str]) -> list[str]:

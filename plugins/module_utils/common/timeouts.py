@@ -26,10 +26,10 @@ TOKEN_SLACK_MS = 250
 LOWEST_TOKEN_MS = 1000
 TWO_NODE_CONSENSUS_MS, CONSENSUS_PER_TOKEN = 300, 1.2
 QUORUM_MARGIN_MS = 1000
-"""For a partition to learn that it has no quorum."""
+"""The time that a partition needs to learn that it has no quorum."""
 STATUS_INTERVAL_MS = 1000
 OTHER_SENDERS_MS = 60_000
-"""PostgreSQL's own ``wal_sender_timeout``."""
+"""PostgreSQL's default ``wal_sender_timeout``."""
 DRBD_LONGEST_PING_TIMEOUT = 30.0
 """Seconds; drbdsetup refuses more."""
 DRBD_KO_COUNT = 7
@@ -44,8 +44,26 @@ _TIME = re.compile(r"\s*\+?(\d+\.?\d*|\.\d+)\s*([a-z]*)\s*", re.ASCII)
 
 
 @dataclass(frozen=True)
+class Profile:
+    """How a stack detects failures, which decides the required ordering and the applicable warnings.
+
+    :ivar corosync_first: Corosync must detect a lost node before ``wal_sender_timeout`` drops the standby.
+    :ivar agent: pgha-agent detects failures, instead of Corosync.
+    :ivar drbd: the data is on one disk, instead of being streamed.
+    :ivar ping_interval: the monitor interval of Pacemaker's ping resource, in seconds.
+    :ivar ping_seconds_per_target: the time that a failed and a successful ping take together.
+    """
+
+    corosync_first: bool = True
+    agent: bool = False
+    drbd: bool = False
+    ping_interval: int = 3
+    ping_seconds_per_target: int = 3
+
+
+@dataclass(frozen=True)
 class Explicit:
-    """What the operator has set, which wins over a derived value. Times in milliseconds; None where nothing is set.
+    """The values that the operator has set, which override derived ones. In milliseconds; None if not set.
 
     :ivar agent: ``failover_agent_timing``, in seconds.
     """
@@ -60,7 +78,7 @@ class Explicit:
 
 @dataclass(frozen=True)
 class Timeouts:
-    """The timeouts of one node, by the product that takes them.
+    """The timeouts of one node, by product.
 
     :ivar conninfo: libpq's parameters for a standby's connection to its primary. They carry the short
         ``wal_sender_timeout``, so that backups and logical subscribers keep the server's long one.
@@ -81,9 +99,9 @@ class Timeouts:
 
 
 def milliseconds(written: Any, unit: str = "ms") -> float | None:
-    """Return a time as PostgreSQL reads it; None for what it does not take for one.
+    """Parse a duration as PostgreSQL does; None if it is invalid.
 
-    :param unit: of a number that has none.
+    :param unit: the unit of a bare number.
     """
     found = None if isinstance(written, bool) else _TIME.fullmatch(str(written))
     if found is None or (found[2] or unit) not in _UNITS:
@@ -94,7 +112,7 @@ def milliseconds(written: Any, unit: str = "ms") -> float | None:
 def tolerance_of(written: Any) -> float:
     """Read the tolerance in seconds: 5, "5", 2.5 or "5 s"; the default for no value.
 
-    :raises PghaError: it is no time within the range.
+    :raises PghaError: it is not a duration within the range.
     """
     if written is None or not str(written).strip():
         return DEFAULT
@@ -113,12 +131,12 @@ def _seconds(ms: float) -> str:
 
 
 def _detection(token: float, consensus: int | None, nodes: int) -> float:
-    """Return after how many milliseconds Corosync has a membership without a silent node."""
+    """Return after how many milliseconds Corosync forms a membership without an unresponsive node."""
     return token + (consensus or (TWO_NODE_CONSENSUS_MS if nodes <= 2 else CONSENSUS_PER_TOKEN * token))
 
 
 def _token_within(detection: float, consensus: int | None, nodes: int) -> int:
-    """Return the longest token timeout with which a silent node is detected in that time."""
+    """Return the longest token timeout with which an unresponsive node is detected in that time."""
     if consensus or nodes <= 2:
         return int(detection - (consensus or TWO_NODE_CONSENSUS_MS))
     return int(detection / (1 + CONSENSUS_PER_TOKEN))
@@ -131,7 +149,7 @@ def _reply_age(explicit: Explicit, timeout: float) -> float:
 
 
 def _token(tolerance: float, nodes: int, explicit: Explicit, ordered: bool) -> tuple[int, list[str]]:
-    """Return Corosync's token timeout; it gives way to an explicit ``wal_sender_timeout``."""
+    """Return Corosync's token timeout; it is lowered to fit an explicit ``wal_sender_timeout``."""
     wanted, sender = round(tolerance * 1000) + TOKEN_SLACK_MS, explicit.wal_sender_timeout
     if explicit.token is not None:
         short = explicit.token < tolerance * 1000
@@ -148,24 +166,31 @@ def _token(tolerance: float, nodes: int, explicit: Explicit, ordered: bool) -> t
     ]
 
 
+def _connection_timeout(tolerance: float) -> int:
+    """Return the seconds after which a standby gives up its connection, for both TCP and ``wal_receiver_timeout``.
+
+    Both need twice the tolerance. TCP retransmits at doubling intervals, so it may need twice the length of an outage
+    to recover. An idle primary sends nothing until the WAL receiver pings it, at half of its timeout.
+    """
+    return math.ceil(2 * tolerance + 3)
+
+
 def _conninfo(tolerance: float, detection: float, explicit: Explicit) -> str:
     silence = max(tolerance * 1000 + 3000, detection + 2 * QUORUM_MARGIN_MS)
     sender = explicit.wal_sender_timeout
     if sender is None:
         sender = 1000 * math.ceil((silence + _reply_age(explicit, 2 * silence)) / 1000)
-    # TCP retransmits at doubling intervals, so it may need twice the length of an outage to recover from it.
-    tcp = math.ceil(2 * tolerance + 3)
+    tcp = _connection_timeout(tolerance)
     keepalives = f"keepalives_idle=2 keepalives_interval=1 keepalives_count={tcp - 2}"
     return f"tcp_user_timeout={1000 * tcp} {keepalives} options=-cwal_sender_timeout={round(sender)}"
 
 
 def _postgresql(tolerance: float, explicit: Explicit) -> tuple[dict[str, str | int], list[str]]:
-    """Return the server's settings. The operator's own are written over them."""
-    receiver_seconds = math.ceil(2 * tolerance + 3)
+    """Return the server's settings. The operator's settings override them."""
+    receiver_seconds = _connection_timeout(tolerance)
     settings: dict[str, str | int] = {
         "wal_sender_timeout": f"{max(OTHER_SENDERS_MS // 1000, receiver_seconds)}s",
         "wal_receiver_status_interval": f"{STATUS_INTERVAL_MS // 1000}s",
-        # An idle primary sends nothing until the receiver asks, at half of its timeout.
         "wal_receiver_timeout": f"{receiver_seconds}s",
         # The role sends a probe every 2 s.
         "tcp_keepalives_count": math.ceil(tolerance / 2) + 2,
@@ -180,7 +205,7 @@ def _postgresql(tolerance: float, explicit: Explicit) -> tuple[dict[str, str | i
 
 
 def _corosync(token: int, detection: float) -> dict[str, int]:
-    # The witness forgets a dead node after 1.5 heartbeats and votes only then: that has to be over before Corosync has
+    # The witness forgets a dead node after 1.5 heartbeats and votes only then: that must happen before Corosync forms
     # the new membership, or the failover waits for it.
     heartbeat = max(800, min(int(detection * 0.6 // 100) * 100, 60_000))
     timeout = max(5000, token + 1000, 2 * heartbeat)
@@ -229,29 +254,28 @@ def derive(
     tolerance: float = DEFAULT,
     explicit: Explicit | None = None,
     *,
-    stack: str = "pacemaker",
+    profile: Profile | None = None,
     nodes: int = 2,
     ping_targets: int = 1,
 ) -> Timeouts:
     """Return the timeouts with which a silence shorter than the tolerance has no consequence.
 
     :param tolerance: seconds.
-    :param stack: decides which ordering is needed, and which warnings apply.
     :param nodes: database nodes.
     """
-    explicit = explicit or Explicit()
-    ordered, with_agent = stack == "pacemaker", stack in ("keepalived", "vote")
+    explicit, profile = explicit or Explicit(), profile or Profile()
+    ordered = profile.corosync_first
     token, of_token = _token(tolerance, nodes, explicit, ordered)
     detection = _detection(token, explicit.consensus, nodes)
     postgresql, of_postgresql = _postgresql(tolerance, explicit)
     extra = max(0, math.ceil(tolerance - DEFAULT))
     drbd, of_drbd = _drbd(tolerance)
     agent, of_agent = _agent(tolerance, extra, explicit.agent)
-    said = [*(of_agent if with_agent else of_token), *(of_drbd if stack == "drbd" else of_postgresql)]
+    shortfalls = [*(of_agent if profile.agent else of_token), *(of_drbd if profile.drbd else of_postgresql)]
     return Timeouts(
         tolerance=tolerance,
         corosync=_corosync(token, detection),
-        pacemaker={"extra_seconds": extra, "ping_dampen_seconds": _dampen(tolerance, stack, ping_targets)},
+        pacemaker={"extra_seconds": extra, "ping_dampen_seconds": _dampen(tolerance, profile, ping_targets)},
         postgresql=postgresql,
         conninfo=_conninfo(tolerance, detection if ordered else 0, explicit),
         drbd=drbd,
@@ -260,23 +284,22 @@ def derive(
             "agent_watchdog_seconds": max(5, math.ceil(tolerance + 1)),
             "keepalived_check_failures": math.ceil(tolerance / 2) + 1,
         },
-        warnings=[f"{VARIABLE} is {tolerance:g}, but {one}." for one in said],
+        warnings=[f"{VARIABLE} is {tolerance:g}, but {one}." for one in shortfalls],
         conflict=_conflict(detection, explicit.wal_sender_timeout) if ordered else "",
     )
 
 
-def _dampen(tolerance: float, stack: str, targets: int) -> int:
-    """Return for how long a change of connectivity is held back: the tolerance, and a whole round of pings.
+def _dampen(tolerance: float, profile: Profile, targets: int) -> int:
+    """Return how long a change of connectivity is dampened: the tolerance plus one full round of pings.
 
     The round that ends an outage comes up to one monitor interval after the last one that failed, and each target costs
     the wait of a failed ping and of a successful one.
     """
-    interval, per_target = (10, 4) if stack == "drbd" else (3, 3)
-    return math.ceil(tolerance) + interval + per_target * max(targets, 1)
+    return math.ceil(tolerance) + profile.ping_interval + profile.ping_seconds_per_target * max(targets, 1)
 
 
 def _conflict(detection: float, sender: float | None) -> str:
-    # Zero waits for ever.
+    # Zero disables the timeout.
     if not sender or sender >= detection + QUORUM_MARGIN_MS:
         return ""
     return (

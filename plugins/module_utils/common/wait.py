@@ -18,7 +18,7 @@ POLL_SECONDS = 0.004
 """Between two looks while clients wait."""
 
 
-def look_until(
+def poll_until(
     condition: Callable[[], bool],
     deadline: float,
     otherwise: Callable[[], PghaError],
@@ -47,4 +47,7 @@ def wait_until(condition: Callable[[], bool], deadline: float, what: str, second
     def late() -> PghaError:
         return PghaError(f"Gave up waiting until {what}.")
 
-    look_until(condition, deadline, late, seconds, clock=time.monotonic, pause=time.sleep)
+    poll_until(condition, deadline, late, seconds, clock=time.monotonic, pause=time.sleep)
+
+
+look_until = poll_until

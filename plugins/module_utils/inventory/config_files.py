@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serialises the values for configuration files on the controller, so that a mistake stops no deploy halfway.
+"""Serialises the values for configuration files on the controller, so that a mistake cannot stop a deploy halfway.
 
 Pure.
 
@@ -17,13 +17,14 @@ from ..common.errors import PghaError
 from ..corosync.render import sections
 from ..postgres.conf_file import render_settings
 from ..postgres.hba_file import entries, shadowed
+from .schema import VARIABLES
 from .variables import canonical
 
 
 def _hooks(written: Any) -> None:
     hooks = canonical("hooks", written)
     if not isinstance(hooks, Mapping) or not all(
-        name in ("command", "webhook", "mail") and isinstance(value, str) for name, value in hooks.items()
+        name in VARIABLES["hooks"].keys and isinstance(value, str) for name, value in hooks.items()
     ):
         raise PghaError("pgha_hooks: must be a mapping with a command, one webhook and mail addresses, each optional")
 
@@ -40,7 +41,7 @@ SERIALISERS: dict[str, Callable[[Any], object]] = {
 
 
 def check_config_files(nodes: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return warnings.
+    """Serialise every value, and return the warnings.
 
     :param nodes: for each node, the values of those variables in ``SERIALISERS`` that it has.
     :raises PghaError: with every variable that cannot be serialised.
@@ -58,6 +59,6 @@ def check_config_files(nodes: Iterable[Mapping[str, Any]]) -> list[str]:
         raise PghaError(
             "The inventory has values that cannot be written to a configuration file:\n"
             + "\n".join(f"  - {problem}" for problem in dict.fromkeys(problems)),
-            next_step="correct the inventory and run this again. No server was touched.",
+            next_step="correct the inventory and run this again. No host was changed.",
         )
     return list(dict.fromkeys(warnings))

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every base role needs to know about the other servers, derived once from the inventory.
+"""Derives from the inventory what the base roles need to know about all hosts.
 
-Pure: the inventory as data in, plain data out. Validation is not done here but in the check that runs before;
-a key that the check would have refused raises :class:`PghaError` with the name of the server.
+Pure: plain data in and out. It expects a validated inventory; a host without a usable address raises
+:class:`PghaError`.
 
 This module util is private to the collection.
 """
@@ -18,29 +18,27 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.spellings import structured
 from ..model.cluster import SERVICES, members, membership, own_words, witness
+from ..model.inventory import WITNESS_NETWORKS, witness_network
+from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT
 from ..stacks.disk_replication import holder_of, on_one_disk
 from . import timeout_rules
-from .setting_rules import OWNED, OWNED_BY_AGENT
+from .variables import default_of, with_key_defaults
 
-# Order of the corosync links, and why: the replication network is the one whose loss matters to the cluster's data,
-# so it carries link 0; the public and the management network take over when it is cut, and then any other.
+# The order of the Corosync links. The replication network matters most to the data, so it carries link 0. If it is cut,
+# the public and the management network take over, and then any other.
 LINK_ORDER = ("replication", "public", "management")
-MOST_LINKS = 8
-"""That corosync takes."""
-
-# The order in which a server looks for a road to the vote host. Management first: a cut cable on the public side is
-# the very moment at which the tie-breaker is asked.
-VOTE_ORDER = ("management", "public", "replication")
+MAX_LINKS = 8
+"""Corosync's limit."""
 
 VIRTUAL_NETWORK = {"write": "public", "read": "public", "replication": "replication"}
 
-# What the check judges beside the addresses, of the roles and of PostgreSQL.
+# The role variables and PostgreSQL settings that validation checks.
 ROLE_VARIABLES = (*timeout_rules.VARIABLES, "corosync_settings")
 SETTINGS = {*timeout_rules.SETTINGS, *OWNED, *OWNED_BY_AGENT}
 
 
-def _judged(settings: Any) -> dict[str, Any]:
-    """Pick settings by the names that PostgreSQL knows in any case. The others may need facts that nobody has yet."""
+def _validated_settings(settings: Any) -> dict[str, Any]:
+    """Select the validated settings, ignoring case. The others may depend on facts that are not gathered yet."""
     settings = structured(settings)
     names = {name: str(name).strip().lower() for name in settings} if isinstance(settings, Mapping) else {}
     return {name: settings[written] for written, name in names.items() if name in SETTINGS}
@@ -49,9 +47,9 @@ def _judged(settings: Any) -> dict[str, Any]:
 def servers_of(
     hostvars: Mapping[str, Any], database: Sequence[str], vote: Sequence[str], leaving: str = ""
 ) -> list[dict[str, Any]]:
-    """Collect what the inventory says about each server, untouched: the check has to see what the operator wrote.
+    """Collect each host's variables unchanged, because validation has to quote what the operator wrote.
 
-    :param leaving: a database server that is being removed. It counts as one that the inventory no longer has.
+    :param leaving: a node that is being removed. It is omitted.
     """
     servers = []
     for role, names in (("database", [name for name in database if name != leaving]), ("vote", vote)):
@@ -62,11 +60,11 @@ def servers_of(
                     "name": name,
                     "role": role,
                     "ansible_host": variables.get("ansible_host"),
-                    "addresses": variables.get("pgha_addresses", {}),
-                    "fence_devices": variables.get("pgha_fence_devices", []),
+                    "addresses": variables.get("pgha_addresses", default_of("addresses")),
+                    "fence_devices": variables.get("pgha_fence_devices", default_of("fence_devices")),
                     "disk": variables.get("pgha_disk"),
                     "corosync": {one: variables[one] for one in ROLE_VARIABLES if one in variables},
-                    "settings": _judged(variables.get("pgha_postgresql_settings")),
+                    "settings": _validated_settings(variables.get("pgha_postgresql_settings")),
                 }
             )
     return servers
@@ -151,7 +149,7 @@ def known_ids(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) 
 
 
 def numbered(names: Sequence[str], known: Mapping[str, int]) -> dict[str, int]:
-    """Give every server a number; one that has a number keeps it, for corosync cannot change it while it runs."""
+    """Assign Corosync node IDs. A node keeps its ID, because Corosync cannot change it while running."""
     numbers = {name: known[name] for name in names if name in known}
     for name in names:
         if name not in numbers:
@@ -168,25 +166,15 @@ def _first(addresses: Mapping[str, str], order: Sequence[str], server: str) -> s
         if network in addresses:
             return addresses[network]
     raise PghaError(
-        f"The server {server} has no address on any of: {', '.join(order)}.",
+        f"The host {server} has no address in any of these networks: {', '.join(order)}.",
         next_step=f"set pgha_addresses of {server} in the inventory",
     )
 
 
-def asked_in(vote: Mapping[str, Any], database: Sequence[Mapping[str, Any]]) -> str:
-    """Return the network in which the vote host is asked: the first that all servers are in, else the first; or none.
-
-    :param vote: its addresses, by the names of their networks; ``database`` those of each database server.
-    """
-    own = [name for name in VOTE_ORDER if name in vote]
-    shared = [name for name in own if all(name in addresses for addresses in database)]
-    return next(iter(shared + own), "")
-
-
 def _links(database: Sequence[Mapping[str, Any]], networks: Iterable[str]) -> list[str]:
-    """Return the networks that every database server has: corosync wants each link on each node."""
+    """Return the networks that all nodes share: Corosync needs each link on each node."""
     ordered = dict.fromkeys((*LINK_ORDER, *networks))
-    return [name for name in ordered if all(name in server["addresses"] for server in database)][:MOST_LINKS]
+    return [name for name in ordered if all(name in server["addresses"] for server in database)][:MAX_LINKS]
 
 
 def slot_name(server: str) -> str:
@@ -197,7 +185,7 @@ def slot_name(server: str) -> str:
 def _certificate_names(
     database: Sequence[Mapping[str, Any]], virtual_addresses: Mapping[str, str]
 ) -> dict[str, list[str]]:
-    """Return every name and address by which a client may reach each server."""
+    """Return every name and address by which a client may reach each node."""
     return {
         server["name"]: sorted(
             {f"DNS:{server['name']}", "DNS:localhost"}
@@ -208,17 +196,17 @@ def _certificate_names(
 
 
 def _fence_devices(database: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """Return all fence devices, each with the server that it powers off."""
+    """Return all fence devices, each with the node that it fences."""
     return [
-        {"level": 1, "options": {}, "secrets": {}, **device, "server": server["name"]}
+        {**with_key_defaults("fence_devices", device), "server": server["name"]}
         for server in database
         for device in server["fence_devices"]
     ]
 
 
 def _vote_address(vote: Mapping[str, Any], database: Sequence[Mapping[str, Any]]) -> str:
-    network = asked_in(vote["addresses"], [server["addresses"] for server in database])
-    return _first(vote["addresses"], (network,) if network else VOTE_ORDER, vote["name"])
+    network = witness_network(vote, database)
+    return _first(vote["addresses"], (network,) if network else WITNESS_NETWORKS, vote["name"])
 
 
 def _virtual(
@@ -233,7 +221,7 @@ def _virtual(
 def _nodes(
     database: Sequence[Mapping[str, Any]], links: Sequence[str], known: Mapping[str, int]
 ) -> list[dict[str, Any]]:
-    """Return the members as corosync wants them."""
+    """Return Corosync's node list."""
     numbers = numbered([server["name"] for server in database], known)
     return [
         {
@@ -246,7 +234,7 @@ def _nodes(
 
 
 def _disks(database: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """Return the disk that each server has of its own, or reaches, and where the other one finds it."""
+    """Return each node's disk, and the address at which its peer replicates to it."""
     return [
         {
             "name": server["name"],
@@ -269,7 +257,7 @@ def topology(
     :param servers: as :func:`servers_of` returns them.
     :param networks: network name to CIDR.
     :param virtual_addresses: ``write``, ``read`` and ``replication`` to an address.
-    :param known: the numbers by which corosync knows servers already.
+    :param known: the existing Corosync node IDs.
     """
     database = [server for server in servers if server["role"] == "database"]
     vote = [server for server in servers if server["role"] == "vote"]
@@ -284,7 +272,7 @@ def topology(
             {"name": server["name"], "address": _first(server["addresses"], ("public", "management"), server["name"])}
             for server in servers
         ],
-        # Where one server talks to another one, and what keeps its log for it.
+        # The address at which the other nodes reach each node.
         "peers": {server["name"]: _first(server["addresses"], LINK_ORDER, server["name"]) for server in database},
         "disks": _disks(database),
         "slots": {server["name"]: slot_name(server["name"]) for server in database},

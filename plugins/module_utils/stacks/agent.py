@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from ..model.capabilities import Capabilities
 from .base import Stack
+from .inventory_rules.agent import KeepalivedRules, VoteRules
 
 
 class AgentStack(Stack):
@@ -23,9 +24,11 @@ class KeepalivedStack(AgentStack):
     """VRRP and the ping targets are the witness, and keepalived moves the VIPs."""
 
     name = "keepalived"
+    inventory_rules = KeepalivedRules()
 
 
 class VoteStack(AgentStack):
     """A third host is the witness, and pgha-agent moves the VIPs."""
 
     name = "vote"
+    inventory_rules = VoteRules()

@@ -8,10 +8,8 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
-
 from ..model.capabilities import Capabilities
+from .inventory_rules.base import InventoryRules
 
 
 class Stack:
@@ -19,11 +17,4 @@ class Stack:
 
     name: str
     capabilities: Capabilities
-
-    def inventory_problems(self, servers: Sequence[Mapping[str, Any]], values: Mapping[str, Any]) -> Iterable[Any]:
-        """Return the reasons why this stack cannot be deployed with an inventory."""
-        return ()
-
-    def inventory_warnings(self, values: Mapping[str, Any]) -> Iterable[str]:
-        """Return warnings about an inventory that can be deployed."""
-        return ()
+    inventory_rules: InventoryRules

@@ -10,10 +10,12 @@ from __future__ import annotations
 
 from ..model.capabilities import Capabilities
 from .base import Stack
+from .inventory_rules.drbd import DrbdRules
 
 
 class DrbdStack(Stack):
     """Pacemaker mounts a DRBD device or a shared disk on one of two nodes, and starts the service there."""
 
     name = "drbd"
+    inventory_rules = DrbdRules()
     capabilities = Capabilities(streaming=False, corosync=True)

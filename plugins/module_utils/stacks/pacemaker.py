@@ -10,10 +10,12 @@ from __future__ import annotations
 
 from ..model.capabilities import Capabilities
 from .base import Stack
+from .inventory_rules.pacemaker import PacemakerRules
 
 
 class PacemakerStack(Stack):
     """Pacemaker promotes one of several PostgreSQL instances through ``ocf:heartbeat:pgsql``."""
 
     name = "pacemaker"
+    inventory_rules = PacemakerRules()
     capabilities = Capabilities(corosync=True, scalable=True, always_starts_as_standby=True)

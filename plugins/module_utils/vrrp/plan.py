@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which VRRP instances the two servers of a cluster run: for the addresses that clients use, and to watch each other.
+"""Plans the VRRP instances of a two-node cluster: one per client VIP, and two with which the nodes monitor each other.
 
-Pure. Only the master of a VRRP instance advertises, so that one instance tells only one of two servers whether the
-other one lives. Each server therefore has a *beacon*, of which it is always master, and *watches* the other one's: it
-becomes master of that only when no advertisement arrives. A VRRPv3 instance needs an address; these have one of the
-loopback network, that every server holds already and no client can use.
+Pure. Only the master of a VRRP instance advertises, so one instance lets only one node detect the other's failure.
+Each node therefore has a *beacon* instance, of which it is always master, and *watches* its peer's beacon, of which it
+becomes master only when the advertisements stop. A VRRPv3 instance needs an address; these two use a loopback address,
+which every node already has and no client can use.
 
 This module util is private to the collection.
 """
@@ -18,26 +18,26 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..common.errors import PghaError
-from ..inventory.parsing import same
+from ..common.ip import comparable
 
-# What a server has to be better by than the other one. What a track file says is added to the read instance's.
+# VRRP priorities. The value in its track file is added to the priority of the read instance.
 BEACON, WATCH, WRITE, READ = 200, 100, 100, 1
-ADDED = {"write": 0, "read": 1, "beacon": 2}
-HIGHEST = 255
+ROUTER_ID_OFFSETS = {"write": 0, "read": 1, "beacon": 2}
+MAX_ROUTER_ID = 255
 
 
 def _loopback(address: str, router_id: int) -> str:
-    """Return an address that belongs to no network, of the family in which the servers talk to each other."""
+    """Return an unroutable address of the same family as the node's own."""
     if ipaddress.ip_address(address).version == 4:
         return f"127.93.112.{router_id}/32"
     return f"fe80::5067:6861:{router_id:x}/128"
 
 
 def _client(kind: str, router_id: int, virtual: Mapping[str, Any]) -> dict[str, Any]:
-    """The write address is where the agent says, and nowhere else: no priority, no coming back.
+    """Return the instance of a client VIP.
 
-    One advertisement that is missing is enough for it, because the file and not VRRP says who may hold it. The read
-    address goes to the better one, also when that comes back.
+    pgha-agent alone places the write VIP, through the track file, so that instance has equal priorities, never preempts
+    and needs only one missed advertisement. The read VIP moves to the node with the higher priority, with preemption.
     """
     write = kind == "write"
     return {
@@ -53,7 +53,7 @@ def _client(kind: str, router_id: int, virtual: Mapping[str, Any]) -> dict[str, 
 
 
 def _neighbour(name: str, router_id: int, own: str) -> dict[str, Any]:
-    """A beacon ends when its server's agent does: what nobody steers is not what the other one waits for."""
+    """Return a beacon or watch instance. A beacon stops with pgha-agent, so the peer treats that node as failed."""
     beacon = name == "beacon"
     return {
         "name": name,
@@ -71,22 +71,22 @@ def _neighbour(name: str, router_id: int, own: str) -> dict[str, Any]:
 def instances(
     name: str, servers: Sequence[str], addresses: Mapping[str, str], virtual: Mapping[str, Any], first: int
 ) -> list[dict[str, Any]]:
-    """Return the instances that a server runs.
+    """Return the instances that a node runs.
 
-    :param name: this server.
-    :param servers: both, in the same order on each.
-    :param addresses: server to its address in the clients' network.
+    :param name: this node.
+    :param servers: both nodes, in the same order on each.
+    :param addresses: each node's address in the public network.
     :param virtual: kind (write, read) to address and prefix.
-    :param first: the first of four numbers that no other VRRP router of that network uses.
+    :param first: the first of four router IDs that no other VRRP router of that network uses.
     """
     if len(servers) != 2 or name not in servers:
-        raise PghaError(f"{name} is none of exactly two servers ({', '.join(servers)}).")
-    if not 0 < first <= HIGHEST - 3:
-        raise PghaError(f"{first} is no number from 1 to {HIGHEST - 3}, the first of four.")
+        raise PghaError(f"VRRP needs exactly two nodes, and {name} must be one of them ({', '.join(servers)}).")
+    if not 0 < first <= MAX_ROUTER_ID - 3:
+        raise PghaError(f"The first of the four VRRP router IDs must be from 1 to {MAX_ROUTER_ID - 3}, not {first}.")
     own, other = servers.index(name), 1 - servers.index(name)
-    beacons = first + ADDED["beacon"]
+    beacons = first + ROUTER_ID_OFFSETS["beacon"]
     return [
-        *(_client(kind, first + ADDED[kind], virtual[kind]) for kind in ("write", "read")),
+        *(_client(kind, first + ROUTER_ID_OFFSETS[kind], virtual[kind]) for kind in ("write", "read")),
         _neighbour("beacon", beacons + own, addresses[name]),
         _neighbour("watch", beacons + other, addresses[name]),
     ]
@@ -105,19 +105,19 @@ def _device_of_alias(facts: Mapping[str, Any], alias: str) -> str:
 
 
 def interface_of(facts: Mapping[str, Any], address: str) -> str:
-    """Return the interface that holds an address, from the facts of a server.
+    """Return the interface that holds an address, from a host's facts.
 
-    :raises PghaError: nobody holds it: the address is configured by nobody, or wrong in the inventory.
+    :raises PghaError: the address is not configured on the host, or is wrong in the inventory.
     """
-    wanted = same(address)
+    wanted = comparable(address)
     for device in facts.get("interfaces") or ():
         # Ansible spells the name of a fact without hyphens.
         found = facts.get(str(device)) or facts.get(str(device).replace("-", "_")) or {}
         first = found.get("ipv4") or {}
         held = [first, *(found.get("ipv4_secondaries") or ()), *(found.get("ipv6") or ())]
-        if any(same(one.get("address", "")) == wanted for one in held):
+        if any(comparable(one.get("address", "")) == wanted for one in held):
             return str(found.get("device") or _device_of_alias(facts, str(device)))
     raise PghaError(
-        f"No interface of this server has the address {address}.",
-        next_step="configure it on the server, or correct pgha_addresses in the inventory",
+        f"No interface of this host has the address {address}.",
+        next_step="configure it on the host, or correct pgha_addresses in the inventory",
     )

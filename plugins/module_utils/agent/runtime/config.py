@@ -235,7 +235,7 @@ def config_of(data: Any, where: str = PATH) -> Config:
                 mistakes.append(f"{name} {wrong}")
     if not mistakes:
         explicit = Explicit(agent=values.pop("timing", {}))
-        timing = Timing(**derive(values.pop("tolerance", DEFAULT), explicit, stack=values["stack"]).agent)
+        timing = Timing(**derive(values.pop("tolerance", DEFAULT), explicit).agent)
         config = Config(**values, timing=timing)
         if config.stack == "vote":
             # The vote host sees who is left, and only that one goes on.

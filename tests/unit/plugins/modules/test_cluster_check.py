@@ -27,7 +27,7 @@ def test_every_problem_is_in_the_message_and_nothing_was_touched() -> None:
     assert result["failed"] is True
     assert "2 problem(s)" in result["msg"]
     assert "pgha_primary: 'n9'" in result["msg"]
-    assert "No server was touched" in result["msg"]
+    assert "No host was changed" in result["msg"]
 
 
 def test_what_may_be_deployed_and_deserves_a_word_is_a_warning() -> None:

@@ -107,7 +107,7 @@ def test_a_file_is_on_the_disk_before_it_has_its_name(there: Path, monkeypatch: 
     seen = []
     monkeypatch.setattr(os, "fsync", lambda _handle: seen.append(there.read_bytes()))
     write(there, b"new", (os.getuid(), os.getgid(), 0o600))
-    assert (seen, there.read_bytes()) == ([before], b"new")
+    assert seen == [before, b"new"], "first the file, then its directory"
 
 
 def test_a_link_is_replaced_and_what_it_leads_to_is_not_touched(there: Path) -> None:

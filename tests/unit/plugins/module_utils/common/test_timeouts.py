@@ -19,12 +19,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts impor
     milliseconds,
     tolerance_of,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 from hypothesis import given
 from hypothesis import strategies as st
 
 TOLERANCES = st.integers(10, 600).map(lambda tenths: tenths / 10)
 NODES = st.integers(2, 5)
-STACKS = st.sampled_from(["pacemaker", "keepalived", "vote", "drbd"])
 
 
 def connection(timeouts: Timeouts) -> dict[str, int]:
@@ -36,9 +36,9 @@ def detection(timeouts: Timeouts, nodes: int, consensus: int | None = None) -> f
     return token + (consensus or (300 if nodes == 2 else 1.2 * token))
 
 
-@given(TOLERANCES, NODES, STACKS)
+@given(TOLERANCES, NODES, st.sampled_from(sorted(STACKS)))
 def test_no_timeout_ends_within_the_tolerance(tolerance: float, nodes: int, stack: str) -> None:
-    found = derive(tolerance, stack=stack, nodes=nodes)
+    found = derive(tolerance, profile=STACKS[stack].inventory_rules.timeouts, nodes=nodes)
     standby = connection(found)
     receiver = milliseconds(found.postgresql["wal_receiver_timeout"])
     assert receiver is not None
@@ -96,7 +96,7 @@ def test_explicit_values_win_and_corosync_still_comes_first(tolerance: float, no
 
 @given(TOLERANCES, st.dictionaries(st.sampled_from(["fresh", "lonely", "silent"]), st.integers(2, 90), max_size=1))
 def test_the_primary_s_agent_acts_first_whichever_value_is_explicit(tolerance: float, own: dict[str, float]) -> None:
-    found = derive(tolerance, Explicit(agent=own), stack="keepalived")
+    found = derive(tolerance, Explicit(agent=own), profile=STACKS["keepalived"].inventory_rules.timeouts)
     timing = Timing(**found.agent)
     assert own.items() <= asdict(timing).items()
     assert timing.fresh <= timing.lonely < timing.silent

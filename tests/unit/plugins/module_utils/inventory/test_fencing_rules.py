@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.ip import address, comparable, network
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import IPMITOOL_AGENTS, devices_of, files
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.fencing_rules import devices, shared_devices
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.parsing import address, network, same
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import topology
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good, server
@@ -26,14 +26,14 @@ Change = Callable[[dict[str, Any]], Any]
 WRONG: list[tuple[str, Change, str]] = [
     ("agent", lambda d: d.update(agent="/bin/fence"), "is not a fence agent"),
     ("name", lambda d: d.update(name="Fence 1"), "needs a name of lower-case letters"),
-    ("level is text", lambda d: d.update(level="first"), "the level 'first' is no number"),
-    ("level is a truth", lambda d: d.update(level=True), "the level True is no number"),
-    ("level too high", lambda d: d.update(level=10), "the level 10 is no number"),
+    ("level is text", lambda d: d.update(level="first"), "the level 'first' is not a number"),
+    ("level is a truth", lambda d: d.update(level=True), "the level True is not a number"),
+    ("level too high", lambda d: d.update(level=10), "the level 10 is not a number"),
     ("password for all to read", lambda d: d["options"].update(password="p"), "put it under secrets"),
     ("option", lambda d: d["options"].update({"ip address": "10.0.2.1"}), "invalid option name"),
     ("two lines", lambda d: d["secrets"].update(password="one\ntwo"), "more than one line"),
     ("longer than IPMI knows", lambda d: d["secrets"].update(password="p" * 21), "longer than the 20 bytes"),
-    ("iLO without address", lambda d: d.update(agent="fence_ilo5", options={}), "management controller's ip is None"),
+    ("iLO without address", lambda d: d.update(agent="fence_ilo5", options={}), "options.ip of the BMC is None"),
 ]
 
 
@@ -92,13 +92,13 @@ def test_one_controller_may_be_asked_in_two_ways_for_one_server() -> None:
 def test_two_devices_of_one_name_would_overwrite_each_other() -> None:
     servers, values = good()
     servers[1]["fence_devices"][0]["name"] = "fence-n1"
-    assert any("fence-n1 is taken already by a device of n1" in str(one) for one in problems(servers, values))
+    assert any("fence-n1 is already used by a device of n1" in str(one) for one in problems(servers, values))
 
 
 def test_a_controller_does_not_have_the_address_of_a_server() -> None:
     servers, values = good()
     servers[0]["fence_devices"][0]["options"]["ip"] = "10.0.1.12"
-    assert any("10.0.1.12 is taken already by n2" in str(one) for one in problems(servers, values))
+    assert any("10.0.1.12 is already used by n2" in str(one) for one in problems(servers, values))
 
 
 def test_a_database_server_is_not_its_own_tie_breaker() -> None:
@@ -112,7 +112,7 @@ def test_one_address_in_two_spellings_is_one_address() -> None:
     values["networks"]["management"] = "fd00::/64"
     servers[0]["addresses"]["management"] = "fd00::12"
     servers[1]["addresses"]["management"] = "fd00:0:0::12"
-    assert any("taken already by n1" in str(one) for one in problems(servers, values))
+    assert any("already used by n1" in str(one) for one in problems(servers, values))
 
 
 @pytest.mark.parametrize(
@@ -124,8 +124,8 @@ def test_what_only_netaddr_takes_for_a_network_is_none(text: Any) -> None:
 
 def test_addresses_and_how_they_are_compared() -> None:
     assert address("10.0.0.1\x00") is None
-    assert same("fd00:0::1") == same("fd00::1")
-    assert same(7) == "7"
+    assert comparable("fd00:0::1") == comparable("fd00::1")
+    assert comparable(7) == "7"
 
 
 def test_the_role_and_the_check_know_the_same_ipmitool_agents() -> None:

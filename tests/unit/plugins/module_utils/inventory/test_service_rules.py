@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service_rules import service
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import announcement, problems
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems, summary
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_stack_rules import on_disk
 from hypothesis import given
 from hypothesis import strategies as st
@@ -32,26 +32,26 @@ def test_a_unit_with_a_directory_of_its_own_is_taken(changed: dict[str, Any]) ->
 @pytest.mark.parametrize(
     ("changed", "words"),
     [
-        ({"unit": "nginx.service"}, "without its ending"),
-        ({"unit": "-nginx"}, "is no name of a unit"),
-        ({"unit": "nginx; reboot"}, "is no name of a unit"),
-        ({"unit": None}, "is no name of a unit"),
-        ({"unit": "postgresql@15-main"}, "for PostgreSQL leave pgha_service out"),
-        ({"unit": "pacemaker"}, "cannot be moved as a unit"),
-        ({"directory": "srv/www"}, "is no absolute path"),
-        ({"directory": "/"}, "is no absolute path"),
-        ({"directory": "/srv/www/"}, "is no absolute path"),
-        ({"directory": "/srv/w ww"}, "is no absolute path"),
-        ({"directory": 7}, "is no absolute path"),
+        ({"unit": "nginx.service"}, "without a suffix"),
+        ({"unit": "-nginx"}, "is not a unit name"),
+        ({"unit": "nginx; reboot"}, "is not a unit name"),
+        ({"unit": None}, "is not a unit name"),
+        ({"unit": "postgresql@15-main"}, "for PostgreSQL, remove pgha_service"),
+        ({"unit": "pacemaker"}, "cannot be managed this way"),
+        ({"directory": "srv/www"}, "is not an absolute path"),
+        ({"directory": "/"}, "is not an absolute path"),
+        ({"directory": "/srv/www/"}, "is not an absolute path"),
+        ({"directory": "/srv/w ww"}, "is not an absolute path"),
+        ({"directory": 7}, "is not an absolute path"),
         ({"directory": "/srv/../etc"}, "write it as /etc"),
         ({"directory": "/etc"}, "belongs to the system"),
         ({"directory": "/etc/nginx"}, "belongs to the system"),
         ({"directory": "/usr/share/nginx"}, "belongs to the system"),
         ({"directory": "/var"}, "belongs to the system"),
         ({"directory": "/var/lib"}, "belongs to the system"),
-        ({"packages": "nginx"}, "is no list of packages"),
-        ({"packages": ["nginx", "--force-yes"]}, "is no list of packages"),
-        ({"packages": [7]}, "is no list of packages"),
+        ({"packages": "nginx"}, "is not a list of packages"),
+        ({"packages": ["nginx", "--force-yes"]}, "is not a list of packages"),
+        ({"packages": [7]}, "is not a list of packages"),
         ({"port": 80}, "must have unit, packages, directory and nothing else"),
     ],
 )
@@ -75,9 +75,9 @@ def test_no_directory_of_the_system_slips_through(directory: str) -> None:
         assert not {"", ".", ".."} & set(directory.split("/")[1:])
 
 
-def test_the_whole_check_takes_it_and_the_announcement_names_it() -> None:
+def test_the_whole_check_takes_it_and_the_summary_names_it() -> None:
     servers, values = on_disk()
     values["service"] = WEB
     assert problems(servers, values) == []
-    assert "on /srv/www, for nginx" in announcement(values, servers)[0]
+    assert "on /srv/www, for nginx" in summary(values, servers)[0]
     assert len(problems(servers, values | {"service": WEB | {"unit": ""}})) == 1

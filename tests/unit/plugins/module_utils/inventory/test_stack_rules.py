@@ -9,8 +9,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.stack_rules import STACKS, rules_of
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import announcement, problems, warnings
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems, summary, warnings
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS, stack_named
 
 
 def server(name: str, last: int, role: str = "database") -> dict[str, Any]:
@@ -61,52 +61,56 @@ def test_two_servers_two_addresses_and_a_third_party_are_enough(stack: str) -> N
     servers, values = good(stack)
     assert problems(servers, values) == []
     assert warnings(values, servers) == []
-    assert "addresses: write 10.0.0.100, read 10.0.0.101" in announcement(values, servers)
+    assert "VIPs: write 10.0.0.100, read 10.0.0.101" in summary(values, servers)
 
 
 def test_what_breaks_a_tie_is_announced() -> None:
     servers, values = good("keepalived")
-    assert "tie-breaker: VRRP and 10.0.0.1" in announcement(values, servers)[2]
+    assert "witness: VRRP and 10.0.0.1" in summary(values, servers)[2]
     servers, values = good("vote")
-    assert "tie-breaker: v1" in announcement(values, servers)[2]
+    assert "witness: v1" in summary(values, servers)[2]
 
 
 Change = Callable[[list[dict[str, Any]], dict[str, Any]], Any]
 BOTH = ("keepalived", "vote")
 WRONG: list[tuple[tuple[str, ...], Change, str]] = [
-    (BOTH, lambda s, v: s.append(server("n3", 13)), "has 3 server(s); the stack {} has exactly two"),
+    (BOTH, lambda s, v: s.append(server("n3", 13)), "has 3 node(s); the stack {} has exactly two"),
     (BOTH, lambda s, v: s.pop(1), "none can be added or removed"),
     (BOTH, lambda s, v: v.update(replication_mode="async"), "async is refused on the stack {}"),
-    (BOTH, lambda s, v: v.update(replication_mode="quick"), "'quick' is neither sync nor strict"),
-    (BOTH, lambda s, v: v.update(replication_mode=["sync"]), "is neither sync nor strict"),
+    (BOTH, lambda s, v: v.update(replication_mode="quick"), "'quick' is unknown; valid values are sync, strict"),
+    (BOTH, lambda s, v: v.update(replication_mode=["sync"]), "is unknown; valid values are sync, strict"),
     (BOTH, lambda s, v: bare(s, "n2"), "n2 cannot be powered off"),
     (BOTH, lambda s, v: bare(s, "n1", "n2"), "n1, n2 cannot be powered off"),
-    (BOTH, lambda s, v: v.update(replication_mode="strict") or s[1].update(fence_devices=[]), "give both one, or none"),
-    (BOTH, lambda s, v: v.update(accept_split_brain=True), "pgha_accept_split_brain: has no use"),
-    (BOTH, lambda s, v: v["virtual_addresses"].update(replication="10.0.1.100"), "known are write, read"),
+    (
+        BOTH,
+        lambda s, v: v.update(replication_mode="strict") or s[1].update(fence_devices=[]),
+        "on both nodes or on neither",
+    ),
+    (BOTH, lambda s, v: v.update(accept_split_brain=True), "pgha_accept_split_brain: is not supported"),
+    (BOTH, lambda s, v: v["virtual_addresses"].update(replication="10.0.1.100"), "valid keys are write, read"),
     (BOTH, lambda s, v: v.update(ping_targets=["10.0.0.12"]), "10.0.0.12 belongs to the cluster itself"),
     (BOTH, lambda s, v: v.update(ping_targets=["10.0.0.100"]), "10.0.0.100 belongs to the cluster itself"),
     (("vote",), lambda s, v: v.update(ping_targets=["10.0.0.19"]), "10.0.0.19 belongs to the cluster itself"),
     (("keepalived",), lambda s, v: v.update(ping_targets=[]), "pgha_ping_targets: is empty"),
-    (("keepalived",), lambda s, v: s.append(server("v1", 19, "vote")), "pgha_vote: has no use"),
-    (("vote",), lambda s, v: s.pop(2), "pgha_vote: has 0 server(s)"),
+    (("keepalived",), lambda s, v: s.append(server("v1", 19, "vote")), "pgha_vote: is not used"),
+    (("vote",), lambda s, v: s.pop(2), "pgha_vote: has 0 host(s)"),
     (
         ("vote",),
         lambda s, v: v.update(relay_port=5403),
-        "pgha_relay_port: 5403 is that of the vote host",
+        "pgha_relay_port: 5403 is reserved for corosync-qnetd",
     ),
-    (("vote",), lambda s, v: v.update(relay_port=433), "pgha_relay_port: 433 is no port from 1024 to 65535"),
-    (("vote",), lambda s, v: v.update(relay_port=65536), "pgha_relay_port: 65536 is no port"),
-    (("vote",), lambda s, v: v.update(relay_port="5433/tcp"), "pgha_relay_port: '5433/tcp' is no port"),
-    (("vote",), lambda s, v: v.update(relay_port="5403"), "that of the vote host of the stack pacemaker"),
-    (("vote",), lambda s, v: v.update(relay_port=True), "pgha_relay_port: True is no port"),
+    (("vote",), lambda s, v: v.update(relay_port=433), "pgha_relay_port: 433 is not a port from 1024 to 65535"),
+    (("vote",), lambda s, v: v.update(relay_port=65536), "pgha_relay_port: 65536 is not a port"),
+    (("vote",), lambda s, v: v.update(relay_port="5433/tcp"), "pgha_relay_port: '5433/tcp' is not a port"),
+    (("vote",), lambda s, v: v.update(relay_port="5403"), "reserved for corosync-qnetd"),
+    (("vote",), lambda s, v: v.update(relay_port=True), "pgha_relay_port: True is not a port"),
     (
         ("vote",),
         asked_over_management,
         "n1: pgha_addresses: has no address in the network management",
     ),
     (("vote",), lambda s, v: s[2].update(addresses=None), "v1: pgha_addresses: must map"),
-    (("vote",), lambda s, v: s.append(server("v2", 20, "vote")), "pgha_vote: has 2 server(s)"),
+    (("vote",), lambda s, v: s.append(server("v2", 20, "vote")), "pgha_vote: has 2 host(s)"),
 ]
 
 
@@ -138,7 +142,7 @@ def test_the_vote_stack_needs_no_ping_target() -> None:
     servers, values = good("vote")
     values["ping_targets"] = []
     assert problems(servers, values) == []
-    assert "is not noticed" in warnings(values, servers)[0]
+    assert "is not detected" in warnings(values, servers)[0]
 
 
 def test_pacemaker_knows_no_strict() -> None:
@@ -146,13 +150,13 @@ def test_pacemaker_knows_no_strict() -> None:
     values.update(stack="pacemaker", replication_mode="strict")
     values["virtual_addresses"]["replication"] = "10.0.1.100"
     assert [str(one) for one in problems(servers, values)] == [
-        "pgha_replication_mode: strict is refused on the stack pacemaker: the resource agent lets the primary go on "
-        "alone when the standby is lost; keepalived and vote can be strict"
+        "pgha_replication_mode: strict is refused on the stack pacemaker: the resource agent turns synchronous "
+        "replication off when the standby is lost; the stacks keepalived and vote support strict"
     ]
 
 
 def test_a_stack_that_nobody_knows_has_rules_all_the_same() -> None:
-    assert rules_of("galera") is rules_of(None) is rules_of(["keepalived"]) is STACKS["pacemaker"]
+    assert stack_named("galera") is stack_named(None) is stack_named(["keepalived"]) is STACKS["pacemaker"]
 
 
 def on_disk() -> tuple[list[dict[str, Any]], dict[str, Any]]:
@@ -166,21 +170,21 @@ def on_disk() -> tuple[list[dict[str, Any]], dict[str, Any]]:
 def test_two_servers_with_a_disk_and_one_address_are_enough() -> None:
     servers, values = on_disk()
     assert problems(servers, values) == []
-    said = announcement(values, servers)
+    said = summary(values, servers)
     assert "one disk, replicated by DRBD" in said[0]
-    assert said[1] == "addresses: write 10.0.0.100"
+    assert said[1] == "VIPs: write 10.0.0.100"
 
 
 @pytest.mark.parametrize(
     ("change", "said"),
     [
-        (lambda s, v: s.insert(0, s[0] | server("n3", 13)), "has 3 servers; the stack drbd has two"),
+        (lambda s, v: s.insert(0, s[0] | server("n3", 13)), "has 3 nodes; the stack drbd has two"),
         (lambda s, v: s.pop(1), "a cluster needs two or more"),
-        (lambda s, v: s[0].update(disk=None), "n1: pgha_disk: None is no device"),
-        (lambda s, v: s[0].update(disk="sdb"), "'sdb' is no device"),
+        (lambda s, v: s[0].update(disk=None), "n1: pgha_disk: None is not a device"),
+        (lambda s, v: s[0].update(disk="sdb"), "'sdb' is not a device"),
         (lambda s, v: v.update(replication_mode="async"), "async is refused on the stack drbd"),
-        (lambda s, v: v["virtual_addresses"].update(read="10.0.0.101"), "read: is unknown; known are write"),
-        (lambda s, v: bare(s, "n1"), "cannot be powered off by another server"),
+        (lambda s, v: v["virtual_addresses"].update(read="10.0.0.101"), "read: is unknown; valid keys are write"),
+        (lambda s, v: bare(s, "n1"), "cannot be powered off by another node"),
         (lambda s, v: v.update(ping_targets=["10.0.0.11"]), "10.0.0.11 belongs to the cluster itself"),
     ],
 )
@@ -201,7 +205,7 @@ def test_one_disk_for_two_servers_is_enough(device: str) -> None:
     for one in servers[:2]:
         one["disk"] = device
     assert problems(servers, values) == []
-    assert "one disk that both reach" in announcement(values, servers)[0]
+    assert "one shared disk" in summary(values, servers)[0]
     assert problems([one for one in servers if one["role"] == "database"], values) == []
 
 
@@ -213,15 +217,15 @@ def disks(servers: list[dict[str, Any]], device: str) -> None:
 @pytest.mark.parametrize(
     ("change", "said"),
     [
-        (lambda s, v: v.update(storage="san"), "pgha_storage: 'san' is neither replicated nor shared"),
+        (lambda s, v: v.update(storage="san"), "pgha_storage: 'san' is unknown; valid values are replicated, shared"),
         (lambda s, v: v.update(stack="pacemaker"), "shared is for the stack drbd"),
         (lambda s, v: disks(s, "/dev/sdb"), "n1: pgha_disk: /dev/sdb may be another disk after the next boot"),
         (lambda s, v: disks(s, "/dev/disk/by-id/"), "may be another disk"),
-        (lambda s, v: disks(s, "/dev/disk/by-uuid/b244f42f"), "names a file system, which an empty disk has not"),
-        (lambda s, v: s[1].update(disk="/dev/mapper/mpatha"), "one disk under one name, and the servers have 2"),
-        (lambda s, v: s[0].update(disk=None), "n1: pgha_disk: None is no device"),
-        (lambda s, v: bare(s, "n1"), "n1 cannot be powered off by another server. Nothing else keeps"),
-        (lambda s, v: v.update(accept_split_brain=True), "pgha_accept_split_brain: is refused without exception"),
+        (lambda s, v: disks(s, "/dev/disk/by-uuid/b244f42f"), "names a file system, and an empty disk has none"),
+        (lambda s, v: s[1].update(disk="/dev/mapper/mpatha"), "same name on both nodes, but they have 2"),
+        (lambda s, v: s[0].update(disk=None), "n1: pgha_disk: None is not a device"),
+        (lambda s, v: bare(s, "n1"), "n1 cannot be powered off by another node. Only fencing"),
+        (lambda s, v: v.update(accept_split_brain=True), "pgha_accept_split_brain: is always refused"),
     ],
 )
 def test_what_a_shared_disk_needs_is_asked_for(change: Change, said: str) -> None:
@@ -269,9 +273,9 @@ def test_a_disk_may_bar_its_servers_behind_a_power_switch_or_in_its_place() -> N
 @pytest.mark.parametrize(
     ("change", "said"),
     [
-        (lambda s, v: barring(s, "n1"), "n2: pgha_fence_devices: has no fence_scsi, and n1 has"),
-        (lambda s, v: barring(s, "n1", "n2", options={"devices": "/dev/sdb"}), "bars the server from '/dev/sdb'"),
-        (lambda s, v: barring(s, "n1", "n2", options={}), "bars the server from None"),
+        (lambda s, v: barring(s, "n1"), "n2: pgha_fence_devices: has no fence_scsi, but n1 has"),
+        (lambda s, v: barring(s, "n1", "n2", options={"devices": "/dev/sdb"}), "fences the node from '/dev/sdb'"),
+        (lambda s, v: barring(s, "n1", "n2", options={}), "fences the node from None"),
         (lambda s, v: barring(s, "n1", "n2", level=1), "fence_scsi needs a level of its own"),
         (lambda s, v: barring(s, "n1", "n2", options={"devices": s[0]["disk"], "key": "1"}), "leave it out"),
     ],

@@ -61,12 +61,12 @@ def test_what_is_found_first_is_taken(count: int, values: dict[str, Any]) -> Non
         (3, {"corosync_token_ms": 1900, **timeout("5s")}, "after 4.18 s"),
         (2, {**timeout("2s")}, "at least 2.3s"),
         (2, {**timeout(2000)}, "drops the standby after 2 s"),
-        (2, {**timeout("soon")}, "'soon' is no time"),
-        (2, {**timeout(True)}, "True is no time"),
-        (2, {"corosync_token_ms": "1s"}, "'1s' is no number"),
-        (2, {"corosync_token_ms": True}, "True is no number"),
-        (2, {"corosync_consensus_ms": -1}, "-1 is no number"),
-        (2, {"failover_agent_timing": {"silent": "long"}}, "failover_agent_timing: silent: 'long' is no number"),
+        (2, {**timeout("soon")}, "'soon' is not a duration"),
+        (2, {**timeout(True)}, "True is not a duration"),
+        (2, {"corosync_token_ms": "1s"}, "'1s' is not a number"),
+        (2, {"corosync_token_ms": True}, "True is not a number"),
+        (2, {"corosync_consensus_ms": -1}, "-1 is not a number"),
+        (2, {"failover_agent_timing": {"silent": "long"}}, "failover_agent_timing: silent: 'long' is not a number"),
     ],
 )
 def test_what_is_found_too_late_is_refused(count: int, values: dict[str, Any], words: str) -> None:

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import announcement, problems, warnings
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation import problems, summary, warnings
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -52,7 +52,7 @@ def test_a_good_inventory_has_no_problem() -> None:
     servers, values = good()
     assert problems(servers, values) == []
     assert warnings(values, servers) == []
-    assert "fencing: n1, n2; tie-breaker: v1" in announcement(values, servers)
+    assert "fencing: n1, n2; witness: v1" in summary(values, servers)
 
 
 def test_a_vote_host_may_tell_whether_the_public_network_works() -> None:
@@ -66,42 +66,46 @@ WRONG: list[tuple[str, Change, str]] = [
     (
         "a network lacks",
         lambda s, v: v["networks"].pop("replication"),
-        "has no network replication; servers with a single",
+        "has no network replication; nodes with a single",
     ),
-    ("no CIDR", lambda s, v: v["networks"].update(public="10.0.0.0"), "'10.0.0.0' is no network"),
+    ("no CIDR", lambda s, v: v["networks"].update(public="10.0.0.0"), "'10.0.0.0' is not a network"),
     ("host bits", lambda s, v: v["networks"].update(public="10.0.0.5/24"), "write 10.0.0.0/24"),
-    ("overlap", lambda s, v: v["networks"].update(replication="10.0.0.0/16"), "overlaps with replication; servers"),
+    ("overlap", lambda s, v: v["networks"].update(replication="10.0.0.0/16"), "overlaps with replication; nodes"),
     ("wrong type", lambda s, v: s[0].update(addresses="10.0.0.11"), "must map the networks"),
     ("missing address", lambda s, v: s[0]["addresses"].pop("replication"), "n1: pgha_addresses: has no address"),
-    ("no address", lambda s, v: s[0]["addresses"].update(public="10.0.0.300"), "'10.0.0.300' is no address"),
+    ("no address", lambda s, v: s[0]["addresses"].update(public="10.0.0.300"), "'10.0.0.300' is not an IP address"),
     ("outside", lambda s, v: s[0]["addresses"].update(public="10.9.0.1"), "outside of the network public"),
     ("broadcast", lambda s, v: s[0]["addresses"].update(public="10.0.0.255"), "broadcast"),
     ("unknown network", lambda s, v: s[0]["addresses"].update(storage="10.3.0.1"), "no network storage"),
-    ("duplicate", lambda s, v: s[1]["addresses"].update(public="10.0.0.11"), "taken already by n1"),
-    ("virtual taken", lambda s, v: v["virtual_addresses"].update(write="10.0.0.12"), "taken already by n2"),
-    ("virtual lacks", lambda s, v: v["virtual_addresses"].pop("read"), "has no read address"),
+    ("duplicate", lambda s, v: s[1]["addresses"].update(public="10.0.0.11"), "already used by n1"),
+    ("virtual taken", lambda s, v: v["virtual_addresses"].update(write="10.0.0.12"), "already used by n2"),
+    ("virtual lacks", lambda s, v: v["virtual_addresses"].pop("read"), "has no read VIP"),
     ("virtual outside", lambda s, v: v["virtual_addresses"].update(replication="10.0.0.5"), "outside of the network"),
     ("virtual unknown", lambda s, v: v["virtual_addresses"].update(wirte="10.0.0.7"), "is unknown"),
-    ("primary unknown", lambda s, v: v.update(primary="n9"), "'n9' is no server of pgha_database (n1, n2)"),
-    ("primary is the vote host", lambda s, v: v.update(primary="v1"), "no server of pgha_database"),
-    ("mode", lambda s, v: v.update(replication_mode="quick"), "neither sync nor async"),
-    ("stack", lambda s, v: v.update(stack="pacemaker2"), "'pacemaker2' is unknown; known are pacemaker"),
+    ("primary unknown", lambda s, v: v.update(primary="n9"), "'n9' is not a node in pgha_database (n1, n2)"),
+    ("primary is the vote host", lambda s, v: v.update(primary="v1"), "not a node in pgha_database"),
+    ("mode", lambda s, v: v.update(replication_mode="quick"), "valid values are sync, async"),
+    ("stack", lambda s, v: v.update(stack="pacemaker2"), "'pacemaker2' is unknown; valid values are pacemaker"),
     ("firewall", lambda s, v: v.update(firewall="no"), "pgha_firewall"),
     ("cluster name", lambda s, v: v.update(cluster_name="My Cluster"), "pgha_cluster_name"),
-    ("server name", lambda s, v: s[0].update(name="N_1"), "no usable server name"),
+    ("server name", lambda s, v: s[0].update(name="N_1"), "not a valid host name"),
     ("ping", lambda s, v: v.update(ping_targets="10.0.0.1"), "pgha_ping_targets"),
     ("ping a server", lambda s, v: v.update(ping_targets=["10.0.0.12"]), "10.0.0.12 belongs to the cluster itself"),
     ("the gateway is to move", lambda s, v: v["virtual_addresses"].update(write="10.0.0.1"), "10.0.0.1 belongs to"),
     ("clients", lambda s, v: v.update(client_networks=["everyone"]), "pgha_client_networks"),
-    ("rate too low", lambda s, v: v.update(clone_max_rate=31), "pgha_clone_max_rate: 31 is no limit; write kilobytes"),
-    ("rate too high", lambda s, v: v.update(clone_max_rate=1048577), "pgha_clone_max_rate: 1048577 is no limit"),
-    ("rate with a unit", lambda s, v: v.update(clone_max_rate="50M"), "pgha_clone_max_rate: '50M' is no limit"),
-    ("rate that is none", lambda s, v: v.update(clone_max_rate=True), "pgha_clone_max_rate: True is no limit"),
+    ("rate too low", lambda s, v: v.update(clone_max_rate=31), "pgha_clone_max_rate: 31 is not a valid rate; use kilo"),
+    (
+        "rate too high",
+        lambda s, v: v.update(clone_max_rate=1048577),
+        "pgha_clone_max_rate: 1048577 is not a valid rate",
+    ),
+    ("rate with a unit", lambda s, v: v.update(clone_max_rate="50M"), "pgha_clone_max_rate: '50M' is not a valid rate"),
+    ("rate that is none", lambda s, v: v.update(clone_max_rate=True), "pgha_clone_max_rate: True is not a valid rate"),
     ("no fencing", lambda s, v: s[1].update(fence_devices=[]), "n2 cannot be powered off"),
-    ("no BMC address", lambda s, v: s[0]["fence_devices"][0].update(options={}), "management controller's ip"),
+    ("no BMC address", lambda s, v: s[0]["fence_devices"][0].update(options={}), "options.ip of the BMC"),
     ("no BMC password", lambda s, v: s[0]["fence_devices"][0].update(secrets={}), "secrets.password"),
     ("one server", lambda s, v: s.pop(1), "a cluster needs two or more"),
-    ("two vote hosts", lambda s, v: s.append(server("v2", 20, "vote")), "more than one server"),
+    ("two vote hosts", lambda s, v: s.append(server("v2", 20, "vote")), "more than one host"),
     ("accept is text", lambda s, v: v.update(accept_split_brain="maybe"), "neither true nor false"),
     (
         "four without a tie-breaker",
@@ -128,7 +132,7 @@ def test_all_mistakes_are_told_at_once() -> None:
 
 @pytest.mark.parametrize(
     ("count", "said"),
-    [(2, ["lose the last commits"]), (3, ["better off without it", "lose the last", "promotes nobody"])],
+    [(2, ["lose the last commits"]), (3, ["only reduces availability", "lose the last", "does not fail over"])],
 )
 def test_what_commits_that_wait_for_nobody_cost_is_said(count: int, said: list[str]) -> None:
     servers, values = good()
@@ -144,7 +148,7 @@ def test_split_brain_may_be_accepted_and_is_warned_about() -> None:
     servers[0]["fence_devices"] = []
     values["accept_split_brain"] = True
     assert problems(servers, values) == []
-    assert "two servers may take writes" in warnings(values, servers)[0]
+    assert "two nodes may accept writes" in warnings(values, servers)[0]
 
 
 anything = st.recursive(

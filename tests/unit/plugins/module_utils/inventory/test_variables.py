@@ -13,9 +13,9 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.pgha.cluster.plugins.filter.variables import normalise
 from ansible_collections.pgha.cluster.plugins.module_utils.common import spellings
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.stack_rules import STACKS, STORAGES
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import canonical_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -92,8 +92,9 @@ def test_an_invalid_boolean_or_keyword_names_its_variable(name: str, written: An
 
 def test_the_keywords_are_those_that_validation_knows() -> None:
     assert set(VARIABLES["stack"].choices) == set(STACKS)
-    assert set(VARIABLES["storage"].choices) == set(STORAGES)
-    assert set(VARIABLES["replication_mode"].choices) == {mode for rules in STACKS.values() for mode in rules.modes}
+    assert set(VARIABLES["replication_mode"].choices) == {
+        mode for stack in STACKS.values() for mode in stack.inventory_rules.modes
+    }
 
 
 @given(st.ip_addresses(), st.data())

@@ -62,13 +62,13 @@ def test_the_instances_without_clients_have_an_address_that_no_client_can_use(ow
 
 @pytest.mark.parametrize(("names", "first"), [(["n2", "n3"], 51), (["n1"], 51), (["n1", "n2", "n3"], 51)])
 def test_it_is_for_two_servers(names: list[str], first: int) -> None:
-    with pytest.raises(PghaError, match="exactly two servers"):
+    with pytest.raises(PghaError, match="exactly two nodes"):
         instances("n1", names, ADDRESSES, VIRTUAL, first)
 
 
 @pytest.mark.parametrize("first", [0, -1, 253, 255])
 def test_four_numbers_are_needed(first: int) -> None:
-    with pytest.raises(PghaError, match="the first of four"):
+    with pytest.raises(PghaError, match="first of the four"):
         instances("n1", NAMES, ADDRESSES, VIRTUAL, first)
     assert of("n1", first=252)["watch"]["router_id"] == 255
 
@@ -95,5 +95,5 @@ def test_the_interface_of_an_address_is_found(address: str, device: str) -> None
 
 @pytest.mark.parametrize("facts", [FACTS, {}])
 def test_an_address_that_nobody_has_is_refused(facts: dict[str, Any]) -> None:
-    with pytest.raises(PghaError, match=r"No interface of this server has the address 10\.9\.9\.9"):
+    with pytest.raises(PghaError, match=r"No interface of this host has the address 10\.9\.9\.9"):
         interface_of(facts, "10.9.9.9")

@@ -1,0 +1,126 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inventory rules of the stacks ``keepalived`` and ``vote``, on which pgha-agent decides.
+
+Pure.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import ClassVar
+
+from ...common.timeouts import Profile
+from ...model.inventory import Host, Inventory, Problem, addresses_of, witness_network
+from .base import InventoryRules
+
+QNETD_PORT = 5403
+RELAY_PORTS = range(1024, 65536)
+
+
+def _fencing_problems(inventory: Inventory) -> Iterator[Problem]:
+    """S5: before a primary runs without its synchronous standby, it has to prove that the standby is off."""
+    unfenced = ", ".join(inventory.unfenced)
+    if unfenced and inventory.values["replication_mode"] != "strict":
+        yield Problem(
+            "pgha_fence_devices",
+            f"{unfenced} cannot be powered off by another node, and in sync mode the primary runs without its "
+            "synchronous standby only once that is proven to be off. Add a fence device to each node, or set "
+            "pgha_replication_mode: strict, which blocks writes while either node is down",
+        )
+    elif unfenced and len(inventory.unfenced) < len(inventory.nodes):
+        yield Problem("pgha_fence_devices", f"is empty only on {unfenced}; set it on both nodes or on neither")
+
+
+class AgentRules(InventoryRules):
+    """Exactly two nodes, a witness, and either fence devices or the mode ``strict``."""
+
+    modes = ("sync", "strict")
+    refused_modes: ClassVar[Mapping[str, str]] = {
+        "async": "pgha-agent promotes a standby only if it has every acknowledged commit; use sync or strict"
+    }
+    timeouts = Profile(corosync_first=False, agent=True)
+
+    def problems(self, inventory: Inventory) -> Iterator[Problem]:
+        """Check the number of nodes, the witness and fencing."""
+        stack = inventory.values["stack"]
+        if len(inventory.nodes) != 2:
+            yield Problem(
+                "pgha_database",
+                f"has {len(inventory.nodes)} node(s); the stack {stack} has exactly two, so none can be added or "
+                "removed. Use the stack pacemaker for more",
+            )
+        yield from self.witness_problems(inventory)
+        if inventory.values["accept_split_brain"] is not False:
+            yield Problem(
+                "pgha_accept_split_brain",
+                f"is not supported on the stack {stack}; use pgha_replication_mode: strict instead",
+            )
+        yield from _fencing_problems(inventory)
+
+    def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
+        """Check what lets a node determine whether it is the isolated one."""
+        raise NotImplementedError
+
+    def warnings(self, inventory: Inventory) -> Iterator[str]:
+        """Warn about the mode ``strict`` and about missing ping targets."""
+        if inventory.values["replication_mode"] == "strict":
+            yield "pgha_replication_mode is strict: while the standby is down, writes wait until it is back."
+        if not inventory.values["ping_targets"]:
+            yield (
+                "pgha_ping_targets is empty: a primary that clients cannot reach is not detected as long as the nodes "
+                "reach each other over another network."
+            )
+
+    def forbidden_ping_targets(self, inventory: Inventory) -> Sequence[Host]:
+        """Include the witness: pgha-agent already queries it, so its failure would count twice."""
+        return inventory.hosts
+
+
+class KeepalivedRules(AgentRules):
+    """VRRP and the ping targets are the witness."""
+
+    def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
+        """Check that there are ping targets, and no witness host."""
+        targets = inventory.values["ping_targets"]
+        if not isinstance(targets, list) or not targets:
+            yield Problem(
+                "pgha_ping_targets",
+                "is empty: a node that loses its peer pings these addresses to determine whether it is itself "
+                "isolated. List the gateway of the client network, or two such addresses",
+            )
+        if inventory.witnesses:
+            yield Problem("pgha_vote", "is not used by the stack keepalived; leave it empty, or use the stack vote")
+
+    def describe_witness(self, inventory: Inventory) -> str:
+        """Name VRRP and the ping targets."""
+        return f"VRRP and {', '.join(inventory.values['ping_targets'])}"
+
+
+class VoteRules(AgentRules):
+    """A third host is the witness."""
+
+    def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
+        """Check that both nodes can reach exactly one witness, on a usable port."""
+        if len(inventory.witnesses) != 1:
+            yield Problem(
+                "pgha_vote", f"has {len(inventory.witnesses)} host(s); the stack vote needs exactly one witness"
+            )
+            return
+        witness, port = inventory.witnesses[0], inventory.values["relay_port"]
+        # Before 2.19, ansible-core turns a templated number into a string.
+        if not str(port).isdecimal() or int(port) not in RELAY_PORTS:
+            yield Problem("pgha_relay_port", f"{port!r} is not a port from {RELAY_PORTS[0]} to {RELAY_PORTS[-1]}")
+        elif int(port) == QNETD_PORT:
+            yield Problem("pgha_relay_port", f"{port} is reserved for corosync-qnetd; use another port")
+        network = witness_network(witness, inventory.nodes)
+        for node in inventory.nodes if network else ():
+            if network not in addresses_of(node):
+                yield Problem(
+                    f"{node.get('name')}: pgha_addresses",
+                    f"has no address in the network {network}, which is used to reach the witness "
+                    f"{witness.get('name')}; add one, or remove {witness.get('name')} from that network",
+                )
