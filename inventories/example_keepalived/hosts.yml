@@ -1,50 +1,49 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A cluster of two real servers, with addresses moved by keepalived. Copy this directory, then change every name and address.
+# A cluster of two nodes whose VIPs keepalived moves. Copy this directory, then change every name and address.
 #
 #   .venv/bin/ansible-playbook -i inventories/mine playbooks/deploy.yml
 #
-# The servers: Debian 12 or 13, reached over SSH as root or as a user with sudo, PostgreSQL not installed. Is it installed, and nobody
-# has ever used it, then on each: pg_dropcluster --stop 15 main (Debian 13: 17).
+# The hosts need Debian 12 or 13, SSH access as root or as a user with sudo, and no PostgreSQL. If PostgreSQL is installed but has
+# never been used, run this on each node first: pg_dropcluster --stop 15 main (17 on Debian 13).
 all:
   children:
-    # The servers with the data. Exactly two.
-    # Names are those of the servers themselves (`hostname`): the cluster calls them the same.
+    # The nodes that hold the data: exactly two. Use their real host names (`hostname`), which become the node names in the
+    # cluster.
     pgha_database:
-      # vars: {ansible_become: true} # where ansible_user is not root
+      # vars: {ansible_become: true} # if ansible_user is not root
       hosts:
         db1:
-          # How Ansible reaches the server. Best over the management network, which stays when the others are cut.
+          # The SSH address. Prefer the management network, which stays up when the others fail.
           ansible_host: 192.0.2.11
-          # The server's own address on each of the networks in group_vars/all.yml, without a prefix length. They have to
-          # be configured on the server already; the cluster adds only the virtual addresses. The agents hear each other
-          # on every network that both servers have.
+          # The host's own address in each network of group_vars/all.yml, without a prefix length. They must already be configured
+          # on the host; the cluster adds only the VIPs. pgha-agent sends heartbeats over every network that both nodes share.
           pgha_addresses:
             public: 198.51.100.11
             replication: 203.0.113.11
             management: 192.0.2.11
-          # How the other server cuts this one's power: the proof without which nobody takes over from a silent server. One
-          # device for every power supply path; several with different levels are tried one after the other. Without any
-          # device on both servers: pgha_replication_mode strict.
-          # An on-board BMC or a hypervisor dies with its host: add a second level (roles/fencing/README.md).
-          # A virtual machine has its hypervisor:
+          # How the other node powers this one off. Without that proof, no node takes over from an unresponsive one. List one
+          # device per power supply path; different levels are tried in order. If neither node has a fence device, set
+          # pgha_replication_mode: strict.
+          # An on-board BMC or a hypervisor fails with its host: add a second level (roles/fencing/README.md).
+          # For a virtual machine, use its hypervisor:
           # pgha_fence_devices:
           #   - name: fence-db1
-          #     agent: fence_vmware_rest # or fence_pve, with plug: its number and pve_node_auto: 1
-          #     options: {ip: vcenter.example.com, ssl: 1, username: fencing, plug: db1} # plug: the machine's name there
+          #     agent: fence_vmware_rest # or fence_pve, with plug: the VM ID and pve_node_auto: 1
+          #     options: {ip: vcenter.example.com, ssl: 1, username: fencing, plug: db1} # plug: the VM's name
           #     secrets: {password: "{{ vault_fence_db1_password }}"}
           pgha_fence_devices:
             - name: fence-db1
               agent: fence_ipmilan
               level: 1
               options:
-                ip: 192.0.2.111 # of the management controller (iDRAC, iLO, XCC, …) of this very server
+                ip: 192.0.2.111 # the BMC (iDRAC, iLO, XCC, …) of this node
                 ipport: 623
-                username: fencing # an account of its own, with the right to power and no other
+                username: fencing # a dedicated account that may only control power
                 lanplus: 1
-                cipher: 17 # 3 where the controller knows no better
+                cipher: 17 # 3 if the BMC does not support 17
                 privlvl: operator
-              # What only root may read. It comes from a vault and never stands here in the clear.
+              # Only root can read these on the nodes. Take them from a vault; never write them here in plain text.
               secrets:
                 password: "{{ vault_fence_db1_password }}"
         db2:
@@ -66,6 +65,6 @@ all:
                 privlvl: operator
               secrets:
                 password: "{{ vault_fence_db2_password }}"
-    # No third server: the stack vote has one.
+    # This stack has no witness host; the stack vote has one.
     pgha_vote:
       hosts: {}

@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A static inventory like one of real servers; only its addresses come from lab_prefix (group_vars/all.yml), so that
-# several labs of it can stand side by side. DRBD needs a kernel that has it: the database servers are machines. The copy
-# for real servers is inventories/example_drbd.
+# A static inventory like a production one, except that its addresses derive from lab_prefix (group_vars/all.yml), so that several
+# labs can run side by side. DRBD needs kernel support, so the nodes are virtual machines. For real servers, copy
+# inventories/example_drbd.
 all:
   children:
     pgha_database:
@@ -47,5 +47,5 @@ all:
             public: "{{ lab_prefix }}.0.19"
             replication: "{{ lab_prefix }}.1.19"
             management: "{{ lab_prefix }}.2.19"
-          # Nobody fences a vote host, yet in the lab its power can be cut as well.
+          # The witness is never fenced, but the lab can still cut its power.
           lab_bmc_address: "{{ lab_prefix }}.2.119"

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A static inventory like one of real servers; only its addresses come from lab_prefix (group_vars/all.yml), so that
-# several labs of it can stand side by side. The copy for real servers is inventories/example_keepalived.
+# A static inventory like a production one, except that its addresses derive from lab_prefix (group_vars/all.yml), so that several
+# labs can run side by side. For real servers, copy inventories/example_keepalived.
 all:
   children:
     pgha_database:
@@ -32,6 +32,6 @@ all:
               options: "{{ lab_fence_options | combine({'ip': lab_prefix ~ '.2.112'}) }}"
               secrets:
                 password: "{{ lab_fence_password }}"
-    # No third server: VRRP and the ping targets tell a lost server from a cut cable.
+    # No witness host: VRRP and the ping targets distinguish a failed node from a cut cable.
     pgha_vote:
       hosts: {}

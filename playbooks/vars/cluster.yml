@@ -1,32 +1,32 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What every playbook derives from the inventory, evaluated where it is used.
+# Values that every playbook derives from the inventory. Ansible evaluates them at each use.
 __pgha_leaving: "{{ pgha_leaving | default('') }}"
 pgha_servers: >-
   {{ hostvars | pgha.cluster.servers(groups['pgha_database'] | default([]), groups['pgha_vote'] | default([]),
   __pgha_leaving) }}
-# Worked out of every server's variables; a long playbook does that once, and keeps it as a fact of the same name. (A condition
-# here would not do: Jinja looks up every name of an expression, whichever branch it takes.) A server keeps the number by which
-# the cluster knows it, once the playbook has looked at the servers.
+# Derived from the variables of all hosts, which is slow, so a long playbook caches it as a fact of the same name. (A condition
+# here would not help: Jinja evaluates every name in an expression, whichever branch it takes.) After discovery, each node keeps
+# its existing Corosync node ID.
 pgha_topology: >-
   {{ pgha_servers | pgha.cluster.topology(pgha_networks, __pgha_virtual_addresses,
   hostvars | pgha.cluster.node_ids(groups['pgha_database'], __pgha_stack)) }}
-# As a server sees it: the controller has no inventory_dir, by which an inventory names the place.
-# And whole: one task knows ~ and another one does not, and each looks from another directory.
+# Read from a node's variables, because the path usually contains inventory_dir, which the controller lacks. Made absolute,
+# because tasks differ in whether they expand ~ and in their working directory.
 pgha_secrets_file: >-
   {{ hostvars[groups['pgha_database'] | first].pgha_secrets_file | trim | expanduser | realpath
   if hostvars[groups['pgha_database'] | first].pgha_secrets_file else '' }}
 pgha_secrets: "{{ hostvars['localhost']['secrets_values'] }}"
 
-# Not left to an ansible.cfg, which an installed collection does not bring along: a user who is not root could not hand the files
-# of a task over to postgres, and the first deploy would end where PostgreSQL's tasks begin.
+# Set here because an installed collection has no ansible.cfg. Without pipelining, an unprivileged SSH user cannot pass a task's
+# files to postgres, and the first deploy fails at the PostgreSQL tasks.
 ansible_pipelining: true
 # Where the role host has placed what keeps modules compiled (docs/adr/bytecode.md). Until then, Python finds nothing there.
 pgha_module_environment:
   PYTHONPATH: /usr/local/lib/pgha/python
 
-# Every timeout derives from the failure tolerance (docs/adr/S7-a-stall-is-not-a-failure.md). From hostvars come the values that
-# the inventory sets itself: the roles' defaults, which refer to this, are not in there.
+# Every timeout derives from the failure tolerance (docs/adr/S7-a-stall-is-not-a-failure.md). hostvars holds only the values that
+# the inventory sets explicitly, and not the role defaults, which refer to this variable.
 pgha_timeouts: >-
   {{ pgha_failure_tolerance_seconds | pgha.cluster.normalise('failure_tolerance_seconds') | pgha.cluster.timeouts(stack=__pgha_stack,
   nodes=groups['pgha_database'] | difference([__pgha_leaving]) | length,
@@ -40,7 +40,7 @@ stack_drbd_timeouts: "{{ pgha_timeouts }}"
 stack_keepalived_timeouts: "{{ pgha_timeouts }}"
 stack_pacemaker_timeouts: "{{ pgha_timeouts }}"
 
-# PostgreSQL, the same under every stack.
+# PostgreSQL, the same on every stack.
 postgresql_managed: true
 postgresql_settings: "{{ __pgha_postgresql_settings }}"
 postgresql_client_networks: "{{ __pgha_client_networks }}"
@@ -52,7 +52,7 @@ postgresql_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
 postgresql_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
 postgresql_tls_names: "{{ pgha_topology.certificate_names[inventory_hostname] }}"
 
-# What the status compares with.
+# The expected state that the status compares the cluster with.
 pgha_expected:
   cluster: "{{ __pgha_cluster_name }}"
   stack: "{{ __pgha_stack }}"
@@ -65,7 +65,8 @@ pgha_expected:
     {{ playbook_dir | pgha.cluster.how_to_call(ansible_playbook_python | dirname ~ '/ansible-playbook',
     ansible_inventory_sources, __pgha_playbook_options, lookup('ansible.builtin.env', 'PWD')) }}
 
-# The user's variables in canonical form. Read them only here: a task cannot rewrite a value that -e has set.
+# The user's variables in canonical form, with the schema's defaults. Playbooks read only these, because a task cannot override
+# -e.
 __pgha_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
 __pgha_accept_loss: "{{ pgha_accept_loss | pgha.cluster.normalise('accept_loss') }}"
 __pgha_accept_split_brain: "{{ pgha_accept_split_brain | pgha.cluster.normalise('accept_split_brain') }}"

@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets the modules that only decide, ``cluster_*``, do so where they are called: on the controller, in its own process.
+"""Runs the pure ``cluster_*`` modules inside Ansible's own process on the controller.
 
-To pack such a module and to start another Python for it takes two seconds on a small machine, and somebody waits for
-the status. Which modules they are says ``meta/runtime.yml``.
+Packaging such a module and starting another Python takes two seconds on a small machine, while the operator waits for
+the status. ``meta/runtime.yml`` routes the modules here.
 
-Every playbook asks one of them before it changes anything: here it turns out whether somebody has misspelt a variable.
+Every playbook calls one of them before it changes anything, so this is also where misspelt variables are refused.
 """
 
 from __future__ import annotations
@@ -29,8 +29,8 @@ from ..module_utils.inventory.unknown_variables import refuse_different, refuse_
 from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
 
-# Ansible loads an action once, before it forks, and filters in the fork of each task that uses one. It keeps no
-# bytecode of a collection: each of those tasks would compile forty files, for a sixth of a second.
+# Ansible loads an action once before it forks, but loads filters in the fork of each task, and caches no bytecode for a
+# collection. Without this preload, each task that uses a filter would spend 0.15 s compiling forty files.
 for _used_by_filters in ("inventory.topology", "fencing.device", "vrrp.plan"):
     import_module(f"ansible_collections.pgha.cluster.plugins.module_utils.{_used_by_filters}")
 
@@ -39,38 +39,38 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     """Runs on the controller."""
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Return what the module decides."""
+        """Validate the variables, and return the module's result."""
         super().run(tmp, task_vars)
         name = self._task.resolved_action.rpartition(".")[2]
         module = import_module(f"ansible_collections.pgha.cluster.plugins.modules.{name}")
         _validation, arguments = self.validate_argument_spec(argument_spec=module.ARGUMENTS)
-        told = task_vars or {}
-        # An inventory is checked where it is deployed. No word that came into it since keeps anybody from a failover.
+        variables = task_vars or {}
+        # Only the inventory check validates the whole inventory: a later mistake in it must not block a failover.
         inventory = name == "cluster_check"
         warnings = []
         try:
             self._refuse_invalid_options(load_extra_vars(self._loader))
             if inventory:
-                groups = told["groups"]
-                servers = [told["hostvars"].raw_get(one) for one in groups.get("pgha_database", ())]
-                others = [told["hostvars"].raw_get(one) for one in groups.get("pgha_vote", ())]
-                refuse_unknown({name for one in (told, *servers, *others) for name in one})
-                refuse_different(told, servers)
+                groups = variables["groups"]
+                servers = [variables["hostvars"].raw_get(one) for one in groups.get("pgha_database", ())]
+                others = [variables["hostvars"].raw_get(one) for one in groups.get("pgha_vote", ())]
+                refuse_unknown({name for one in (variables, *servers, *others) for name in one})
+                refuse_different(variables, servers)
                 warnings = check_config_files(self._config_values(one) for one in servers)
                 if arguments["values"] is None:
-                    arguments["values"] = self._cluster_values(told)
+                    arguments["values"] = self._cluster_values(variables)
             else:
                 refuse_unknown(load_extra_vars(self._loader))
-            # Plain data, as a module of its own would return it.
+            # Convert to plain data, as a separate module process would return it.
             result = dict(json.loads(json.dumps(module.decide(arguments))))
-        except PghaError as wrong:
-            return {"failed": True, **wrong.as_result()}
+        except PghaError as error:
+            return {"failed": True, **error.as_result()}
         except OSError as refused:
             return {"failed": True, **system_refused(refused).as_result()}
         return {**result, "warnings": result.get("warnings", []) + warnings} if warnings else result
 
     def _refuse_invalid_options(self, extra_vars: Mapping[str, Any]) -> None:
-        """Some options are read only halfway through an operation."""
+        """Refuse invalid run options up front, because some are first read halfway through an operation."""
         for name in RUN_OPTIONS:
             with contextlib.suppress(AnsibleError):
                 if PREFIX + name in extra_vars:
@@ -90,7 +90,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         return values
 
     def _config_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
-        """Return a node's values for configuration files. What needs its facts is left to the role that writes it."""
+        """Return a node's values for configuration files. Values that need facts are left for the role to check."""
         templar = self._templar.copy_with_new_env(available_variables=variables)
 
         def known(written: Any) -> Any:

@@ -1,7 +1,8 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells the module of the same name what is asked for: this collection, and what its roles are given."""
+"""Passes a hash of the deploy's inputs to the module of the same name: the collection's files and the role
+variables."""
 
 from __future__ import annotations
 
@@ -25,10 +26,10 @@ from ..module_utils.inventory.variables import canonical
 HERE = Path(__file__).resolve().parents[2]
 WORD = re.compile(r"[A-Za-z_]\w*")
 MAGIC = frozenset({"ansible_facts", "environment", "groups", "hostvars", "omit", "vars"})
-"""Everything there is, or something else each time."""
+"""Variables that contain all others, or that change with every run."""
 PARTS = ("playbooks", "plugins", "roles")
-FURTHER = ("pgha_topology", "pgha_secrets")
-"""Worked out of all servers, and read from a file."""
+DERIVED = ("pgha_topology", "pgha_secrets")
+"""Inputs that are derived from all hosts, or read from a file."""
 
 
 def _files() -> list[Path]:
@@ -36,14 +37,14 @@ def _files() -> list[Path]:
     for part in PARTS:
         for directory, below, names in os.walk(HERE / part):
             below[:] = sorted(set(below) - {"__pycache__"})
-            # An editor locks a file with a link to nowhere.
+            # An editor's lock file is a dangling symbolic link.
             found += [path for path in (Path(directory, name) for name in sorted(names)) if path.is_file()]
     return found
 
 
 @functools.cache
 def own_digest() -> str:
-    """Return a digest of this collection: whoever works on it deploys what they have changed."""
+    """Return a hash of this collection, so that local changes to it are deployed too."""
     digest = hashlib.sha256(__version__.encode())
     for path in _files():
         digest.update(f"{path.relative_to(HERE)} ".encode() + path.read_bytes())
@@ -52,9 +53,9 @@ def own_digest() -> str:
 
 @functools.cache
 def names() -> list[str]:
-    """Return the variables that the roles take, by their specifications, and those of an inventory."""
-    # Where the secrets lie is another place for each controller. They count themselves.
-    found = ({PREFIX + name for name in INVENTORY} | set(FURTHER)) - {"pgha_secrets_file"}
+    """Return the names of the inventory variables, and of the variables in the roles' argument specs."""
+    # The path of the secrets file differs between controllers. Its content is included instead.
+    found = ({PREFIX + name for name in INVENTORY} | set(DERIVED)) - {"pgha_secrets_file"}
     # No deploy runs the role lab.
     for path in set(HERE.glob("roles/*/meta/argument_specs.yml")) - {HERE / "roles/lab/meta/argument_specs.yml"}:
         entries = yaml_load(path.read_text("utf-8"))["argument_specs"].values()
@@ -62,13 +63,13 @@ def names() -> list[str]:
     return sorted(found)
 
 
-def written(given: Any, told: Mapping[str, Any]) -> dict[str, str]:
-    """Return a value as it is written, and the variables that it names, and those that they name."""
-    found, open_ends = {"": str(given)}, [str(given)]
-    while open_ends:
-        for name in set(WORD.findall(open_ends.pop())) & (told.keys() - found.keys() - MAGIC):
-            found[name] = str(told[name])
-            open_ends.append(found[name])
+def written(given: Any, variables: Mapping[str, Any]) -> dict[str, str]:
+    """Return an untemplated value, with all variables that it refers to directly or indirectly."""
+    found, pending = {"": str(given)}, [str(given)]
+    while pending:
+        for name in set(WORD.findall(pending.pop())) & (variables.keys() - found.keys() - MAGIC):
+            found[name] = str(variables[name])
+            pending.append(found[name])
     return found
 
 
@@ -78,19 +79,20 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Add the digest to the arguments, and run the module."""
         super().run(tmp, task_vars)
-        told = task_vars or {}
-        asked = {name: self._value(told[name], told) for name in names() if name in told}
+        variables = task_vars or {}
+        asked = {name: self._value(variables[name], variables) for name in names() if name in variables}
         asked |= {PREFIX + name: canonical(name, asked[PREFIX + name]) for name in INVENTORY if PREFIX + name in asked}
         text = json.dumps([own_digest(), asked], sort_keys=True, default=str)
         arguments = {**self._task.args, "asked": hashlib.sha256(text.encode()).hexdigest()}
-        return dict(self._execute_module(module_args=arguments, task_vars=told))
+        return dict(self._execute_module(module_args=arguments, task_vars=variables))
 
-    def _value(self, given: Any, told: dict[str, Any]) -> Any:
-        """Return what a variable comes to.
+    def _value(self, given: Any, variables: dict[str, Any]) -> Any:
+        """Return the templated value of a variable.
 
-        One that needs what only a role knows, or another server, counts as it is written, with all that it names.
+        One that cannot be templated here, because it needs role variables or another host, is returned untemplated,
+        with all variables that it refers to.
         """
         try:
             return json.loads(json.dumps(self._templar.template(given)))
         except (AnsibleError, TypeError):
-            return written(given, told)
+            return written(given, variables)

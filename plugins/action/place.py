@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Places several files by the module of the same name, and shows the difference.
+"""Runs the module of the same name, and produces its diff.
 
-A module cannot show it: what it is given as content is a secret to it, and cut out of all that it says.
+The module cannot do that itself: its option ``content`` is ``no_log``, so it is masked in everything that the module
+returns.
 """
 
 from __future__ import annotations
@@ -20,9 +21,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     _VALID_ARGS = frozenset({"files"})
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Let the module place them."""
+        """Run the module, and add the diff."""
         super().run(tmp, task_vars)
-        # The module would write all that it is given to the server's log.
+        # Otherwise the module would write its arguments to the host's system log.
         variables = {**(task_vars or {}), "ansible_no_target_syslog": True}
         outcome = dict(self._execute_module(task_vars=variables))
         before = dict(zip(outcome.get("placed", []), outcome.pop("before", []), strict=False))
@@ -33,7 +34,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
 
 def _difference(wanted: dict[str, Any], before: dict[str, str]) -> dict[str, str]:
-    """Return what Ansible shows of a file: its text, below its owner and its mode where these change."""
+    """Return the diff of one file: its content, preceded by its owner and mode if these change."""
     will = f"{wanted.get('owner', 'root')}:{wanted.get('group', 'root')} {wanted['mode']}"
     was = before["attributes"]
     shown = [f"{one}\n" if one and was != will else "" for one in (was, will)]

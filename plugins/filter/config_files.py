@@ -40,7 +40,7 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return them by name."""
+        """Return the filters by name."""
         return {
             "corosync_sections": _as_filter(sections),
             "hba_entries": _as_filter(hba_entries),

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: discovered
-  short_description: What the discovery found on each database server
+  short_description: Collect the discovered state of each node
   version_added: 0.1.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Collects the fact C(stack_<stack>_discovered) of each server, for the modules that decide.
+    - Collects the fact C(stack_<stack>_discovered) of each node, for the C(cluster_*) modules.
   positional: database, stack
   options:
     _input:
@@ -15,18 +15,18 @@ DOCUMENTATION:
       type: dict
       required: true
     database:
-      description: Names of the database servers.
+      description: The names of the nodes.
       type: list
       elements: str
       required: true
     stack:
-      description: Name of the stack, whose role has set the fact.
+      description: The name of the stack whose role has set the fact.
       type: str
       required: true
 EXAMPLES: |
   servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_stack) }}"
 RETURN:
   _value:
-    description: One dictionary a server with the keys C(name), C(postgres), C(attributes), C(member) and C(quorum).
+    description: One dictionary per node, with the keys C(name), C(postgres), C(attributes), C(member) and C(quorum).
     type: list
     elements: dict

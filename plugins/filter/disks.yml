@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: disks
-  short_description: Collect what each server said of its backing device
+  short_description: Collect each node's report on its backing device
   version_added: 0.1.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Returns what M(pgha.cluster.drbd_device) said on each server, for M(pgha.cluster.drbd_check), or what
-      M(pgha.cluster.shared_disk_info) said, for M(pgha.cluster.shared_disk_check).
+    - Collects the results of M(pgha.cluster.drbd_device) for M(pgha.cluster.drbd_check), or those of
+      M(pgha.cluster.shared_disk_info) for M(pgha.cluster.shared_disk_check).
   positional: names, variable
   options:
     _input:
@@ -16,12 +16,12 @@ DOCUMENTATION:
       type: dict
       required: true
     names:
-      description: The database servers.
+      description: The names of the nodes.
       type: list
       elements: str
       required: true
     variable:
-      description: What the result of the module was registered as.
+      description: The variable in which the module's result was registered.
       type: str
       required: true
 
@@ -32,6 +32,6 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: One entry for each server, with C(name) and C(device), which is empty where the module has said nothing.
+    description: One entry per node, with C(name) and C(device), which is empty for a node without a result.
     type: list
     elements: dict

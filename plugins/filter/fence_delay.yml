@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: fence_delay
-  short_description: How long a standby has to wait before it fences, so that the primary wins a fence race
+  short_description: Return the fence delay that lets the primary win a fence race
   version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
@@ -10,7 +10,7 @@ DOCUMENTATION:
     - Adds up C(off_seconds) of the devices in each node's first fence level, and returns the largest sum.
   options:
     _input:
-      description: What P(pgha.cluster.fence_primitives#filter) returned.
+      description: The result of P(pgha.cluster.fence_primitives#filter).
       type: list
       elements: dict
       required: true

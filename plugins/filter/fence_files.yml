@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: fence_files
-  short_description: The files that a server needs to use the fence devices of the other servers
+  short_description: Return the files that a node needs to fence the other nodes
   version_added: 0.1.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Returns passwords and the small programs that hand them to the agents. They are secret.
-    - Leaves out the devices that power off the server itself, which it never uses.
+    - Returns the passwords, and the scripts that pass them to the fence agents. The result is secret.
+    - Omits the devices that fence the node itself, which it never uses.
   positional: directory, ipmitool_agents, ipmitool, server
   options:
     _input:
@@ -17,11 +17,11 @@ DOCUMENTATION:
       elements: dict
       required: true
     directory:
-      description: Where the files go.
+      description: The directory for the files.
       type: str
       required: true
     ipmitool_agents:
-      description: Agents that run ipmitool.
+      description: The fence agents that run ipmitool.
       type: list
       elements: str
       required: true
@@ -30,13 +30,13 @@ DOCUMENTATION:
       type: str
       required: true
     server:
-      description: Name of the server that the files are for.
+      description: The name of the node that the files are for.
       type: str
       required: true
 EXAMPLES: |
   wanted: "{{ devices | pgha.cluster.fence_files('/etc/pgha/fencing', ['fence_ipmilan'], '/usr/bin/ipmitool', 'n1') }}"
 RETURN:
   _value:
-    description: One dictionary a file with the keys C(path), C(mode) and C(content).
+    description: One dictionary per file, with the keys C(path), C(mode) and C(content).
     type: list
     elements: dict

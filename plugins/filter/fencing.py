@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Filters that turn the fence devices of the inventory into what the cluster and its servers need."""
+"""Filters that turn the fence devices of the inventory into CIB resources and credential files."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ..module_utils.fencing.race import fence_delay
 def fence_primitives(
     devices: Sequence[dict[str, Any]], directory: str, ipmitool_agents: Sequence[str]
 ) -> list[dict[str, Any]]:
-    """Return the devices with the parameters of their agents, without secrets, in the order of their levels."""
+    """Return the devices with their fence agent parameters, without secrets, sorted by node and level."""
     try:
         listed = [primitive(device, directory, ipmitool_agents) for device in devices_of(devices)]
     except PghaError as error:
@@ -30,7 +30,7 @@ def fence_primitives(
 def fence_files(
     devices: Sequence[dict[str, Any]], directory: str, ipmitool_agents: Sequence[str], ipmitool: str, server: str
 ) -> list[dict[str, str]]:
-    """Return the files for the devices that this server may use: all but those that power off itself."""
+    """Return the files for the devices that this node may use: all except those that fence the node itself."""
     try:
         return [
             file
@@ -43,9 +43,10 @@ def fence_files(
 
 
 def fence_topology(primitives: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """Return per server its levels, each a list of devices that must all succeed; none where no server has a second.
+    """Return each node's fence levels, as lists of devices that must all succeed; empty if no node has two devices.
 
-    A single device needs no level, and one server with levels needs them for all: the cluster then looks nowhere else.
+    A single device needs no level. But once one node has levels, all need them, because Pacemaker then uses only the
+    topology.
     """
     servers: dict[str, dict[int, list[str]]] = {}
     for one in primitives:
@@ -62,7 +63,7 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return them by name."""
+        """Return the filters by name."""
         return {
             "fence_primitives": fence_primitives,
             "fence_delay": fence_delay,

@@ -4,22 +4,22 @@ DOCUMENTATION:
   name: interface_of
   author: pgha.cluster contributors (@pgha)
   version_added: 0.1.0
-  short_description: Returns the interface of a server that holds an address
+  short_description: Return the interface of a host that has an address
   description:
-    - Compares with the addresses that the server's facts name, of IPv4 and of IPv6.
+    - Searches the IPv4 and IPv6 addresses in the host's facts.
   positional: address
   options:
     _input:
-      description: The facts of the server.
+      description: The facts of the host.
       type: dict
       required: true
     address:
-      description: An address that is configured on it. An error is raised where none is.
+      description: An address of the host. The filter fails if no interface has it.
       type: str
       required: true
 
 EXAMPLES: |
-  - name: Show where the clients' network is
+  - name: Show the interface of the public network
     ansible.builtin.debug:
       msg: "{{ ansible_facts | pgha.cluster.interface_of('10.0.0.11') }}"
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Filters that turn the inventory into what the roles take."""
+"""Filters that turn the inventory and the registered results into arguments for roles and modules."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ..module_utils.inventory.variables import canonical, canonical_server
 def servers(
     hostvars: Any, database: list[str], vote: list[str] | None = None, leaving: str = ""
 ) -> list[dict[str, Any]]:
-    """Return the servers of a cluster with what the inventory says of them, without the one that is being removed."""
+    """Return the hosts of a cluster with their inventory variables, without the node that is being removed."""
     return servers_of(hostvars, database, vote or [], leaving)
 
 
@@ -43,27 +43,27 @@ def cluster_topology(
 
 
 def discovered(hostvars: Any, database: list[str], stack: str) -> list[dict[str, Any]]:
-    """Return what the discovery found on each database server, for the modules that decide."""
+    """Return the discovered state of each node, for the ``cluster_*`` modules."""
     return discovered_of(hostvars, database, stack)
 
 
 def observed(hostvars: Any, database: list[str], stack: str) -> list[dict[str, Any]]:
-    """Return what each database server said for the status."""
+    """Return the state that each node reported for the status."""
     return observed_of(hostvars, database, stack)
 
 
 def node_ids(hostvars: Any, database: list[str], stack: str) -> dict[str, int]:
-    """Return the numbers by which corosync knows the database servers already."""
+    """Return the existing Corosync node IDs."""
     return known_ids(hostvars, database, stack)
 
 
 def disks(hostvars: Any, names: list[str], variable: str) -> list[dict[str, Any]]:
-    """Return what each server's module drbd_device said of its backing device, as drbd_check takes it."""
+    """Return each node's result of the module drbd_device, in the form that drbd_check takes."""
     return [{"name": name, "device": (hostvars[name].get(variable) or {}).get("server") or {}} for name in names]
 
 
 def since(hostvars: Any, names: list[str], variable: str) -> dict[str, list[str] | None]:
-    """Return what has changed on each server since the last deploy; None for one that has not said it."""
+    """Return what has changed on each host since the last deploy; None for a host without a result."""
     return {name: (hostvars[name].get(variable) or {}).get("differences") for name in names}
 
 
@@ -86,7 +86,7 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return them by name."""
+        """Return the filters by name."""
         return {
             "servers": servers,
             "topology": cluster_topology,

@@ -14,7 +14,7 @@ from ..module_utils.inventory.variables import canonical
 
 
 def lab_servers(hostvars: Mapping[str, Any], names: Sequence[str]) -> list[dict[str, Any]]:
-    """Return the servers of a lab: each with its addresses, and a management controller where fencing looks for it."""
+    """Return the servers of a lab, each with its addresses and a BMC at the address of its first fence device."""
     servers = []
     for name in names:
         variables = hostvars[name]
@@ -23,7 +23,7 @@ def lab_servers(hostvars: Mapping[str, Any], names: Sequence[str]) -> list[dict[
         address = variables.get("lab_bmc_address") or options.get("ip")
         if not address:
             raise AnsibleFilterError(
-                f"{name} has neither a fence device with an address nor lab_bmc_address, one of which its BMC needs"
+                f"{name} needs an address for its BMC: set lab_bmc_address, or options.ip of its first fence device"
             )
         servers.append(
             {
@@ -44,5 +44,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return them by name."""
+        """Return the filters by name."""
         return {"lab_servers": lab_servers}

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: lab_servers
-  short_description: The servers of a lab as an inventory describes them
+  short_description: Derive the servers of a lab from an inventory
   version_added: 0.1.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Takes each server's addresses from C(pgha_addresses) and the address of its management controller from its first
+    - Takes each server's addresses from C(pgha_addresses), and the address of its BMC from its first
       fence device, or from C(lab_bmc_address) for a server without one.
   positional: names
   options:
@@ -24,6 +24,6 @@ EXAMPLES: |
   lab_servers: "{{ hostvars | pgha.cluster.lab_servers(['n1', 'n2', 'v1']) }}"
 RETURN:
   _value:
-    description: What the role pgha.cluster.lab takes as C(lab_servers).
+    description: The value for C(lab_servers) of the role pgha.cluster.lab.
     type: list
     elements: dict

@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: node_ids
-  short_description: The numbers by which corosync knows the database servers already
+  short_description: Collect the existing Corosync node IDs
   version_added: 0.1.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Collects from the fact C(stack_<stack>_discovered) of each server what corosync's file there says. A server keeps its
-      number when another one comes or goes, because corosync cannot change it while it runs.
+    - Reads the IDs in each node's C(corosync.conf) from the fact C(stack_<stack>_discovered). A node keeps its ID when another
+      is added or removed, because Corosync cannot change it while running.
   positional: database, stack
   options:
     _input:
@@ -16,17 +16,17 @@ DOCUMENTATION:
       type: dict
       required: true
     database:
-      description: Names of the database servers.
+      description: The names of the nodes.
       type: list
       elements: str
       required: true
     stack:
-      description: Name of the stack, whose role has set the fact.
+      description: The name of the stack whose role has set the fact.
       type: str
       required: true
 EXAMPLES: |
   known: "{{ hostvars | pgha.cluster.node_ids(groups['pgha_database'], pgha_stack) }}"
 RETURN:
   _value:
-    description: Server name to number; servers that corosync does not know are missing.
+    description: The ID by node name. Nodes that are not yet in the Corosync configuration are omitted.
     type: dict

@@ -14,7 +14,7 @@ DOCUMENTATION:
       type: dict
       required: true
     variable:
-      description: What an error message calls the input.
+      description: The name of the input in error messages.
       type: str
       default: password
 

@@ -12,7 +12,7 @@ from ..module_utils.postgres import session
 
 
 def session_options(version: str | int, superuser: bool = True, password: bool = False) -> str:
-    """Return the value of PGOPTIONS for a server of this major version; an empty version stands for any."""
+    """Return the value of PGOPTIONS for this major version, or for every supported one if the version is empty."""
     settings = session.pinned(int(version or 0), superuser=superuser)
     return session.options(settings | (session.PASSWORD if password else {}))
 
@@ -21,5 +21,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return them by name."""
+        """Return the filters by name."""
         return {"session_options": session_options}

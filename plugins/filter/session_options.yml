@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: session_options
-  short_description: The PGOPTIONS that pin the settings of the cluster's own sessions
+  short_description: Return the PGOPTIONS that pin the settings of the cluster's own sessions
   version_added: 0.2.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Returns startup options that outrank timeouts, isolation level, C(search_path) and the like, wherever those were set.
+    - Returns startup options that override timeouts, the isolation level, C(search_path) and similar settings, wherever those were set.
   options:
     _input:
       description: The major version of PostgreSQL. Empty for options that every supported version accepts.
       type: str
       required: true
     superuser:
-      description: Whether the session is a superuser's, which may pin more.
+      description: Whether the session belongs to a superuser, who may pin more settings.
       type: bool
       default: true
     password:

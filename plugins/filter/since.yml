@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: since
-  short_description: Collect what has changed on each server since the last deploy
+  short_description: Collect what has changed on each host since the last deploy
   version_added: 0.1.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Returns what M(pgha.cluster.deploy_record) said on each server, for M(pgha.cluster.cluster_deploy_check).
+    - Collects the results of M(pgha.cluster.deploy_record), for M(pgha.cluster.cluster_deploy_check).
   positional: names, variable
   options:
     _input:
@@ -15,12 +15,12 @@ DOCUMENTATION:
       type: dict
       required: true
     names:
-      description: The servers.
+      description: The names of the hosts.
       type: list
       elements: str
       required: true
     variable:
-      description: What the result of the module was registered as.
+      description: The variable in which the module's result was registered.
       type: str
       required: true
 
@@ -33,5 +33,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: For each server what has changed; none for one on which the module has said nothing.
+    description: The list of changes by host name; V(none) for a host without a result.
     type: dict

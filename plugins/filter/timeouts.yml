@@ -8,7 +8,7 @@ DOCUMENTATION:
     - pgha.cluster contributors (@pgha)
   description:
     - Returns every timeout that can lead to fencing, demotion or dropping the synchronous standby.
-    - Explicit values win, and derived ones give way to keep the safe ordering.
+    - Explicit values take precedence, and the derived ones are adjusted to keep the safe ordering.
   options:
     _input:
       description: The failure tolerance in seconds, from 1 to 60. V(none) is the default of 5.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Filters that turn what is known of a cluster into what keepalived runs on a server."""
+"""Filters that derive a node's keepalived configuration."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..module_utils.vrrp import plan
 def vrrp_instances(
     name: str, servers: Sequence[str], addresses: Mapping[str, str], virtual: Mapping[str, Any], first: int
 ) -> list[dict[str, Any]]:
-    """Return the VRRP instances that a server runs."""
+    """Return the VRRP instances that a node runs."""
     try:
         return plan.instances(name, servers, addresses, virtual, int(first))
     except PghaError as error:
@@ -25,7 +25,7 @@ def vrrp_instances(
 
 
 def interface_of(facts: Mapping[str, Any], address: str) -> str:
-    """Return the interface of a server that holds an address."""
+    """Return the interface of a host that has an address."""
     try:
         return plan.interface_of(facts, address)
     except PghaError as error:
@@ -36,5 +36,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return them by name."""
+        """Return the filters by name."""
         return {"vrrp_instances": vrrp_instances, "interface_of": interface_of}

@@ -4,41 +4,40 @@ DOCUMENTATION:
   name: vrrp_instances
   author: pgha.cluster contributors (@pgha)
   version_added: 0.1.0
-  short_description: Returns the VRRP instances that a server runs
+  short_description: Return the VRRP instances that a node runs
   description:
-    - Of two servers, each runs one instance for each address that moves, one by which it is watched, and one by which it
-      watches the other one.
+    - Each of the two nodes runs one instance per VIP, one that its peer monitors, and one that monitors its peer.
   positional: _input, servers, addresses, virtual, first
   options:
     _input:
-      description: Name of the server.
+      description: The name of the node.
       type: str
       required: true
     servers:
-      description: Names of both servers, in the same order on each.
+      description: The names of both nodes, in the same order on each.
       type: list
       elements: str
       required: true
     addresses:
-      description: Server to its address in the clients' network.
+      description: Each node's address in the public network, by name.
       type: dict
       required: true
     virtual:
-      description: The kinds C(write) and C(read) to C(address) and C(prefix).
+      description: The VIPs C(write) and C(read), each with C(address) and C(prefix).
       type: dict
       required: true
     first:
-      description: The first of four numbers that no other VRRP router of that network uses.
+      description: The first of four router IDs that no other VRRP router in that network uses.
       type: int
       required: true
 
 EXAMPLES: |
-  - name: Show what keepalived runs here
+  - name: Show the VRRP instances of n1
     ansible.builtin.debug:
       msg: "{{ 'n1' | pgha.cluster.vrrp_instances(['n1', 'n2'], addresses, virtual, 51) }}"
 
 RETURN:
   _value:
-    description: What the role keepalived takes as C(keepalived_instances).
+    description: The value for C(keepalived_instances) of the role pgha.cluster.keepalived.
     type: list
     elements: dict

@@ -2,42 +2,41 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deploy has left on a server."""
+"""Records and compares the state that a deploy left on a host."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: deploy_record
-short_description: Records what a deploy has left on a server, and tells whether it is still so
+short_description: Record the state that a deploy left on a host, or compare with it
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - A server that is as the last complete deploy left it needs nothing from one that is asked for the same. To find that
-    out takes seconds, where the roles look at each thing for a minute.
-  - Sees files with their owners and modes, enabled services that run, the configuration of pacemaker, and the rights of
-    the roles in PostgreSQL whose names begin with C(pgha). Anything that differs is a reason to look at everything, and
-    so is a record that is a week old.
-  - What was asked for is told by the action plugin of the same name, which reads the variables of the server that this
-    collection's roles take, and the collection itself.
+  - If a host is unchanged since the last completed deploy, a deploy with the same inputs has nothing to do. This check
+    takes seconds, whereas the roles take a minute.
+  - Covers files with their owners and modes, active and enabled services, the CIB, and the privileges of the PostgreSQL
+    roles whose names begin with C(pgha). Any difference requires a full deploy, and so does a record older than a week.
+  - The action plugin of the same name computes the inputs from the collection's files and from the host's values of
+    the role variables.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
   state:
-    description: V(recorded) writes the record where anything differs; V(compared) changes nothing.
+    description: V(recorded) writes the record if anything differs; V(compared) changes nothing.
     type: str
     choices: [compared, recorded]
     required: true
   asked:
-    description: A digest of what is asked for. The action plugin fills it in.
+    description: A hash of the inputs. The action plugin sets it.
     type: str
     default: ""
   path:
-    description: The record.
+    description: The path of the record.
     type: path
     default: /var/lib/pgha-deploy.json
   trees:
-    description: Files and directories that a deploy places, or that say what is installed. One may be missing.
+    description: Files and directories that a deploy writes, or that list installed packages. They need not exist.
     type: list
     elements: path
     default:
@@ -61,41 +60,72 @@ options:
 """
 
 EXAMPLES = r"""
-- name: See whether the servers are as the last deploy left them
+- name: Compare the hosts with the last deploy
   pgha.cluster.deploy_record:
     state: compared
   register: since_then
 
-- name: Say what is not
+- name: Show the differences
   ansible.builtin.debug:
     var: since_then.differences
 """
 
 RETURN = r"""
 differences:
-  description: Why a deploy has to look at everything; empty where it would change nothing.
+  description: The reasons why a full deploy is needed; empty if it would change nothing.
   returned: success
   type: list
   elements: str
-  sample: ["not as the last deploy left it: /etc/hosts"]
+  sample: ["changed since the last deploy: /etc/hosts"]
 """
 
 import json
 import os
 import time
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.common import host
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.deploy_record import differences, traces
+from ..module_utils.common.deploy_record import CIB_PREFIX, PRIVILEGES, SERVICES, differences, digest, files
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.files import write_atomically
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.postgres import session
+from ..module_utils.pacemaker import cib_sections
+from ..module_utils.postgres import privileges
+
+TIMEOUT_SECONDS = 30.0
+
+
+def _output(runner: Runner, argv: Sequence[str], stdin: str | None = None) -> str:
+    """Return the output of a program; empty if it is not installed or fails."""
+    if not any(Path(directory, argv[0]).exists() for directory in os.get_exec_path()):
+        return ""
+    try:
+        done = runner(argv, timeout=TIMEOUT_SECONDS, stdin=stdin)
+    except PghaError:
+        # A timeout always counts as a difference, and never fails the module.
+        return f"no answer at {time.time()}"
+    return done.stdout if done.rc == 0 else ""
+
+
+def fingerprints(runner: Runner, trees: Iterable[str], port: int) -> dict[str, str]:
+    """Return the fingerprints of the files, the CIB, the services and the PostgreSQL privileges on this host."""
+    granted = _output(runner, privileges.command(port), privileges.QUERY)
+    sections = cib_sections.stable_sections(_output(runner, cib_sections.QUERY))
+    return {
+        **files(trees),
+        **{CIB_PREFIX + name: digest(content) for name, content in sections.items()},
+        SERVICES: " ".join(host.running(_output(runner, host.SHOW_SERVICES))),
+        PRIVILEGES: digest(granted.encode()) if granted else "",
+    }
 
 
 def _read(path: Path) -> dict[str, Any]:
-    """Return the record; one that a power cut has left without its content is none."""
+    """Return the record; empty if it is missing or corrupt."""
     try:
         found = json.loads(path.read_text(encoding="utf-8"))
     except (FileNotFoundError, ValueError):
@@ -104,17 +134,14 @@ def _read(path: Path) -> dict[str, Any]:
 
 
 def work(params: dict[str, Any], runner: Runner, *, check: bool) -> dict[str, Any]:
-    """Compare, and write."""
+    """Compare the host with the record, and write a new record if requested."""
     path = Path(params["path"])
-    seen = traces(runner, params["trees"], params["port"], session.options(session.pinned(superuser=True)))
+    seen = fingerprints(runner, params["trees"], params["port"])
     now = {"asked": params["asked"], "at": time.time(), "traces": seen}
     found = differences(_read(path), now)
     if params["state"] == "recorded" and found and not check:
-        draft = path.with_name(f"{path.name}.new")
-        # Digests of what only root may read.
-        with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="utf-8") as file:
-            json.dump(now, file)
-        draft.replace(path)
+        # The record holds hashes of files that only root may read.
+        write_atomically(path, json.dumps(now), 0o600)
     return {"changed": False, "differences": found}
 
 

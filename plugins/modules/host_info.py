@@ -2,59 +2,59 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server has already, so that the roles skip what is there."""
+"""Reads the state of a host, so that the roles can skip what is already done."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_info
-short_description: Reads which packages a server has, which services run there, and what its kernel can filter
+short_description: Read a host's installed packages, running services and packet filter support
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - One look for all roles. Names are returned as one text, because a server's facts go along with every later task.
+  - One query serves all roles. Names are returned as one string, because facts are copied for every later task.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 options:
   list_packages:
-    description: The command that lists packages as C(status:name), with the word C(installed) for those that are there.
+    description: The command that lists packages as C(status:name), with the status C(installed) for installed ones.
     type: list
     elements: str
     required: true
   package_lists:
-    description: A pattern of the files that the package manager keeps of what it could install.
+    description: A glob pattern for the package manager's lists of available packages.
     type: str
     required: true
   package_journal:
-    description: A pattern of the files in which the package manager notes what it is at; a run that ended leaves none.
+    description: A glob pattern for the package manager's journal files, which a completed run removes.
     type: str
     required: true
   start_policy:
-    description: The file by which M(ansible.builtin.apt) with C(policy_rc_d) keeps packages from starting services.
+    description: The file with which M(ansible.builtin.apt) with C(policy_rc_d) keeps packages from starting services.
     type: path
     required: true
   filter_probe:
-    description: A command that succeeds where the kernel has packet rules, and changes nothing.
+    description: A command that changes nothing, and succeeds if the kernel supports packet filtering.
     type: list
     elements: str
     required: true
   moving:
-    description: Addresses that move between servers.
+    description: The VIPs.
     type: list
     elements: str
     default: []
   reads:
     description:
-      - For names of services, the files that each reads at its start and when it is reloaded.
-      - One that runs and has not read them as they are on disk is not named in C(running).
+      - By service name, the files that the service reads at startup and on reload.
+      - A service that is running with an older version of these files is omitted from RV(running).
     type: dict
     default: {}
 """
 
 EXAMPLES = r"""
-- name: See what is there
+- name: Read the state of the host
   pgha.cluster.host_info:
     list_packages: [dpkg-query, --show, "--showformat=${db:Status-Status}:${Package} "]
     package_lists: /var/lib/apt/lists/*_Packages*
@@ -63,43 +63,43 @@ EXAMPLES = r"""
     filter_probe: [/usr/sbin/nft, --check, add table inet probe]
     reads:
       pgha-rules.service: [/etc/pgha-rules.nft]
-  register: there
+  register: host_state
 """
 
 RETURN = r"""
 installed:
-  description: Names of the installed packages, with a blank between them.
+  description: The names of the installed packages, separated by spaces.
   returned: success
   type: str
   sample: corosync nftables procps
 running:
-  description: Names of the services that run and are started at boot, with a blank between them.
+  description: The names of the active and enabled services, separated by spaces.
   returned: success
   type: str
   sample: corosync.service ssh.service
 lists:
-  description: Whether there are any lists of packages. An emptied directory of them looks fresh to the package manager.
+  description: Whether any package lists exist. The package manager considers an empty list directory up to date.
   returned: success
   type: bool
 interrupted:
-  description: Whether an installation was interrupted, as by a power cut. None can begin before that one is completed.
+  description: Whether a package installation was interrupted, for example by a power cut. It must be completed first.
   returned: success
   type: bool
 barred:
-  description: Whether it has left its policy behind, so that packages go on starting nothing, those of others too.
+  description: Whether the interrupted installation left O(start_policy) behind, so that no package starts services.
   returned: success
   type: bool
 filters:
-  description: Whether the kernel has packet rules; false where nothing is installed to ask it with.
+  description: Whether the kernel supports packet filtering; false if the probe command is not installed.
   returned: success
   type: bool
 networks:
-  description: Names of the files by which systemd-networkd configures the interfaces to which O(moving) addresses come.
+  description: The names of the systemd-networkd files that configure the interfaces of the addresses in O(moving).
   returned: success
   type: list
   elements: str
 process_group:
-  description: The number of the group that sees the processes of others (C(hidepid)); empty where everybody does.
+  description: The GID that can see other users' processes (C(hidepid)); empty if every user can.
   returned: success
   type: str
 """
@@ -113,19 +113,20 @@ from ..module_utils.common import host
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.systemd import RELOADED, look, newer_than, steps_of
+from ..module_utils.common.systemd import RELOADED, newer_than, read_unit, steps_of
 
 SECONDS = 60
 LINKS = Path("/run/systemd/netif/links")
-"""What systemd-networkd notes of each interface; nothing where it does not run."""
-# What ansible.builtin.apt writes for our roles, word for word. Alone it proves nothing: images of containers bring it.
-STARTS_NOTHING = "#!/bin/sh\nexit 101\n"
+"""The state files of systemd-networkd, one per interface; empty if it is not running."""
+# Exactly what ansible.builtin.apt writes for our roles. Its presence alone proves nothing: container images have it
+# too.
+DENY_ALL_POLICY = "#!/bin/sh\nexit 101\n"
 
 
-def _said(runner: Runner, argv: list[str]) -> str:
+def _output(runner: Runner, argv: list[str]) -> str:
     done = runner(argv, timeout=SECONDS)
     if done.rc != 0:
-        raise PghaError("The server does not say what it has.", ran=argv, said=done.stderr or done.stdout)
+        raise PghaError("Could not query the state of the host.", ran=argv, said=done.stderr or done.stdout)
     return done.stdout
 
 
@@ -135,34 +136,34 @@ def _any(pattern: str) -> bool:
 
 
 def _running(runner: Runner, reads: dict[str, list[str]]) -> list[str]:
-    """Return what runs and needs nothing: an interrupted run may have left a service with its old files."""
+    """Return the services that are running with their current files, which an interrupted run may have prevented."""
 
-    def as_on_disk(name: str) -> bool:
-        unit = look(runner, name)
-        return not steps_of(unit, newer_than(unit.moved, reads[name]), RELOADED)
+    def is_current(name: str) -> bool:
+        unit = read_unit(runner, name)
+        return not steps_of(unit, newer_than(unit.state_changed, reads[name]), RELOADED)
 
-    found = host.running(_said(runner, list(host.SHOW_SERVICES)))
-    return [name for name in found if name not in reads or as_on_disk(name)]
+    found = host.running(_output(runner, list(host.SHOW_SERVICES)))
+    return [name for name in found if name not in reads or is_current(name)]
 
 
 def _networks(runner: Runner, moving: list[str]) -> list[str]:
     links = {int(one.name): one.read_text(errors="replace") for one in LINKS.glob("[0-9]*")} if moving else {}
     if not links:
         return []
-    return host.network_files(links, _said(runner, ["ip", "-json", "address", "show"]), moving)
+    return host.network_files(links, _output(runner, ["ip", "-json", "address", "show"]), moving)
 
 
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
-    """Read."""
+    """Read the state of the host."""
     probe, policy = params["filter_probe"], Path(params["start_policy"])
     interrupted = _any(params["package_journal"])
     return {
         "changed": False,
-        "installed": " ".join(host.installed(_said(runner, params["list_packages"]))),
+        "installed": " ".join(host.installed(_output(runner, params["list_packages"]))),
         "running": " ".join(_running(runner, params["reads"])),
         "lists": _any(params["package_lists"]),
         "interrupted": interrupted,
-        "barred": interrupted and policy.is_file() and policy.read_text(errors="replace") == STARTS_NOTHING,
+        "barred": interrupted and policy.is_file() and policy.read_text(errors="replace") == DENY_ALL_POLICY,
         "filters": Path(probe[0]).exists() and runner(probe, timeout=SECONDS).rc == 0,
         "networks": _networks(runner, params["moving"]),
         "process_group": host.sees_processes(Path("/proc/mounts").read_text(encoding="utf-8", errors="replace")),

@@ -1,72 +1,72 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Places several files in one step; the action plugin of the same name shows what that changes."""
+"""Writes several files in one task; the action plugin of the same name produces the diff."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: place
-short_description: Places several files and directories, and looks at all of them at once
+short_description: Manage several files and directories in one task
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Looks at everything that it is given, and places what differs, all in one run of a module. M(ansible.builtin.copy)
-    takes two for each file, and that was much of what a deploy cost.
-  - They are placed in the order in which they are given. The first one that cannot be placed ends it; another run goes
-    on from there.
-  - A file gets its owner and its mode before its name, so that nobody reads a secret or half a file in between.
+  - Checks all given paths and corrects those that differ, in one module run. M(ansible.builtin.copy) needs two runs per
+    file, which would dominate the time of a deploy.
+  - Processes the paths in the given order and stops at the first failure; the next run continues from there.
+  - A file gets its owner and mode before it is renamed into place, so no reader sees an unprotected secret or a partial
+    file.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
   files:
-    description: What is to be placed.
+    description: The files and directories.
     type: list
     elements: dict
     required: true
     suboptions:
       path:
-        description: Where, an absolute path.
+        description: An absolute path.
         type: path
         required: true
       content:
-        description: What a file holds. Required for a file.
+        description: The content of the file. Required for a file.
         type: str
       state:
-        description: Whether it is a directory.
+        description: Whether the path is a file or a directory.
         type: str
         choices: [file, directory]
         default: file
       owner:
-        description: Its user, by name.
+        description: The name of the owner.
         type: str
         default: root
       group:
-        description: Its group, by name.
+        description: The name of the group.
         type: str
         default: root
       mode:
-        description: Its mode, as four octal digits.
+        description: The mode, as four octal digits.
         type: str
         required: true
       validate:
         description:
-          - A command that has to succeed before the file takes its place; C(%s) stands for the file.
-          - In check mode it does not run.
+          - A command that must succeed before the file is replaced; C(%s) is the path of the new content.
+          - It is not run in check mode.
         type: str
       backup:
-        description: Keep a copy of what is replaced beside it.
+        description: Keep a copy of the replaced file in the same directory.
         type: bool
         default: false
       force:
-        description: Replace a file that is there with another content. Otherwise one that is there is left alone.
+        description: Replace an existing file that differs. Otherwise an existing file is left unchanged.
         type: bool
         default: true
 """
 
 EXAMPLES = r"""
-- name: Place a service
+- name: Install a service
   pgha.cluster.place:
     files:
       - path: /usr/local/sbin/greet
@@ -87,7 +87,6 @@ placed:
 """
 
 import base64
-import os
 from pathlib import Path
 from typing import Any
 
@@ -95,11 +94,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.files import Wanted, attributes_of, write
+from ..module_utils.common.files import FileSpec, attributes_of, write_atomically
 
 
-def _seen(path: Path) -> dict[str, str]:
-    """Return what is there now. The text is encoded: what it has in common with the new one would be cut out of it."""
+def _current(path: Path) -> dict[str, str]:
+    """Return the current state. The text is encoded, or no_log would mask what it shares with the new content."""
     if not path.exists():
         return {"attributes": "", "text": ""}
     text = path.read_bytes() if path.is_file() else b""
@@ -108,36 +107,35 @@ def _seen(path: Path) -> dict[str, str]:
 
 def _place(module: AnsibleModule) -> dict[str, Any]:
     given = module.params["files"]
-    wanted = [Wanted.of(one) for one in given]
+    wanted = [FileSpec.of(one) for one in given]
     outcome: dict[str, Any] = {"changed": False, "placed": [], "before": []}
     for one, options in zip(wanted, given, strict=True):
-        if one.is_so():
+        if one.matches():
             continue
-        # Only for who asks what changes.
         if module._diff:
-            outcome["before"].append(_seen(one.path))
+            outcome["before"].append(_current(one.path))
         if not module.check_mode:
-            _make_so(module, one, options)
+            _apply(module, one, options)
         outcome["changed"] = True
         outcome["placed"].append(str(one.path))
     return outcome
 
 
-def _make_so(module: AnsibleModule, wanted: Wanted, options: dict[str, Any]) -> None:
+def _apply(module: AnsibleModule, wanted: FileSpec, options: dict[str, Any]) -> None:
     if options["validate"] and wanted.content is not None:
         _validate(module, wanted, options["validate"])
     if options["backup"] and wanted.path.is_file():
         module.backup_local(str(wanted.path))
-    wanted.make_so()
+    wanted.apply()
 
 
-def _validate(module: AnsibleModule, wanted: Wanted, command: str) -> None:
-    # Not beside its place: that may belong to another user, who could exchange what root reads.
+def _validate(module: AnsibleModule, wanted: FileSpec, command: str) -> None:
+    # Not in the target directory: another user may own that, and could swap the file that root reads.
     copy = Path(module.tmpdir) / wanted.path.name
-    write(copy, wanted.content or b"", (os.geteuid(), os.getegid(), wanted.mode))
+    write_atomically(copy, wanted.content or b"", wanted.mode)
     status, out, err = module.run_command(command % copy)
     if status:
-        raise PghaError(f"{wanted.path} was refused, and is as it was.", ran=[command], said=err + out)
+        raise PghaError(f"Validation of {wanted.path} failed; the file was not changed.", ran=[command], said=err + out)
 
 
 def main() -> None:

@@ -1,10 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The lab. Beside those of the other stacks' inventories, so that all can stand at the same time.
+# The lab. Its name and addresses differ from those of the other inventories, so that all can run at the same time.
 lab_name: demodrbd
 lab_prefix: "10.75"
 lab_directory: "/var/lib/pgha-lab/{{ lab_name }}"
-# Of each server's disk. A new one is read from end to end once, on slow kernels.
+# The size of each node's disk. A new disk is read completely once, which is slow on the lab's kernels.
 lab_disk_megabytes: 256
 lab_fence_options:
   ipport: 623
@@ -12,11 +12,11 @@ lab_fence_options:
   lanplus: 1
   cipher: 3
   privlvl: administrator
-# Made with the lab; empty until then, which every check refuses.
+# Created with the lab. Until then it is empty, which validation refuses.
 lab_fence_password: >-
   {{ lookup('ansible.builtin.file', lab_directory ~ '/bmc_password') if (lab_directory ~ '/bmc_password') is file else '' }}
 
-# How to reach the servers. A connection whose server lost its power ends within seconds instead of hanging.
+# SSH access. A connection to a host that lost power fails within seconds instead of hanging.
 ansible_user: root
 ansible_python_interpreter: /usr/bin/python3
 ansible_ssh_common_args: >-
@@ -38,15 +38,15 @@ pgha_virtual_addresses:
 pgha_ping_targets:
   - "{{ lab_prefix }}.0.1"
 pgha_accept_split_brain: false
-# Nobody streams, and the disk is small: nothing of the log is kept for a standby.
+# There is no standby and the disk is small, so no WAL is retained.
 pgha_postgresql_settings:
   wal_keep_size: 0
 pgha_client_networks:
   - "{{ lab_prefix }}.0.0/24"
-# Beside the lab's other secrets, so that they end with the lab.
+# Stored with the lab's other secrets, so that they are removed with the lab.
 pgha_secrets_file: "{{ lab_directory }}/secrets.yml"
-# Commands that the status advises name the lab, too, where it is not this one.
+# The commands that the status suggests also select the lab, unless it is the default one.
 pgha_playbook_options: >-
   {{ '' if (lab_name, lab_prefix) == ('demodrbd', '10.75') else '-e lab_name=' ~ lab_name ~ ' -e lab_prefix=' ~ lab_prefix }}
-# The machines' kernel has no packet rules for both families in one table.
+# The machines' kernel does not support nftables tables of the family inet.
 pgha_firewall: false

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The lab. Beside those of the other stacks' inventories, so that all can stand at the same time.
+# The lab. Its name and addresses differ from those of the other inventories, so that all can run at the same time.
 lab_name: demovote
 lab_prefix: "10.76"
 lab_directory: "/var/lib/pgha-lab/{{ lab_name }}"
@@ -10,11 +10,11 @@ lab_fence_options:
   lanplus: 1
   cipher: 3
   privlvl: administrator
-# Made with the lab; empty until then, which every check refuses.
+# Created with the lab. Until then it is empty, which validation refuses.
 lab_fence_password: >-
   {{ lookup('ansible.builtin.file', lab_directory ~ '/bmc_password') if (lab_directory ~ '/bmc_password') is file else '' }}
 
-# How to reach the servers. A connection whose server lost its power ends within seconds instead of hanging.
+# SSH access. A connection to a host that lost power fails within seconds instead of hanging.
 ansible_user: root
 ansible_python_interpreter: /usr/bin/python3
 ansible_ssh_common_args: >-
@@ -39,10 +39,10 @@ pgha_ping_targets:
 pgha_accept_split_brain: false
 pgha_client_networks:
   - "{{ lab_prefix }}.0.0/24"
-# Beside the lab's other secrets, so that they end with the lab.
+# Stored with the lab's other secrets, so that they are removed with the lab.
 pgha_secrets_file: "{{ lab_directory }}/secrets.yml"
-# Commands that the status advises name the lab, too, where it is not this one.
+# The commands that the status suggests also select the lab, unless it is the default one.
 pgha_playbook_options: >-
   {{ '' if (lab_name, lab_prefix) == ('demovote', '10.76') else '-e lab_name=' ~ lab_name ~ ' -e lab_prefix=' ~ lab_prefix }}
-# The cluster's own ports are closed to strangers.
+# The cluster's own ports are closed to other hosts.
 pgha_firewall: true

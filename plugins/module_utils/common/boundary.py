@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where errors stop: a module's work runs inside, typed errors become ``fail_json`` once and here only.
+"""The error boundary of a module: the only place where typed errors become ``fail_json``.
 
 This module util is private to the collection.
 """
@@ -18,16 +18,16 @@ from .errors import PghaError
 
 
 def system_refused(refused: OSError) -> PghaError:
-    """The error for a file or a program that the system did not let us have, where nobody expected it."""
+    """Wrap an unexpected operating system error."""
     return PghaError(
-        "The system refused an operation.",
+        "An operating system call failed.",
         said=str(refused),
-        next_step="see that the path exists, that this user may use it and that there is room; then run this again",
+        next_step="check that the path exists, its permissions, and the free disk space; then run this again",
     )
 
 
 def finish(module: AnsibleModule, work: Callable[[], dict[str, Any]]) -> None:
-    """Run the work and end the module with its result, or with the error it raised."""
+    """Run the work, and exit the module with its result or its error."""
     try:
         result = work()
     except PghaError as error:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The one error type of the collection: what was run, what it said, what was expected, what to do next.
+"""The collection's error type: the command, its output, what was expected, and the next step.
 
 This module util is private to the collection.
 """
@@ -13,11 +13,11 @@ from typing import Any
 
 
 class PghaError(Exception):
-    """A refusal or a failure that a person has to act on.
+    """A refusal or a failure that the operator has to act on.
 
-    :param message: one sentence that says what is wrong.
+    :param message: one sentence that describes the problem.
     :param ran: the command as an argv list, without secrets.
-    :param said: what the command printed (standard error first).
+    :param said: the output of the command, standard error first.
     :param expected: what was expected instead.
     :param next_step: what the operator does next.
     """
@@ -39,12 +39,12 @@ class PghaError(Exception):
         self.next_step = next_step
 
     def as_result(self) -> dict[str, Any]:
-        """Return the arguments for ``fail_json``; ``msg`` holds everything a person needs, in one text."""
+        """Return the arguments for ``fail_json``; ``msg`` holds all parts as one text."""
         parts = [self.message]
         if self.ran:
             parts.append("Ran: " + " ".join(self.ran))
         if self.said:
-            parts.append("It said: " + self.said.strip())
+            parts.append("Output: " + self.said.strip())
         if self.expected:
             parts.append("Expected: " + self.expected)
         if self.next_step:
@@ -62,9 +62,9 @@ class PghaError(Exception):
 
 
 class ParseError(PghaError):
-    """A text that a tool printed, or an operator wrote, could not be read; names the place.
+    """A tool's output or an operator's input could not be parsed.
 
-    :param where: the place in the text, such as ``line 3`` or ``/crm_mon/nodes/node[1]``.
+    :param where: the position in the text, such as ``line 3`` or ``/crm_mon/nodes/node[1]``.
     """
 
     def __init__(self, message: str, *, where: str, said: str | None = None) -> None:

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files and directories as they are wanted on this server: whether they are so, and making them so.
+"""Writes files atomically, and brings files and directories into a desired state.
 
-A file gets its owner and its mode before its name: nobody reads a secret in between, and nobody finds half a file.
+A file gets its owner and mode before it is renamed into place, so no reader sees an unprotected secret or a partial
+file.
 
 This module util is private to the collection.
 """
@@ -26,15 +27,15 @@ from .errors import PghaError
 NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]*")
 
 LINKS_REFUSED = Path("/etc")
-"""Below it postgres may own a directory, could let a name in it lead anywhere, and would be given what is there."""
+"""Below this, postgres may own a directory, and could use a symbolic link there to gain ownership of any other."""
 
 
 @dataclass(frozen=True)
-class Wanted:
-    """A file, or a directory, as it is to be.
+class FileSpec:
+    """The desired state of a file or a directory.
 
     :ivar content: None for a directory.
-    :ivar force: a file that is there already is replaced when it has another content; else it is left alone.
+    :ivar force: replace an existing file that differs; otherwise it is left unchanged.
     """
 
     path: Path
@@ -45,22 +46,22 @@ class Wanted:
     force: bool = True
 
     @classmethod
-    def of(cls, given: Mapping[str, Any]) -> Wanted:
-        """Read one from a module's arguments.
+    def of(cls, given: Mapping[str, Any]) -> FileSpec:
+        """Build one from a module's arguments.
 
-        :raises PghaError: something is not what it should be.
+        :raises PghaError: an argument is invalid.
         """
         path = Path(given["path"])
         if not path.is_absolute() or str(path) != given["path"]:
-            raise PghaError(f"{path}: path has to be an absolute one, without anything superfluous.")
+            raise PghaError(f"{path}: path must be absolute and normalised.")
         if not re.fullmatch(r"[0-7]{4}", given["mode"]):
-            raise PghaError(f"{path}: mode has to be four octal digits in quotes, such as '0644'.")
+            raise PghaError(f"{path}: mode must be four octal digits in quotes, such as '0644'.")
         for key in ("owner", "group"):
             if not NAME.fullmatch(given[key]):
-                raise PghaError(f"{path}: {key} has to be a name.")
+                raise PghaError(f"{path}: {key} must be a name.")
         content = given["content"]
         if (content is None) is (given["state"] == "file"):
-            raise PghaError(f"{path}: a file has content, and a directory has none.")
+            raise PghaError(f"{path}: content is required for a file, and not allowed for a directory.")
         return cls(
             path=path,
             owner=given["owner"],
@@ -70,18 +71,18 @@ class Wanted:
             force=given["force"],
         )
 
-    def _follows(self) -> bool:
-        """Tell whether a link to a directory is as good as one."""
+    def _follows_links(self) -> bool:
+        """Return whether a symbolic link to a directory is accepted in its place."""
         return self.content is None and not self.path.is_relative_to(LINKS_REFUSED)
 
     def attributes(self) -> str:
-        """Return its owner, group and mode as a person reads them."""
+        """Format the owner, group and mode."""
         return f"{self.owner}:{self.group} {self.mode:04o}"
 
-    def is_so(self) -> bool:
-        """Tell whether there is nothing to do."""
+    def matches(self) -> bool:
+        """Return whether the path is already in the desired state."""
         try:
-            seen = self.path.stat() if self._follows() else self.path.lstat()
+            seen = self.path.stat() if self._follows_links() else self.path.lstat()
         except FileNotFoundError:
             return False
         if self.content is None:
@@ -91,24 +92,26 @@ class Wanted:
         same = stat.S_ISREG(seen.st_mode) and attributes_of(seen) == self.attributes()
         return same and self.path.read_bytes() == self.content
 
-    def make_so(self) -> None:
-        """Make it so.
+    def apply(self) -> None:
+        """Create or correct the file or directory.
 
-        :raises PghaError: the server does not know the owner or the group.
+        :raises PghaError: the owner or the group does not exist on this host.
         """
         try:
             owner, group = pwd.getpwnam(self.owner).pw_uid, grp.getgrnam(self.group).gr_gid
         except KeyError as unknown:
-            raise PghaError(f"{self.path} cannot get its owner.", said=str(unknown.args[0])) from unknown
+            raise PghaError(
+                f"The owner or group of {self.path} does not exist.", said=str(unknown.args[0])
+            ) from unknown
         if self.content is not None:
             write_atomically(self.path, self.content, self.mode, (owner, group))
             return
         if not self.path.parent.exists():
-            # Whoever is to use the one has to come to it, whatever the umask is.
-            replace(self, path=self.path.parent).make_so()
+            # The parent gets the same attributes, so that the directory is reachable regardless of the umask.
+            replace(self, path=self.path.parent).apply()
         if not self.path.is_dir():
             self.path.mkdir(mode=0o700)
-        handle = os.open(self.path, os.O_DIRECTORY | (0 if self._follows() else os.O_NOFOLLOW))
+        handle = os.open(self.path, os.O_DIRECTORY | (0 if self._follows_links() else os.O_NOFOLLOW))
         try:
             os.fchown(handle, owner, group)
             os.fchmod(handle, self.mode)
@@ -117,7 +120,7 @@ class Wanted:
 
 
 def attributes_of(seen: os.stat_result) -> str:
-    """Return an owner, a group and a mode as a person reads them; numbers where they have no names."""
+    """Format the owner, group and mode of an existing file, with numeric IDs where there is no name."""
     try:
         owner = pwd.getpwuid(seen.st_uid).pw_name
     except KeyError:

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server has already, by one look: packages, services, lists of packages, packet rules.
+"""Parses the state of a host: installed packages, active services, network configuration and ``/proc`` options.
 
-A deploy asks for each role whether its packages are there and its services run. On most runs the answer is yes, and
-asking for each of them alone is most of what it costs.
+Each role needs to know whether its packages are installed and its services are running. They usually are, and one query
+for all roles is much faster than a task for each.
 
 This module util is private to the collection.
 """
@@ -17,30 +17,30 @@ import re
 from collections.abc import Mapping, Sequence
 from pathlib import PurePath
 
-# Not list-unit-files, which reads every unit that the server has: tens of thousands of system calls for four names.
+# Not list-unit-files, which reads every unit file on the host: tens of thousands of system calls for four names.
 SHOW_SERVICES = ("systemctl", "show", "--property=Id,UnitFileState", "--type=service,timer", "--state=active")
 INSTALLED = re.compile(r"(?:^|\s)installed:(\S+)")
 
 
 def installed(listed: str) -> list[str]:
-    """Return the packages of a list of ``status:name``; one that was removed and left its settings is none."""
+    """Return the installed packages in a list of ``status:name``; a removed but unpurged package does not count."""
     return sorted(set(INSTALLED.findall(listed)))
 
 
 def running(shown: str) -> list[str]:
-    """Return the services that run, and are started at boot.
+    """Return the services that are active and enabled.
 
-    :param shown: what C(SHOW_SERVICES) printed of those that run: a paragraph for each.
+    :param shown: the output of ``SHOW_SERVICES``, with one paragraph per active unit.
     """
     units = [dict(line.split("=", 1) for line in unit.splitlines() if "=" in line) for unit in shown.split("\n\n")]
     return sorted(unit["Id"] for unit in units if unit.get("UnitFileState") == "enabled")
 
 
 def network_files(links: Mapping[int, str], shown: str, moving: Sequence[str]) -> list[str]:
-    """Return the files by which systemd-networkd configures the interfaces to which addresses move.
+    """Return the systemd-networkd files that configure the interfaces of the VIPs.
 
-    :param links: what it notes of each interface (``/run/systemd/netif/links``), by number.
-    :param shown: what ``ip -json address show`` says.
+    :param links: the state files in ``/run/systemd/netif/links``, by interface index.
+    :param shown: the output of ``ip -json address show``.
     """
     found = set()
     for link in json.loads(shown or "[]"):
@@ -56,9 +56,9 @@ def network_files(links: Mapping[int, str], shown: str, moving: Sequence[str]) -
 
 
 def sees_processes(mounts: str) -> str:
-    """Return the number of the group whose members see the processes of others; empty where everybody does.
+    """Return the GID whose members can see other users' processes; empty if every user can.
 
-    :param mounts: what ``/proc/mounts`` says. ``hidepid`` and ``gid`` are options of proc: proc(5).
+    :param mounts: the content of ``/proc/mounts``. See proc(5) for the options ``hidepid`` and ``gid``.
     """
     lines = [line.split() for line in mounts.splitlines()]
     options = next((words[3].split(",") for words in reversed(lines) if words[1:3] == ["/proc", "proc"]), [])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Running commands: the only door from a gateway to the system, injected so that tests can replace it.
+"""Runs commands for the gateways. The runner is injected, so that tests can replace it.
 
 This module util is private to the collection.
 """
@@ -30,7 +30,7 @@ class Completed:
 class Runner(Protocol):
     """Runs one command and waits for it.
 
-    A runner never raises for a non-zero exit status: the gateway knows which ones are answers.
+    A runner never raises for a non-zero exit status: the gateway knows which ones are expected.
     It raises :class:`PghaError` when the program is missing or the timeout (seconds) passes.
     """
 
@@ -51,9 +51,9 @@ def run(
     stdin: str | None = None,
     env: Mapping[str, str] | None = None,
 ) -> Completed:
-    """Run a command with ``LC_ALL=C``, so that its words do not change with the operator's language.
+    """Run a command with ``LC_ALL=C``, so that its output does not depend on the locale.
 
-    Secrets go through ``env`` or ``stdin``: an argv list can be read by every user of the server.
+    Pass secrets through ``env`` or ``stdin``: every user on the host can read the argv list.
     """
     environment = {**os.environ, **(env or {}), "LC_ALL": "C"}
     try:
@@ -76,8 +76,8 @@ def run(
         ) from missing
     except subprocess.TimeoutExpired as late:
         raise PghaError(
-            f"{argv[0]} gave no answer within {timeout:g} seconds.",
+            f"{argv[0]} timed out after {timeout:g} seconds.",
             ran=list(argv),
-            next_step="see whether the server or the service it asks hangs, then run again",
+            next_step="check whether the host or the queried service is hanging, then run this again",
         ) from late
     return Completed(done.returncode, done.stdout, done.stderr)

@@ -25,7 +25,7 @@ _WITH_MASK = re.compile(r"\[?(?P<address>[0-9a-fA-F:.]+)\]?(?:(?:\s*/\s*|\s+)(?P
 
 
 def is_empty(value: Any) -> bool:
-    """Tell whether a value is null or a blank string."""
+    """Return whether a value is null or a blank string."""
     return value is None or (isinstance(value, str) and not value.strip())
 
 
@@ -43,7 +43,7 @@ def keyword(value: Any) -> Any:
 
 
 def boolean(value: Any) -> Any:
-    """Read everything that Ansible takes for a boolean."""
+    """Read every spelling that Ansible accepts as a boolean."""
     try:
         return ansible_boolean(keyword(value)) if isinstance(value, str | int | float) else value
     except TypeError:
@@ -51,7 +51,7 @@ def boolean(value: Any) -> Any:
 
 
 def integer(value: Any) -> Any:
-    """Read a whole number that came as a string or a float."""
+    """Read an integer that was given as a string or a float."""
     found = None if isinstance(value, bool) else re.fullmatch(r"\+?([0-9]{1,18})(\.0*)?", str(text(value)))
     return int(found[1]) if found else value
 
@@ -127,8 +127,8 @@ def address(value: Any) -> Any:
 def host(value: Any) -> Any:
     """Return one host's address. A network stays as written, because its first address is not what was meant."""
     found = interface(value)
-    whole = found is not None and found.network.num_addresses > 2 and found.ip == found.network.network_address
-    return value if whole else address(value)
+    is_network = found is not None and found.network.num_addresses > 2 and found.ip == found.network.network_address
+    return value if is_network else address(value)
 
 
 def network(value: Any) -> Any:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Verdicts: safe, unsafe or unknown, each with its reasons as values. Unknown blocks like unsafe.
+"""Verdicts: safe, unsafe or unknown, each with structured reasons. Unknown blocks like unsafe.
 
 This module util is private to the collection.
 """
@@ -16,7 +16,7 @@ from typing import Any
 
 
 class Value(enum.Enum):
-    """The three answers a check may give."""
+    """The three possible results of a check."""
 
     SAFE = "safe"
     UNSAFE = "unsafe"
@@ -25,10 +25,10 @@ class Value(enum.Enum):
 
 @dataclass(frozen=True)
 class Reason:
-    """Why a verdict is what it is.
+    """One reason for a verdict.
 
     :ivar code: a stable name for programs, such as ``device_missing``.
-    :ivar message: one sentence for a person.
+    :ivar message: one sentence for the operator.
     :ivar value: the verdict that this reason alone would give.
     """
 
@@ -45,7 +45,7 @@ class Verdict:
 
     @property
     def value(self) -> Value:
-        """Without any reason the verdict is unknown: nobody has looked."""
+        """The verdict; unknown if there is no reason, because then nothing was checked."""
         values = {reason.value for reason in self.reasons}
         for worst in (Value.UNSAFE, Value.UNKNOWN, Value.SAFE):
             if worst in values:
@@ -59,7 +59,7 @@ class Verdict:
 
     @property
     def objections(self) -> list[str]:
-        """What speaks against it, for a person."""
+        """The messages of all reasons that are not safe."""
         return [reason.message for reason in self.reasons if reason.value is not Value.SAFE]
 
     def as_result(self) -> dict[str, Any]:
@@ -74,20 +74,20 @@ class Verdict:
 
 
 def safe(code: str, message: str) -> Reason:
-    """A reason that speaks for it."""
+    """Return a reason that permits the operation."""
     return Reason(code, message, Value.SAFE)
 
 
 def unsafe(code: str, message: str) -> Reason:
-    """A reason that forbids it."""
+    """Return a reason that forbids the operation."""
     return Reason(code, message, Value.UNSAFE)
 
 
 def unknown(code: str, message: str) -> Reason:
-    """A reason why nobody can tell; blocks."""
+    """Return a reason why safety cannot be determined, which also blocks the operation."""
     return Reason(code, message, Value.UNKNOWN)
 
 
 def judge(reasons: Iterable[Reason]) -> Verdict:
-    """Make a verdict of reasons."""
+    """Combine reasons into a verdict."""
     return Verdict(tuple(reasons))

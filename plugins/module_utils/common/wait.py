@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Waiting for a condition, with a deadline and never for time alone.
+"""Waits for a condition with a deadline, never for a fixed time.
 
 This module util is private to the collection.
 """
@@ -15,7 +15,7 @@ from collections.abc import Callable
 from .errors import PghaError
 
 POLL_SECONDS = 0.004
-"""Between two looks while clients wait."""
+"""The polling interval while clients are waiting."""
 
 
 def poll_until(
@@ -27,10 +27,10 @@ def poll_until(
     clock: Callable[[], float],
     pause: Callable[[float], None],
 ) -> None:
-    """Look again and again until the condition holds; raise what the caller knows best when the deadline has passed.
+    """Poll until the condition holds; raise the caller's error once the deadline has passed.
 
-    :param seconds: the pause between two looks.
-    :param clock: what the deadline is measured on.
+    :param seconds: the polling interval.
+    :param clock: the clock that the deadline refers to.
     """
     while not condition():
         if clock() >= deadline:
@@ -39,13 +39,13 @@ def poll_until(
 
 
 def wait_until(condition: Callable[[], bool], deadline: float, what: str, seconds: float = POLL_SECONDS) -> None:
-    """Look again and again until the condition holds; a deadline on the monotonic clock ends it.
+    """Poll until the condition holds or a deadline on the monotonic clock has passed.
 
-    :param what: what is waited for, for the error.
+    :param what: describes the condition in the error message.
     """
 
     def late() -> PghaError:
-        return PghaError(f"Gave up waiting until {what}.")
+        return PghaError(f"Timed out waiting until {what}.")
 
     poll_until(condition, deadline, late, seconds, clock=time.monotonic, pause=time.sleep)
 

@@ -92,4 +92,4 @@ def test_one_that_ends_right_after_its_start_is_an_error(systemd: Systemd) -> No
 
 def test_what_systemd_refuses_is_an_error(systemd: Systemd) -> None:
     systemd.runs(active="inactive", start="x; echo masked >&2; exit 1")
-    assert "It said: masked" in str(systemd.result()["msg"])
+    assert "Output: masked" in str(systemd.result()["msg"])

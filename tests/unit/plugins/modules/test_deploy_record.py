@@ -5,8 +5,13 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.modules import deploy_record
 
@@ -21,13 +26,44 @@ def test_what_was_recorded_is_found_again(tmp_path: Path) -> None:
         assert result["changed"] is False
         return list(result["differences"])
 
-    missing = ["no complete deploy is on record"]
+    missing = ["no completed deploy is recorded"]
     assert asked("recorded", check=True) == asked("compared") == asked("recorded") == missing
     assert asked("compared") == []
     assert path.stat().st_mode & 0o777 == 0o600
     assert asked("compared", "b") != []
     placed.write_text("two")
-    assert asked("compared") == [f"not as the last deploy left it: {placed}"]
+    assert asked("compared") == [f"changed since the last deploy: {placed}"]
     # As a power cut may leave it.
     path.write_text("")
     assert asked("compared") == missing
+
+
+CIB = """<cib epoch="{}"><configuration>
+    <crm_config><cluster_property_set id="a"><nvpair id="l" name="last-lrm-refresh" value="{}"/></cluster_property_set>
+    </crm_config>
+    <nodes><node id="{}"/></nodes><resources><primitive id="{}"/></resources></configuration></cib>"""
+
+
+def test_the_cib_and_the_services_are_fingerprinted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A failover or a resource cleanup is not a change, but a timeout is."""
+    for program in ("cibadmin", "systemctl"):
+        (tmp_path / program).touch()
+    monkeypatch.setitem(os.environ, "PATH", str(tmp_path))
+
+    def seen(cib: str | None) -> dict[str, str]:
+        def runner(argv: Sequence[str], **_options: Any) -> Completed:
+            if argv[0] == "systemctl":
+                return Completed(0, "Id=a.service\nUnitFileState=enabled\n\nId=b.service\nUnitFileState=static\n", "")
+            if cib is None:
+                raise PghaError("cibadmin timed out")
+            return Completed(0, cib, "")
+
+        return deploy_record.fingerprints(runner, [], 5432)
+
+    before = seen(CIB.format(1, 1, 1, 1))
+    assert before["services"] == "a.service"
+    assert {"the cluster's resources", "the cluster's crm_config"} < set(before)
+    assert seen(CIB.format(2, 2, 2, 1)) == before
+    assert seen(CIB.format(2, 2, 2, 1).replace('<nvpair id="l" name="last-lrm-refresh" value="2"/>', "\n  ")) == before
+    assert seen(CIB.format(1, 1, 1, 2)) != before
+    assert seen(None) != seen(None)

@@ -84,6 +84,6 @@ def test_a_kernel_that_cannot_filter_and_one_that_nothing_asks_are_no_failure(tm
 
 @pytest.mark.parametrize("word", ["list", "--type=service,timer"])
 def test_a_server_that_does_not_say_what_it_has_is_one(tmp_path: Path, word: str) -> None:
-    with pytest.raises(PghaError, match="does not say what it has") as refused:
+    with pytest.raises(PghaError, match="Could not query the state of the host") as refused:
         look(tmp_path, word)
     assert "failed" in str(refused.value.said)

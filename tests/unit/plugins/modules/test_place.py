@@ -85,7 +85,7 @@ def test_what_is_refused_does_not_take_its_place(places: Places) -> None:
     ]
     done = places.run(*files)
     assert done["failed"] is True
-    assert done["msg"].startswith(f"{files[1]['path']} was refused, and is as it was.")
+    assert done["msg"].startswith(f"Validation of {files[1]['path']} failed; the file was not changed.")
     assert [path.name for path in places.place.iterdir()] == ["a"]
 
 

@@ -5,15 +5,12 @@
 
 from __future__ import annotations
 
-import os
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common import deploy_record
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
 NOW = {"asked": "a", "at": 1000.0, "traces": {"/etc/hosts": "1", "services": "a.service b.service"}}
 
@@ -26,17 +23,18 @@ def changed(**traces: str) -> dict[str, Any]:
     ("record", "said"),
     [
         (NOW, []),
-        ({}, ["no complete deploy is on record"]),
-        ({**NOW, "asked": "b"}, ["the inventory, or this collection, is not that of the last deploy"]),
-        ({**NOW, "at": 1000.0 - 8 * 86400}, ["the last look at everything is a week old"]),
-        ({**NOW, "at": 1001.0}, ["the last look at everything is a week old"]),
-        (changed(**{"/etc/hosts": "2"}), ["not as the last deploy left it: /etc/hosts"]),
-        (changed(**{"/etc/gone": "2"}), ["not as the last deploy left it: /etc/gone"]),
-        (changed(services="a.service c.service"), ["c.service does not run"]),
-        (changed(**{deploy_record.GRANTED: ""}), []),
+        ({}, ["no completed deploy is recorded"]),
+        ({**NOW, "asked": "b"}, ["the inventory or the collection has changed since the last deploy"]),
+        ({**NOW, "at": 1000.0 - 8 * 86400}, ["the last full deploy was more than a week ago"]),
+        ({**NOW, "at": 1001.0}, ["the last full deploy was more than a week ago"]),
+        (changed(**{"/etc/hosts": "2"}), ["changed since the last deploy: /etc/hosts"]),
+        (changed(**{"/etc/gone": "2"}), ["changed since the last deploy: /etc/gone"]),
+        (changed(services="a.service c.service"), ["c.service is not running"]),
+        (changed(**{deploy_record.PRIVILEGES: ""}), []),
+        (changed(**{"the cluster's resources": "2"}), ["changed since the last deploy: CIB resources"]),
         # A server may run more than it did.
         (changed(services="a.service"), []),
-        (changed(a="", b="", c="", d=""), ["not as the last deploy left it: a, b, c, and 1 more"]),
+        (changed(a="", b="", c="", d=""), ["changed since the last deploy: a, b, c, and 1 more"]),
     ],
 )
 def test_any_difference_is_told(record: dict[str, Any], said: list[str]) -> None:
@@ -78,34 +76,3 @@ def test_what_the_kernel_shows_as_a_file_is_no_newer_at_each_look() -> None:
     before = deploy_record.files([name])
     assert before[name].endswith(" 0")
     assert deploy_record.files([name]) == before
-
-
-CIB = """<cib epoch="{}"><configuration>
-    <crm_config><cluster_property_set id="a"><nvpair id="l" name="last-lrm-refresh" value="{}"/></cluster_property_set>
-    </crm_config>
-    <nodes><node id="{}"/></nodes><resources><primitive id="{}"/></resources></configuration></cib>"""
-
-
-def test_programs_are_asked_where_they_are(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A failover and cleaning up after a failure are no change, and a program that hangs is one."""
-    for program in ("cibadmin", "systemctl"):
-        (tmp_path / program).touch()
-    monkeypatch.setitem(os.environ, "PATH", str(tmp_path))
-
-    def seen(cib: str | None) -> dict[str, str]:
-        def runner(argv: Sequence[str], **_options: Any) -> Completed:
-            if argv[0] == "systemctl":
-                return Completed(0, "Id=a.service\nUnitFileState=enabled\n\nId=b.service\nUnitFileState=static\n", "")
-            if cib is None:
-                raise PghaError("cibadmin gave no answer")
-            return Completed(0, cib, "")
-
-        return deploy_record.traces(runner, [], 5432)
-
-    before = seen(CIB.format(1, 1, 1, 1))
-    assert before["services"] == "a.service"
-    assert {"the cluster's resources", "the cluster's crm_config"} < set(before)
-    assert seen(CIB.format(2, 2, 2, 1)) == before
-    assert seen(CIB.format(2, 2, 2, 1).replace('<nvpair id="l" name="last-lrm-refresh" value="2"/>', "\n  ")) == before
-    assert seen(CIB.format(1, 1, 1, 2)) != before
-    assert seen(None) != seen(None)

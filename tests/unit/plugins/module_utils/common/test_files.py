@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common import files
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.files import Wanted, write
+from ansible_collections.pgha.cluster.plugins.module_utils.common.files import FileSpec, write_atomically
 
 FILE = {
     "path": "/etc/x/y.conf", "content": "one\n", "state": "file", "force": True,
@@ -33,40 +33,40 @@ def _there(tmp_path: Path) -> Path:
     return path
 
 
-def wanted(path: Path, **other: Any) -> Wanted:
+def wanted(path: Path, **other: Any) -> FileSpec:
     """Return the file of that path as it is wanted."""
-    return Wanted.of({**FILE, "path": str(path), **other})
+    return FileSpec.of({**FILE, "path": str(path), **other})
 
 
 def test_a_file_is_left_alone_only_when_all_of_it_is_as_it_should_be(there: Path) -> None:
-    assert wanted(there).is_so()
-    assert not wanted(there, content="two\n").is_so()
-    assert not wanted(there, mode="0644").is_so()
-    assert not wanted(there, owner="nobody-known").is_so()
-    assert not wanted(there, group="nobody-known").is_so()
-    assert not wanted(there.with_name("z.conf")).is_so()
+    assert wanted(there).matches()
+    assert not wanted(there, content="two\n").matches()
+    assert not wanted(there, mode="0644").matches()
+    assert not wanted(there, owner="nobody-known").matches()
+    assert not wanted(there, group="nobody-known").matches()
+    assert not wanted(there.with_name("z.conf")).matches()
     link = there.with_name("link")
     link.symlink_to(there)
-    assert not wanted(link).is_so()
+    assert not wanted(link).matches()
 
 
 def test_a_file_that_is_only_placed_where_none_is_stays_as_it_is(there: Path) -> None:
-    assert wanted(there, force=False, content="two\n", mode="0600").is_so()
-    assert not wanted(there.with_name("z.conf"), force=False).is_so()
+    assert wanted(there, force=False, content="two\n", mode="0600").matches()
+    assert not wanted(there.with_name("z.conf"), force=False).matches()
 
 
 def test_a_directory_is_made_with_what_leads_to_it(tmp_path: Path) -> None:
-    one = Wanted.of({**DIRECTORY, "path": str(tmp_path / "a" / "b")})
-    assert not one.is_so()
+    one = FileSpec.of({**DIRECTORY, "path": str(tmp_path / "a" / "b")})
+    assert not one.matches()
     before = os.umask(0o077)
     try:
-        one.make_so()
+        one.apply()
     finally:
         os.umask(before)
-    assert one.is_so()
+    assert one.matches()
     assert [stat.S_IMODE(made.stat().st_mode) for made in (one.path, one.path.parent)] == [0o750, 0o750]
     one.path.chmod(0o700)
-    assert not one.is_so()
+    assert not one.matches()
 
 
 def test_a_link_to_a_directory_is_followed_only_where_nobody_else_can_place_one(
@@ -76,15 +76,15 @@ def test_a_link_to_a_directory_is_followed_only_where_nobody_else_can_place_one(
     elsewhere.mkdir(mode=0o700)
     link = tmp_path / "link"
     link.symlink_to(elsewhere)
-    one = Wanted.of({**DIRECTORY, "path": str(link)})
+    one = FileSpec.of({**DIRECTORY, "path": str(link)})
     monkeypatch.setattr(files, "LINKS_REFUSED", tmp_path)
-    assert not one.is_so()
+    assert not one.matches()
     with pytest.raises(OSError, match="link"):
-        one.make_so()
+        one.apply()
     assert stat.S_IMODE(elsewhere.stat().st_mode) == 0o700
     monkeypatch.undo()
-    one.make_so()
-    assert one.is_so()
+    one.apply()
+    assert one.matches()
     assert stat.S_IMODE(elsewhere.stat().st_mode) == 0o750
 
 
@@ -97,7 +97,7 @@ def test_a_file_has_its_owner_and_its_mode_before_its_name(there: Path, monkeypa
         rename(beside, place)
 
     monkeypatch.setattr(Path, "replace", look)
-    wanted(there, content="two\n", mode="0600").make_so()
+    wanted(there, content="two\n", mode="0600").apply()
     assert seen == [("one\n", 0o600, "two\n")]
     assert there.read_text() == "two\n"
 
@@ -106,14 +106,14 @@ def test_a_file_is_on_the_disk_before_it_has_its_name(there: Path, monkeypatch: 
     before = there.read_bytes()
     seen = []
     monkeypatch.setattr(os, "fsync", lambda _handle: seen.append(there.read_bytes()))
-    write(there, b"new", (os.getuid(), os.getgid(), 0o600))
+    write_atomically(there, b"new", 0o600)
     assert seen == [before, b"new"], "first the file, then its directory"
 
 
 def test_a_link_is_replaced_and_what_it_leads_to_is_not_touched(there: Path) -> None:
     link = there.with_name("link")
     link.symlink_to(there)
-    wanted(link, content="two\n").make_so()
+    wanted(link, content="two\n").apply()
     assert (link.is_symlink(), link.read_text(), there.read_text()) == (False, "two\n", "one\n")
 
 
@@ -123,31 +123,31 @@ def test_what_breaks_off_leaves_nothing_behind(there: Path, monkeypatch: pytest.
 
     monkeypatch.setattr(Path, "replace", refuse)
     with pytest.raises(KeyboardInterrupt):
-        write(there, b"two\n", (os.getuid(), os.getgid(), 0o600))
+        write_atomically(there, b"two\n", 0o600)
     assert [one.name for one in there.parent.iterdir()] == ["y.conf"]
     assert there.read_text() == "one\n"
 
 
 def test_an_owner_that_the_server_does_not_know_is_named(there: Path) -> None:
-    with pytest.raises(PghaError, match="cannot get its owner") as refused:
-        wanted(there, owner="nobody-known").make_so()
+    with pytest.raises(PghaError, match="owner or group of") as refused:
+        wanted(there, owner="nobody-known").apply()
     assert "nobody-known" in str(refused.value.said)
 
 
 @pytest.mark.parametrize(
     ("given", "says"),
     [
-        ({**FILE, "path": "y.conf"}, "path has to be an absolute one"),
-        ({**FILE, "path": "/etc//x"}, "path has to be an absolute one"),
-        ({**FILE, "path": "/etc/x/"}, "path has to be an absolute one"),
-        ({**FILE, "state": "directory"}, "a directory has none"),
-        ({**FILE, "content": None}, "a file has content"),
+        ({**FILE, "path": "y.conf"}, "path must be absolute"),
+        ({**FILE, "path": "/etc//x"}, "path must be absolute"),
+        ({**FILE, "path": "/etc/x/"}, "path must be absolute"),
+        ({**FILE, "state": "directory"}, "not allowed for a directory"),
+        ({**FILE, "content": None}, "required for a file"),
         ({**FILE, "mode": "420"}, "four octal digits"),
         ({**FILE, "mode": "u+x"}, "four octal digits"),
-        ({**FILE, "owner": "26"}, "owner has to be a name"),
-        ({**FILE, "group": ""}, "group has to be a name"),
+        ({**FILE, "owner": "26"}, "owner must be a name"),
+        ({**FILE, "group": ""}, "group must be a name"),
     ],
 )
 def test_what_cannot_be_meant_is_refused(given: dict[str, Any], says: str) -> None:
     with pytest.raises(PghaError, match=says):
-        Wanted.of(given)
+        FileSpec.of(given)

@@ -32,7 +32,7 @@ RUNS = Unit.of("pgha-agent.service", SHOWN)
 
 
 def test_a_unit_that_runs() -> None:
-    assert Unit(loaded=True, active=True, enabled=True, outdated=False, started=905.6, moved=905.712345) == RUNS
+    assert Unit(loaded=True, active=True, enabled=True, outdated=False, started=905.6, state_changed=905.712345) == RUNS
     assert steps_of(RUNS, [], RESTARTED) == []
 
 
@@ -69,7 +69,7 @@ def test_a_unit_that_does_not_start_at_boot() -> None:
 
 
 def test_something_else_than_properties_is_refused() -> None:
-    with pytest.raises(ParseError, match="Not the properties of a unit"):
+    with pytest.raises(ParseError, match="Unit properties are missing"):
         Unit.of("x", "Failed to connect to bus\n")
 
 

@@ -9,7 +9,7 @@ import time
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import look_until, wait_until
+from ansible_collections.pgha.cluster.plugins.module_utils.common.wait import poll_until, wait_until
 
 
 class Clock:
@@ -32,14 +32,14 @@ def late() -> PghaError:
 @pytest.mark.parametrize(("comes_at", "seen_at"), [(0, 100.0), (101.2, 101.5), (105, 105.0)])
 def test_it_ends_with_the_first_look_that_finds_the_condition(comes_at: float, seen_at: float) -> None:
     clock = Clock()
-    look_until(lambda: clock.now >= comes_at, 105, late, 0.5, clock=clock.time, pause=clock.pause)
+    poll_until(lambda: clock.now >= comes_at, 105, late, 0.5, clock=clock.time, pause=clock.pause)
     assert clock.now == seen_at
 
 
 def test_the_deadline_ends_it_with_the_caller_s_error() -> None:
     clock = Clock()
     with pytest.raises(PghaError, match="too late"):
-        look_until(lambda: False, 105, late, 0.5, clock=clock.time, pause=clock.pause)
+        poll_until(lambda: False, 105, late, 0.5, clock=clock.time, pause=clock.pause)
     assert clock.now == 105
 
 
@@ -48,5 +48,5 @@ def test_it_looks_once_also_when_the_deadline_has_passed() -> None:
 
 
 def test_a_wait_that_is_in_vain_says_what_for() -> None:
-    with pytest.raises(PghaError, match="Gave up waiting until pigs fly"):
+    with pytest.raises(PghaError, match="Timed out waiting until pigs fly"):
         wait_until(lambda: False, time.monotonic(), "pigs fly")
