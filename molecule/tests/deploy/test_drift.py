@@ -23,6 +23,6 @@ def test_a_deploy_looks_at_everything_as_soon_as_anything_has_changed(clients: C
     path = server.must("ls /etc/postgresql/*/main/start.conf").strip()
     server.must(f"sed -i s/manual/auto/ {path}")
     played = clients.playbooks.must("deploy")
-    assert f"{server.name}: not as the last deploy left it: {path}" in played.output.replace("\n", "")
+    assert f"{server.name}: changed since the last deploy: {path}" in played.output.replace("\n", "")
     assert "auto" not in server.must(f"grep -v '^#' {path}")
     assert "Nothing to do" in clients.playbooks.must("deploy").output

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever playbook writes corosync's file, a server keeps the number by which the cluster knows it."""
+"""A node keeps its Corosync node ID, whichever playbook writes corosync.conf."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from pathlib import Path
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
 
 
-def test_a_server_keeps_its_number_in_every_playbook(tmp_path: Path) -> None:
-    """All of them take the list of members from the same variables, after they have looked at the servers."""
+def test_a_node_keeps_its_id_in_every_playbook(tmp_path: Path) -> None:
+    """All playbooks take the node list from the same variables, after discovery."""
     known = {"crm": {"cluster_running": True, "configured_nodes": {"n1": 1, "n3": 3}}}
     servers = {
         name: {"pgha_addresses": {"public": address}, "stack_pacemaker_discovered": known}

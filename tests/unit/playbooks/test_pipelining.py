@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the playbooks need of Ansible, they bring along: an installed collection has no ansible.cfg."""
+"""The playbooks enable pipelining themselves, because an installed collection has no ansible.cfg."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a play needs before it can be right: the variables that it reads, and all servers."""
+"""Every play loads the variables that it reads, and runs on all hosts."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in
 
 
 def plays(playbook: str) -> Iterator[dict[str, Any]]:
-    """Return the plays of a playbook in their order, those of the playbooks that it imports, too."""
+    """Return the plays of a playbook in order, including those of imported playbooks."""
     for play in yaml.safe_load((PLAYBOOKS / playbook).read_text("utf-8")):
         imported = play.get("ansible.builtin.import_playbook")
         yield from plays(imported) if imported else [play]
@@ -28,7 +28,7 @@ def plays(playbook: str) -> Iterator[dict[str, Any]]:
 
 @pytest.mark.parametrize("verb", VERBS)
 def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
-    """Seen: the controller is no server of the inventory, and did not find the secrets there."""
+    """The controller is not an inventory host, so it finds the secrets only through vars_files."""
     derived = yaml.safe_load((PLAYBOOKS / "vars/cluster.yml").read_text("utf-8"))
     for play in plays(f"{verb}.yml"):
         read = [name for name in derived if name in yaml.safe_dump(play, width=10000)]
@@ -36,7 +36,7 @@ def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
 
 
 @pytest.mark.parametrize("verb", VERBS)
-def test_the_first_play_on_servers_sees_all_of_them(verb: str) -> None:
+def test_the_first_play_on_the_hosts_checks_that_none_is_excluded(verb: str) -> None:
     first = next(play for play in plays(f"{verb}.yml") if play["hosts"].startswith("pgha_"))
     assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/all_servers.yml"
 
@@ -48,8 +48,8 @@ def test_servers_keep_modules_compiled_and_the_controller_keeps_its_own_python(v
         assert play.get("environment") == wanted, play["name"]
 
 
-def said(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:
-    """Run a playbook that reaches no server and has to refuse; return what it says."""
+def output(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:
+    """Run a playbook that reaches no host and must fail; return its output."""
     nobody = {"ansible_host": "127.0.0.1", "ansible_port": 1, "pgha_target": "n1"}
     argv = Playbooks(PROJECT / "inventories/lab_pacemaker", nobody, *further).argv(verb, *options)
     program = str(Path(sys.executable).with_name(argv[0]))
@@ -62,12 +62,12 @@ def said(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) 
 
 @pytest.mark.parametrize("verb", ["failover", "status"])
 def test_a_limit_is_refused(verb: str, tmp_path: Path) -> None:
-    """It leaves out the controller: a server was promoted, and nobody had judged what would be lost by that."""
-    assert "Run it without --limit" in said(tmp_path, verb, "--limit", "!n2")
+    """--limit excludes the controller, so a node would be promoted without the check for data loss."""
+    assert "Run it without --limit" in output(tmp_path, verb, "--limit", "!n2")
 
 
-def test_a_misspelt_name_is_refused_wherever_it_stands(tmp_path: Path) -> None:
-    """Told to the servers only, the controller does not see it: a cluster that was to be strict was not."""
+def test_a_misspelt_variable_is_refused_in_group_vars_too(tmp_path: Path) -> None:
+    """The controller does not see the nodes' group variables, so the cluster would silently not be strict."""
     more = tmp_path / "more.yml"
     more.write_text(yaml.safe_dump({"pgha_database": {"vars": {"pgha_replicaton_mode": "strict"}}}))
-    assert "Unknown variable pgha_replicaton_mode" in said(tmp_path, "deploy", further=(more,))
+    assert "Unknown variable pgha_replicaton_mode" in output(tmp_path, "deploy", further=(more,))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inventories that people copy name a place for the secrets, and the controller finds it."""
+"""The example inventories set a path for the secrets file that the controller can resolve."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
 
 
-def test_the_secrets_are_made_in_a_copied_inventory_and_are_no_part_of_it(tmp_path: Path) -> None:
-    """The controller is no server of the inventory, and Ansible reads files beside hosts.yml as inventory."""
+def test_the_secrets_file_is_created_in_a_copied_inventory(tmp_path: Path) -> None:
+    """The controller is not an inventory host, and Ansible would parse a file next to hosts.yml as inventory."""
     examples = sorted((PROJECT / "inventories").glob("example_*"))
     named = [yaml.safe_load((one / "group_vars/all.yml").read_text("utf-8"))["pgha_secrets_file"] for one in examples]
-    assert len(set(named)) == 1 < len(named), "what holds for one of them holds for all"
+    assert len(set(named)) == 1 < len(named), "all examples use the same path, so testing one is enough"
     mine = tmp_path / "mine"
     shutil.copytree(examples[0], mine)
     play = {

@@ -44,7 +44,7 @@ def played(place: Path, verb: str, *options: str, inventory: str = "", **variabl
     ).stdout  # fmt: skip
 
 
-def test_validation_announces_the_same_cluster(tmp_path: Path) -> None:
+def test_validation_summarises_the_same_cluster(tmp_path: Path) -> None:
     clean = played(tmp_path, "refuse")
     assert "failed=0" in clean
     assert played(tmp_path, "refuse", "-e", EXTRA, inventory=ORDINARY) == clean

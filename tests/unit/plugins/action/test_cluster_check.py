@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Modules that only decide: in Ansible's own process, with the same outcome as in one of their own."""
+"""The ``cluster_*`` modules give the same result in Ansible's process as in a separate one."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 SERVERS = [{"name": "n1", "postgres": {"role": "none", "problem": ""}}]
 
 
-def test_all_of_them_do() -> None:
+def test_every_cluster_module_is_routed_to_the_action() -> None:
     routing = yaml.safe_load((PROJECT / "meta/runtime.yml").read_text("utf-8"))["plugin_routing"]["modules"]
     there = {path.stem for path in (PROJECT / "plugins/modules").glob("cluster_*.py")}
     assert {*routing, "cluster_check"} == there
@@ -23,7 +23,7 @@ def test_all_of_them_do() -> None:
 
 
 @pytest.mark.parametrize("primary", ["n1", "n9"])
-def test_the_outcome_is_the_same(tmp_path: Path, primary: str) -> None:
+def test_the_action_and_the_module_give_the_same_result(tmp_path: Path, primary: str) -> None:
     arguments = {"primary": primary, "servers": SERVERS}
     result, started = ask_ansible("cluster_data_plan", arguments, tmp_path)
     alone = start_module("cluster_data_plan", arguments)

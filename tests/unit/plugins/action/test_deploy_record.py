@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deploy is asked for: another value of any variable that a role takes is another deploy."""
+"""The inputs of a deploy: the collection's files, and every variable that a role takes."""
 
 from __future__ import annotations
 
@@ -37,19 +37,25 @@ def differences(place: Path, **variables: Any) -> list[str]:
         ({"postgresql_port": 5001, "pgha_firewall": True}, False),
     ],
 )
-def test_another_value_is_another_deploy(tmp_path: Path, variables: dict[str, Any], same: bool) -> None:
+def test_a_changed_variable_changes_the_inputs(tmp_path: Path, variables: dict[str, Any], same: bool) -> None:
     assert (differences(tmp_path, **variables) == []) is same
 
 
-def test_a_value_that_only_a_role_can_work_out_counts_with_all_that_it_names() -> None:
-    told = {"rule": "{{ role_knows }} {{ mine }}", "mine": "{{ hers }}", "hers": "10.0.0.1", "hostvars": 1, "other": 2}
-    before = deploy_record.written(told["rule"], told)
+def test_an_untemplated_value_includes_the_variables_it_refers_to() -> None:
+    result = {
+        "rule": "{{ role_knows }} {{ mine }}",
+        "mine": "{{ hers }}",
+        "hers": "10.0.0.1",
+        "hostvars": 1,
+        "other": 2,
+    }
+    before = deploy_record.written(result["rule"], result)
     assert set(before) == {"", "mine", "hers"}
-    assert deploy_record.written(told["rule"], {**told, "other": 3, "hostvars": 2}) == before
-    assert deploy_record.written(told["rule"], {**told, "hers": "10.0.0.2"}) != before
+    assert deploy_record.written(result["rule"], {**result, "other": 3, "hostvars": 2}) == before
+    assert deploy_record.written(result["rule"], {**result, "hers": "10.0.0.2"}) != before
 
 
-def test_another_collection_is_another_deploy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_changed_collection_changes_the_inputs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for part in deploy_record.PARTS:
         (tmp_path / part).mkdir()
     monkeypatch.setattr(deploy_record, "HERE", tmp_path)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is placed may hold passwords: the server's log gets none of it."""
+"""File contents may include passwords, and must not reach the host's system log."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.action.place import ActionModule
 
 
-def test_the_module_is_not_to_write_its_arguments_to_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_module_does_not_log_its_arguments(monkeypatch: pytest.MonkeyPatch) -> None:
     task = MagicMock(args={"files": [{"path": "/etc/x", "content": "secret", "mode": "0600"}]}, async_val=0)
     action = ActionModule(task, MagicMock(), MagicMock(), MagicMock(), MagicMock(), MagicMock())
     given: dict[str, Any] = {}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters that read the inventory and what the servers said."""
+"""The filters that read the inventory and the registered results."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ def test_topology_names_the_server_that_has_no_address() -> None:
 FAILURES = [
     {"node": "n1", "resource": "postgresql:0", "task": "monitor", "reason": "timeout"},
     {"node": "n1", "resource": "fence-n2", "task": "monitor", "reason": "no answer"},
-    # The disk refused the mount: whatever is wrong there, the service is not to be moved to it now.
+    # The mount failed. Whatever the cause, the service must not be moved to this node now.
     {"node": "n1", "resource": "filesystem", "task": "start", "reason": "not mounted"},
 ]
 
 
-def test_attributes_come_from_a_server_whose_cluster_answers() -> None:
+def test_attributes_come_from_a_node_on_which_the_cluster_runs() -> None:
     attributes = {"n1": {"pgha-data": "ready"}}
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": True}, {"name": "n3", "unclean": True}]
     answering: dict[str, Any] = {"nodes": nodes, "node_attributes": attributes, "window": "10:00", "failures": FAILURES}
@@ -75,7 +75,7 @@ def test_attributes_come_from_a_server_whose_cluster_answers() -> None:
     assert (found[2]["postgres"], found[2]["attributes"]) == ({}, {})
 
 
-def test_a_server_that_said_nothing_was_not_reached() -> None:
+def test_a_node_without_a_result_is_unreachable() -> None:
     seen = {"server": {"addresses": ["10.0.0.11"]}}
     hostvars = {"n1": {"stack_x_observed": seen}, "n2": {"stack_x_observed": {"unreachable": True}}}
     found = FILTERS["observed"](hostvars, ["n1", "n2"], "x")

@@ -37,7 +37,7 @@ def lab_servers(*names: str) -> list[dict[str, Any]]:
     return result
 
 
-def test_the_management_controller_is_where_fencing_looks_for_it() -> None:
+def test_the_bmc_has_the_address_of_the_first_fence_device() -> None:
     assert lab_servers("n1") == [
         {
             "name": "n1",
@@ -52,16 +52,16 @@ def test_the_management_controller_is_where_fencing_looks_for_it() -> None:
     ]
 
 
-def test_a_server_with_a_kernel_of_its_own_brings_its_memory_and_disks() -> None:
+def test_a_virtual_machine_has_memory_and_disks() -> None:
     machine = lab_servers("m1")[0]
     assert (machine["kind"], machine["memory"]) == ("machine", 2048)
     assert machine["disks"] == [{"name": "data", "megabytes": 256}]
 
 
-def test_a_server_that_nobody_fences_has_one_too() -> None:
+def test_a_server_without_a_fence_device_uses_lab_bmc_address() -> None:
     assert lab_servers("v1")[0]["bmc_address"] == "10.78.2.119"
 
 
-def test_a_server_without_any_is_named() -> None:
+def test_a_server_without_a_bmc_address_is_reported() -> None:
     with pytest.raises(AnsibleFilterError, match="x1"):
         lab_servers("x1")

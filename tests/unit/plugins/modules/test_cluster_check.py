@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the check of an inventory."""
+"""The module ``cluster_check``."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from ansible_collections.pgha.cluster.tests.support.module_process import run_mo
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
 
 
-def test_a_good_inventory_is_announced() -> None:
+def test_a_valid_inventory_is_summarised() -> None:
     servers, values = good()
     result = run_module("cluster_check", {"servers": servers, "values": values}, check_mode=True)
     assert result["changed"] is False
     assert any("write 10.0.0.100" in line for line in result["lines"])
 
 
-def test_every_problem_is_in_the_message_and_nothing_was_touched() -> None:
+def test_the_message_lists_every_problem() -> None:
     servers, values = good()
     values.update(primary="n9", cluster_name=7)
     result = run_module("cluster_check", {"servers": servers, "values": values})
@@ -30,7 +30,7 @@ def test_every_problem_is_in_the_message_and_nothing_was_touched() -> None:
     assert "No host was changed" in result["msg"]
 
 
-def test_what_may_be_deployed_and_deserves_a_word_is_a_warning() -> None:
+def test_a_risky_but_valid_inventory_gives_a_warning() -> None:
     servers, values = good()
     values["replication_mode"] = "async"
     result = run_module("cluster_check", {"servers": servers, "values": values})

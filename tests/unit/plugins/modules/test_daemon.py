@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A daemon that runs with another file than the one on disk, as Ansible finds it."""
+"""The module ``daemon``, against a fake systemctl."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Systemd:
         self.file.write_text("{}")
 
     def runs(self, *, active: str = "active", started: float = 0.0, moved: float = 0.0, start: str = "active") -> None:
-        """Let it be in a state, with the seconds of the monotonic clock at which it came there."""
+        """Set the unit's state, with its timestamps in seconds on the monotonic clock."""
         state = self._directory / "state"
         state.write_text(active)
         times = f"InactiveExitTimestampMonotonic={started * 1e6:.0f}\\nStateChangeTimestampMonotonic={moved * 1e6:.0f}"
@@ -38,7 +38,7 @@ class Systemd:
         )
 
     def done(self) -> list[str]:
-        """What it was asked to do."""
+        """Return the systemctl calls other than ``show``."""
         return [call for call in self._programs.calls("systemctl") if not call.startswith("show")]
 
     def result(self, *, check_mode: bool = False, **more: str) -> dict[str, object]:
@@ -52,14 +52,14 @@ def _systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[System
     yield Systemd(FakePrograms(tmp_path / "bin", monkeypatch), tmp_path)
 
 
-def test_what_runs_with_its_files_is_left_alone(systemd: Systemd) -> None:
+def test_an_up_to_date_unit_is_unchanged(systemd: Systemd) -> None:
     later = time.monotonic() + 60
     systemd.runs(started=later, moved=later)
     assert systemd.result()["changed"] is False
     assert systemd.done() == []
 
 
-def test_a_file_that_came_later_is_read_and_a_check_says_so(systemd: Systemd) -> None:
+def test_a_newer_file_causes_a_restart_and_check_mode_predicts_it(systemd: Systemd) -> None:
     earlier = time.monotonic() - 60
     systemd.runs(started=earlier, moved=earlier)
     planned = systemd.result(check_mode=True)
@@ -70,26 +70,26 @@ def test_a_file_that_came_later_is_read_and_a_check_says_so(systemd: Systemd) ->
     assert systemd.done() == ["restart pgha-agent.service"]
 
 
-def test_what_was_reloaded_since_has_read_it_and_what_was_restarted_has_not(systemd: Systemd) -> None:
+def test_a_later_reload_counts_only_with_on_change_reloaded(systemd: Systemd) -> None:
     now = time.monotonic()
     systemd.runs(started=now - 60, moved=now + 60)
     assert systemd.result(on_change="reloaded")["changed"] is False
     assert systemd.result(on_change="restarted", check_mode=True)["steps"] == ["restart"]
 
 
-def test_what_does_not_run_is_started(systemd: Systemd) -> None:
+def test_a_failed_unit_is_started(systemd: Systemd) -> None:
     systemd.runs(active="failed")
     assert systemd.result()["steps"] == ["daemon-reload", "start"]
     assert systemd.done() == ["daemon-reload", "start pgha-agent.service"]
 
 
-def test_one_that_ends_right_after_its_start_is_an_error(systemd: Systemd) -> None:
+def test_a_unit_that_exits_immediately_is_an_error(systemd: Systemd) -> None:
     systemd.runs(active="failed", start="failed")
     result = systemd.result()
     assert result["failed"] is True
     assert "journalctl -u pgha-agent.service" in str(result["msg"])
 
 
-def test_what_systemd_refuses_is_an_error(systemd: Systemd) -> None:
+def test_a_systemctl_failure_is_an_error(systemd: Systemd) -> None:
     systemd.runs(active="inactive", start="x; echo masked >&2; exit 1")
     assert "Output: masked" in str(systemd.result()["msg"])

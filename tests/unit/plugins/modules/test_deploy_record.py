@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record of a deploy: written at its end, compared by the next one."""
+"""The module ``deploy_record``: a deploy writes the record at its end, and the next one compares with it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.modules import deploy_record
 
 
-def test_what_was_recorded_is_found_again(tmp_path: Path) -> None:
+def test_a_record_matches_until_something_changes(tmp_path: Path) -> None:
     path, placed = tmp_path / "record.json", tmp_path / "placed"
     placed.write_text("one")
 
@@ -33,7 +33,7 @@ def test_what_was_recorded_is_found_again(tmp_path: Path) -> None:
     assert asked("compared", "b") != []
     placed.write_text("two")
     assert asked("compared") == [f"changed since the last deploy: {placed}"]
-    # As a power cut may leave it.
+    # A corrupt record counts as missing.
     path.write_text("")
     assert asked("compared") == missing
 

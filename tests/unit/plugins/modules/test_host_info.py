@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One look at what a server has."""
+"""The module ``host_info``."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def look(place: Path, failing: str = "", asks_with: str = "/bin/sh", **more: str
     return host_info.work(given, runner)
 
 
-def test_all_of_it_is_told(tmp_path: Path) -> None:
+def test_every_value_is_returned(tmp_path: Path) -> None:
     assert look(tmp_path) == {
         "changed": False, "installed": "procps", "running": "a.service", "lists": False, "filters": True,
         "interrupted": False, "barred": False, "process_group": "", "networks": [],
@@ -52,38 +52,36 @@ def test_all_of_it_is_told(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("since", "reload", "running"), [(60, "no", "a.service"), (-60, "no", ""), (60, "yes", "")])
-def test_a_service_that_an_interrupted_run_left_with_old_files_is_not_told(
-    tmp_path: Path, since: float, reload: str, running: str
-) -> None:
+def test_a_service_running_with_old_files_is_omitted(tmp_path: Path, since: float, reload: str, running: str) -> None:
     (tmp_path / "rules").touch()
     moved = f"StateChangeTimestampMonotonic={(time.monotonic() + since) * 1e6:.0f}"
     show = f"{SAID['show']}{moved}\nNeedDaemonReload={reload}\n"
     assert look(tmp_path, show=show)["running"] == running
 
 
-def test_a_policy_is_the_interrupted_installation_s_only_where_there_was_one(tmp_path: Path) -> None:
+def test_the_start_policy_counts_only_after_an_interrupted_installation(tmp_path: Path) -> None:
     policy, journal = tmp_path / "policy-rc.d", tmp_path / "updates"
     journal.mkdir()
     policy.write_text("#!/bin/sh\nexit 101\n")
-    told = look(tmp_path)
-    assert (told["interrupted"], told["barred"]) == (False, False)
+    result = look(tmp_path)
+    assert (result["interrupted"], result["barred"]) == (False, False)
     (journal / "tmp.i").touch()
     assert look(tmp_path)["interrupted"] is False, "every run leaves this one"
     (journal / "0000").touch()
-    told = look(tmp_path)
-    assert (told["interrupted"], told["barred"]) == (True, True)
+    result = look(tmp_path)
+    assert (result["interrupted"], result["barred"]) == (True, True)
     policy.write_text("#!/bin/sh\nexit 104\n")
-    told = look(tmp_path)
-    assert (told["interrupted"], told["barred"]) == (True, False)
+    result = look(tmp_path)
+    assert (result["interrupted"], result["barred"]) == (True, False)
 
 
-def test_a_kernel_that_cannot_filter_and_one_that_nothing_asks_are_no_failure(tmp_path: Path) -> None:
+def test_a_failed_or_missing_filter_probe_is_not_an_error(tmp_path: Path) -> None:
     assert look(tmp_path, "probe")["filters"] is False
     assert look(tmp_path, asks_with=str(tmp_path / "nft"))["filters"] is False
 
 
 @pytest.mark.parametrize("word", ["list", "--type=service,timer"])
-def test_a_server_that_does_not_say_what_it_has_is_one(tmp_path: Path, word: str) -> None:
+def test_a_failed_query_is_an_error(tmp_path: Path, word: str) -> None:
     with pytest.raises(PghaError, match="Could not query the state of the host") as refused:
         look(tmp_path, word)
     assert "failed" in str(refused.value.said)

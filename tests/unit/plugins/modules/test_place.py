@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files placed by Ansible itself, on this machine."""
+"""The module ``place``, run by Ansible on this machine."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ from ansible_collections.pgha.cluster.tests.support.module_process import ask_an
 
 
 class Places:
-    """Runs the action, and counts what it runs."""
+    """Runs the action, and records the modules that it starts."""
 
     def __init__(self, place: Path) -> None:
         self.place = place
         self.runs: list[str] = []
 
     def one(self, name: str, **other: Any) -> dict[str, Any]:
-        """Return a file as it is wanted."""
+        """Return one element of the option ``files``."""
         owner, group = pwd.getpwuid(os.getuid()).pw_name, grp.getgrgid(os.getgid()).gr_name
         return {"path": str(self.place / name), "owner": owner, "group": group, "mode": "0640", **other}
 
     def run(self, *files: dict[str, Any], flags: tuple[str, ...] = ()) -> dict[str, Any]:
-        """Place them; return what Ansible says."""
+        """Run the action, and return its result."""
         result, self.runs = ask_ansible("place", {"files": files}, self.place, flags)
         return result
 
@@ -38,7 +38,7 @@ def _places(tmp_path: Path) -> Places:
     return Places(tmp_path)
 
 
-def test_they_are_placed_once_and_then_looked_at_once(places: Places) -> None:
+def test_all_files_take_one_module_run_and_a_second_run_changes_nothing(places: Places) -> None:
     files = [
         places.one("conf", state="directory", mode="0750"),
         places.one("conf/a", content="grüß dich\n"),
@@ -57,7 +57,7 @@ def test_they_are_placed_once_and_then_looked_at_once(places: Places) -> None:
     assert (second["changed"], second["placed"], places.runs) == (False, [], ["place"])
 
 
-def test_what_somebody_has_changed_is_put_back_and_shown(places: Places) -> None:
+def test_manual_changes_are_shown_and_reverted(places: Places) -> None:
     files = [places.one(name, content=f"{name}\n") for name in "abc"]
     for name, text, mode in (("a", "else\n", 0o640), ("b", "b\n", 0o644), ("c", "c\n", 0o640)):
         (places.place / name).write_text(text)
@@ -77,7 +77,7 @@ def test_what_somebody_has_changed_is_put_back_and_shown(places: Places) -> None
     assert [copy.read_text() for copy in places.place.glob("a.*~")] == ["else\n"]
 
 
-def test_what_is_refused_does_not_take_its_place(places: Places) -> None:
+def test_a_file_that_fails_validation_is_not_written(places: Places) -> None:
     files = [
         places.one("a", content="good\n"),
         places.one("b", content="bad\n", validate="grep -q good %s"),
@@ -89,7 +89,7 @@ def test_what_is_refused_does_not_take_its_place(places: Places) -> None:
     assert [path.name for path in places.place.iterdir()] == ["a"]
 
 
-def test_what_cannot_be_meant_is_refused_before_anything_is_touched(places: Places) -> None:
+def test_invalid_arguments_are_refused_before_any_write(places: Places) -> None:
     done = places.run(places.one("a", content="a\n"), places.one("b", content="b\n", mode="u+x"))
     assert done["failed"] is True
     assert "four octal digits" in done["msg"]

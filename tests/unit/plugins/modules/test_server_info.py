@@ -145,7 +145,7 @@ def test_a_disk_is_told_with_the_user_of_its_service_and_the_numbers_here(tmp_pa
 
 
 def test_a_systemd_that_does_not_answer_is_an_error(tmp_path: Path) -> None:
-    with pytest.raises(PghaError, match="does not say what nginx is"):
+    with pytest.raises(PghaError, match="Could not query the systemd unit nginx"):
         server_info.unit({"unit": "nginx", "directory": str(tmp_path)}, Tools(rc=1))
 
 

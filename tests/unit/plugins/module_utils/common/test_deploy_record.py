@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deploy has left is recognised, and so is anything that has changed since."""
+"""The deploy record detects every change since the last deploy."""
 
 from __future__ import annotations
 
@@ -32,17 +32,17 @@ def changed(**traces: str) -> dict[str, Any]:
         (changed(services="a.service c.service"), ["c.service is not running"]),
         (changed(**{deploy_record.PRIVILEGES: ""}), []),
         (changed(**{"the cluster's resources": "2"}), ["changed since the last deploy: CIB resources"]),
-        # A server may run more than it did.
+        # Additional services are not a difference.
         (changed(services="a.service"), []),
         (changed(a="", b="", c="", d=""), ["changed since the last deploy: a, b, c, and 1 more"]),
     ],
 )
-def test_any_difference_is_told(record: dict[str, Any], said: list[str]) -> None:
+def test_every_difference_is_reported(record: dict[str, Any], said: list[str]) -> None:
     assert deploy_record.differences(record, NOW) == said
 
 
 def _replaced(path: Path) -> None:
-    """Give a file its old content again, as a daemon that read it in between does not know."""
+    """Recreate a file with the same content; a daemon may have read other content in between."""
     text = path.read_text()
     path.unlink()
     path.write_text(text)
@@ -58,7 +58,7 @@ def _replaced(path: Path) -> None:
         _replaced,
     ],
 )
-def test_a_file_leaves_a_trace_of_all_that_counts(tmp_path: Path, change: Callable[[Path], Any]) -> None:
+def test_every_change_to_a_file_changes_its_fingerprint(tmp_path: Path, change: Callable[[Path], Any]) -> None:
     path = tmp_path / "below" / "file"
     path.parent.mkdir()
     path.write_text("one")
@@ -71,7 +71,7 @@ def test_a_file_leaves_a_trace_of_all_that_counts(tmp_path: Path, change: Callab
     assert deploy_record.files(trees) != before
 
 
-def test_what_the_kernel_shows_as_a_file_is_no_newer_at_each_look() -> None:
+def test_the_fingerprint_of_a_proc_file_is_stable() -> None:
     name = "/proc/sys/vm/swappiness"
     before = deploy_record.files([name])
     assert before[name].endswith(" 0")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is as it is wanted, what is made so, and what cannot be meant."""
+"""Atomic writes, and the desired state of files and directories."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ DIRECTORY = {**FILE, "path": "/etc/x", "content": None, "state": "directory", "m
 
 @pytest.fixture(name="there")
 def _there(tmp_path: Path) -> Path:
-    """A file that is as it is wanted."""
+    """A file in the desired state."""
     path = tmp_path / "y.conf"
     path.write_text("one\n")
     path.chmod(0o640)
@@ -34,11 +34,11 @@ def _there(tmp_path: Path) -> Path:
 
 
 def wanted(path: Path, **other: Any) -> FileSpec:
-    """Return the file of that path as it is wanted."""
+    """Return the desired state for a path."""
     return FileSpec.of({**FILE, "path": str(path), **other})
 
 
-def test_a_file_is_left_alone_only_when_all_of_it_is_as_it_should_be(there: Path) -> None:
+def test_a_file_matches_only_in_content_owner_and_mode_together(there: Path) -> None:
     assert wanted(there).matches()
     assert not wanted(there, content="two\n").matches()
     assert not wanted(there, mode="0644").matches()
@@ -50,12 +50,12 @@ def test_a_file_is_left_alone_only_when_all_of_it_is_as_it_should_be(there: Path
     assert not wanted(link).matches()
 
 
-def test_a_file_that_is_only_placed_where_none_is_stays_as_it_is(there: Path) -> None:
+def test_without_force_an_existing_file_is_kept(there: Path) -> None:
     assert wanted(there, force=False, content="two\n", mode="0600").matches()
     assert not wanted(there.with_name("z.conf"), force=False).matches()
 
 
-def test_a_directory_is_made_with_what_leads_to_it(tmp_path: Path) -> None:
+def test_a_directory_is_created_with_its_parents(tmp_path: Path) -> None:
     one = FileSpec.of({**DIRECTORY, "path": str(tmp_path / "a" / "b")})
     assert not one.matches()
     before = os.umask(0o077)
@@ -69,9 +69,7 @@ def test_a_directory_is_made_with_what_leads_to_it(tmp_path: Path) -> None:
     assert not one.matches()
 
 
-def test_a_link_to_a_directory_is_followed_only_where_nobody_else_can_place_one(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_link_to_a_directory_is_not_followed_below_etc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     elsewhere = tmp_path / "elsewhere"
     elsewhere.mkdir(mode=0o700)
     link = tmp_path / "link"
@@ -88,7 +86,7 @@ def test_a_link_to_a_directory_is_followed_only_where_nobody_else_can_place_one(
     assert stat.S_IMODE(elsewhere.stat().st_mode) == 0o750
 
 
-def test_a_file_has_its_owner_and_its_mode_before_its_name(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_file_gets_its_mode_before_the_rename(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     seen: list[tuple[str, int, str]] = []
     rename = Path.replace
 
@@ -102,7 +100,9 @@ def test_a_file_has_its_owner_and_its_mode_before_its_name(there: Path, monkeypa
     assert there.read_text() == "two\n"
 
 
-def test_a_file_is_on_the_disk_before_it_has_its_name(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_file_is_synced_before_the_rename_and_the_directory_after_it(
+    there: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     before = there.read_bytes()
     seen = []
     monkeypatch.setattr(os, "fsync", lambda _handle: seen.append(there.read_bytes()))
@@ -110,14 +110,14 @@ def test_a_file_is_on_the_disk_before_it_has_its_name(there: Path, monkeypatch: 
     assert seen == [before, b"new"], "first the file, then its directory"
 
 
-def test_a_link_is_replaced_and_what_it_leads_to_is_not_touched(there: Path) -> None:
+def test_a_link_is_replaced_and_its_target_is_unchanged(there: Path) -> None:
     link = there.with_name("link")
     link.symlink_to(there)
     wanted(link, content="two\n").apply()
     assert (link.is_symlink(), link.read_text(), there.read_text()) == (False, "two\n", "one\n")
 
 
-def test_what_breaks_off_leaves_nothing_behind(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_interrupted_write_leaves_nothing_behind(there: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(beside: Path, place: Path) -> None:
         raise KeyboardInterrupt
 
@@ -128,14 +128,14 @@ def test_what_breaks_off_leaves_nothing_behind(there: Path, monkeypatch: pytest.
     assert there.read_text() == "one\n"
 
 
-def test_an_owner_that_the_server_does_not_know_is_named(there: Path) -> None:
+def test_an_unknown_owner_is_reported(there: Path) -> None:
     with pytest.raises(PghaError, match="owner or group of") as refused:
         wanted(there, owner="nobody-known").apply()
     assert "nobody-known" in str(refused.value.said)
 
 
 @pytest.mark.parametrize(
-    ("given", "says"),
+    ("given", "expected"),
     [
         ({**FILE, "path": "y.conf"}, "path must be absolute"),
         ({**FILE, "path": "/etc//x"}, "path must be absolute"),
@@ -148,6 +148,6 @@ def test_an_owner_that_the_server_does_not_know_is_named(there: Path) -> None:
         ({**FILE, "group": ""}, "group must be a name"),
     ],
 )
-def test_what_cannot_be_meant_is_refused(given: dict[str, Any], says: str) -> None:
-    with pytest.raises(PghaError, match=says):
+def test_invalid_arguments_are_refused(given: dict[str, Any], expected: str) -> None:
+    with pytest.raises(PghaError, match=expected):
         FileSpec.of(given)

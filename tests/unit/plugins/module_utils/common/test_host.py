@@ -23,7 +23,7 @@ Id=pgha-rules.service
 """
 
 
-def test_what_was_removed_and_left_its_settings_is_not_installed() -> None:
+def test_a_removed_but_unpurged_package_is_not_installed() -> None:
     listed = "installed:corosync config-files:pacemaker installed:libc6 half-installed:dlm "
     assert host.installed(listed) == ["corosync", "libc6"]
     assert host.installed("") == []
@@ -34,7 +34,7 @@ SHOWN_ADDRESSES = """[{}, {"ifindex": 2, "addr_info": [{"local": "10.0.0.11", "p
 
 
 @pytest.mark.parametrize(("moving", "files"), [("10.0.0.100", ["10-netplan-eth0.network"]), ("10.9.9.9", [])])
-def test_which_files_configure_the_interface_of_an_address_that_moves(moving: str, files: list[str]) -> None:
+def test_the_networkd_files_of_a_vip_are_found(moving: str, files: list[str]) -> None:
     links = {
         2: "ADMIN_STATE=configured\nNETWORK_FILE=/run/systemd/network/10-netplan-eth0.network\n",
         3: "NETWORK_FILE=/x\n",
@@ -52,11 +52,11 @@ def test_which_files_configure_the_interface_of_an_address_that_moves(moving: st
         ("rw,relatime,gid=105,hidepid=2", "105"),
     ],
 )
-def test_who_sees_the_processes_of_others(options: str, group: str) -> None:
+def test_the_hidepid_group_is_found(options: str, group: str) -> None:
     mounts = f"sysfs /sys sysfs rw 0 0\nproc /proc proc rw,gid=9,hidepid=1 0 0\nproc /proc proc {options} 0 0\n"
     assert host.sees_processes(mounts + "proc /srv/proc proc rw,hidepid=2 0 0\n") == group
 
 
-def test_what_runs_and_starts_at_boot_is_running() -> None:
+def test_only_active_and_enabled_services_count_as_running() -> None:
     assert host.running(SHOWN) == ["corosync.service", "pgha-rules.service"]
     assert host.running("") == []

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a unit of systemd is, which files it cannot have read, and what that asks for."""
+"""The state of a systemd unit, the files that it has not read, and the resulting systemctl commands."""
 
 from __future__ import annotations
 
@@ -31,36 +31,36 @@ MISSING = (
 RUNS = Unit.of("pgha-agent.service", SHOWN)
 
 
-def test_a_unit_that_runs() -> None:
+def test_an_active_unit_needs_no_step() -> None:
     assert Unit(loaded=True, active=True, enabled=True, outdated=False, started=905.6, state_changed=905.712345) == RUNS
     assert steps_of(RUNS, [], RESTARTED) == []
 
 
 @pytest.mark.parametrize("state", ["reloading", "refreshing"])
-def test_one_that_is_just_reloading_runs(state: str) -> None:
+def test_a_reloading_unit_is_active(state: str) -> None:
     assert Unit.of("x", SHOWN.replace("ActiveState=active", f"ActiveState={state}")).active
 
 
 @pytest.mark.parametrize("state", ["inactive", "failed", "activating"])
-def test_one_that_does_not_run_is_started_and_has_no_need_of_more(state: str) -> None:
+def test_an_inactive_unit_is_only_started(state: str) -> None:
     unit = Unit.of("x", SHOWN.replace("ActiveState=active", f"ActiveState={state}"))
     assert steps_of(unit, ["/etc/x"], RESTARTED) == ["daemon-reload", "start"]
     assert steps_of(unit, ["/etc/x"], RELOADED) == ["daemon-reload", "start"]
 
 
-def test_what_it_has_not_read_is_read_by_a_restart_or_by_a_reload() -> None:
+def test_a_newer_file_causes_a_restart_or_a_reload() -> None:
     assert steps_of(RUNS, ["/etc/x"], RESTARTED) == ["restart"]
     assert steps_of(RUNS, ["/etc/x"], RELOADED) == ["reload"]
 
 
-def test_a_unit_that_systemd_does_not_know_yet() -> None:
+def test_an_unloaded_unit_is_enabled_and_started() -> None:
     assert steps_of(Unit.of("x", MISSING), [], RESTARTED) == ["enable", "start"]
 
 
-def test_systemd_reads_the_changed_file_of_a_unit_first() -> None:
+def test_a_changed_unit_file_causes_a_daemon_reload_first() -> None:
     unit = Unit.of("x", SHOWN.replace("NeedDaemonReload=no", "NeedDaemonReload=yes"))
     assert steps_of(unit, ["/etc/x"], RESTARTED) == ["daemon-reload", "restart"]
-    # A drop-in that only says what happens at its end.
+    # For example, a drop-in that affects only how the unit stops.
     assert steps_of(unit, [], RESTARTED) == ["daemon-reload"]
 
 
@@ -68,12 +68,12 @@ def test_a_unit_that_does_not_start_at_boot() -> None:
     assert steps_of(Unit.of("x", SHOWN.replace("=enabled", "=disabled")), [], RESTARTED) == ["enable"]
 
 
-def test_something_else_than_properties_is_refused() -> None:
+def test_output_without_properties_is_refused() -> None:
     with pytest.raises(ParseError, match="Unit properties are missing"):
         Unit.of("x", "Failed to connect to bus\n")
 
 
-def test_the_time_at_which_a_file_came_counts_and_not_the_one_that_it_carries(tmp_path: Path) -> None:
+def test_the_ctime_counts_and_not_the_mtime(tmp_path: Path) -> None:
     before = time.monotonic()
     unpacked, old = tmp_path / "unpacked", tmp_path / "old"
     _wait_for_the_clock(tmp_path)
@@ -86,7 +86,7 @@ def test_the_time_at_which_a_file_came_counts_and_not_the_one_that_it_carries(tm
     assert newer_than(after, [str(unpacked), str(old)]) == []
 
 
-def test_a_directory_is_as_new_as_its_newest_file_and_what_python_compiles_is_none(tmp_path: Path) -> None:
+def test_a_directory_is_as_new_as_its_newest_file_except_bytecode(tmp_path: Path) -> None:
     (tmp_path / "agent" / "__pycache__").mkdir(parents=True)
     (tmp_path / "agent" / "desk.py").write_text("")
     _wait_for_the_clock(tmp_path / "agent")
@@ -98,18 +98,18 @@ def test_a_directory_is_as_new_as_its_newest_file_and_what_python_compiles_is_no
     assert newer_than(started, [str(tmp_path)]) == [str(tmp_path)]
 
 
-def test_a_file_from_the_future_says_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_ctime_in_the_future_is_ignored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     started = time.monotonic() - 7200
     (tmp_path / "x").write_text("")
     now = time.time()
     assert newer_than(started, [str(tmp_path)]) == [str(tmp_path)]
-    # Somebody has set the clock back by an hour since.
+    # The clock has since been set back by an hour.
     monkeypatch.setattr(time, "time", lambda: now - 3600)
     assert newer_than(started, [str(tmp_path)]) == []
 
 
 def _wait_for_the_clock(directory: Path) -> None:
-    """Wait until the file system's clock, which goes in steps of some milliseconds, has made one."""
+    """Wait until the file system's clock, which has a resolution of some milliseconds, has advanced."""
     probe = directory / "__pycache__" / "probe"
     probe.parent.mkdir(exist_ok=True)
     began = time.time_ns()

@@ -37,7 +37,7 @@ def detection(timeouts: Timeouts, nodes: int, consensus: int | None = None) -> f
 
 
 @given(TOLERANCES, NODES, st.sampled_from(sorted(STACKS)))
-def test_no_timeout_ends_within_the_tolerance(tolerance: float, nodes: int, stack: str) -> None:
+def test_no_timeout_expires_within_the_tolerance(tolerance: float, nodes: int, stack: str) -> None:
     found = derive(tolerance, profile=STACKS[stack].inventory_rules.timeouts, nodes=nodes)
     standby = connection(found)
     receiver = milliseconds(found.postgresql["wal_receiver_timeout"])
@@ -63,7 +63,7 @@ def test_no_timeout_ends_within_the_tolerance(tolerance: float, nodes: int, stac
 
 
 @given(TOLERANCES, NODES)
-def test_every_value_is_one_that_its_program_takes(tolerance: float, nodes: int) -> None:
+def test_every_value_is_within_the_range_of_its_program(tolerance: float, nodes: int) -> None:
     found = derive(tolerance, nodes=nodes)
     drbd, corosync = found.drbd, found.corosync
     assert drbd["timeout"] < 10 * min(drbd["ping_int"], drbd["connect_int"])
@@ -136,7 +136,7 @@ def test_ordinary_spellings_of_the_tolerance(written: Any) -> None:
 
 
 @pytest.mark.parametrize("written", [0, 0.9, 61, -5, 5000, True, "five", "5,5", [5], "nan", float("inf"), "2min"])
-def test_what_is_no_tolerance_is_refused(written: Any) -> None:
+def test_an_invalid_tolerance_is_refused(written: Any) -> None:
     with pytest.raises(PghaError, match="from 1 to 60"):
         tolerance_of(written)
 
@@ -145,5 +145,5 @@ def test_what_is_no_tolerance_is_refused(written: Any) -> None:
     ("written", "expected"),
     [("5s", 5000), ("5000", 5000), (5000, 5000), ("1min", 60_000), ("0.5 h", 1_800_000), ("5 S", None), ("", None)],
 )
-def test_a_time_as_postgresql_reads_it(written: Any, expected: float | None) -> None:
+def test_durations_are_parsed_as_in_postgresql(written: Any, expected: float | None) -> None:
     assert milliseconds(written) == expected

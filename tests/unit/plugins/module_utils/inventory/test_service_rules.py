@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A service that would take the server with it is refused before a host is touched."""
+"""Validation of ``pgha_service``: a service that would break its node is refused."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 WEB = {"unit": "nginx", "packages": ["nginx"], "directory": "/srv/www"}
 
 
-def said(stack: str = "drbd", **changed: Any) -> list[str]:
+def messages(stack: str = "drbd", **changed: Any) -> list[str]:
     return [str(one) for one in service({"stack": stack, "service": WEB | changed})]
 
 
@@ -25,8 +25,8 @@ def said(stack: str = "drbd", **changed: Any) -> list[str]:
     "changed",
     [{}, {"unit": "app@1"}, {"packages": []}, {"directory": "/var/www/html"}, {"directory": "/home/app/data"}],
 )
-def test_a_unit_with_a_directory_of_its_own_is_taken(changed: dict[str, Any]) -> None:
-    assert said(**changed) == []
+def test_a_unit_with_a_dedicated_directory_is_accepted(changed: dict[str, Any]) -> None:
+    assert messages(**changed) == []
 
 
 @pytest.mark.parametrize(
@@ -55,12 +55,12 @@ def test_a_unit_with_a_directory_of_its_own_is_taken(changed: dict[str, Any]) ->
         ({"port": 80}, "must have unit, packages, directory and nothing else"),
     ],
 )
-def test_what_is_no_such_service_is_refused(changed: dict[str, Any], words: str) -> None:
-    assert words in "\n".join(said(**changed))
+def test_an_invalid_service_is_refused(changed: dict[str, Any], words: str) -> None:
+    assert words in "\n".join(messages(**changed))
 
 
-def test_other_stacks_and_half_a_service_are_refused() -> None:
-    assert "is for the stack drbd" in said("vote")[0]
+def test_other_stacks_and_an_incomplete_service_are_refused() -> None:
+    assert "is for the stack drbd" in messages("vote")[0]
     halves: list[Any] = ["nginx", [], {}, {"unit": "nginx"}]
     for wanted in halves:
         assert "must have" in str(next(service({"stack": "drbd", "service": wanted})))
@@ -68,14 +68,14 @@ def test_other_stacks_and_half_a_service_are_refused() -> None:
 
 
 @given(st.from_regex(r"(/[a-z.]{0,4}){1,4}", fullmatch=True))
-def test_no_directory_of_the_system_slips_through(directory: str) -> None:
-    if not said(directory=directory):
+def test_no_system_directory_is_accepted(directory: str) -> None:
+    if not messages(directory=directory):
         assert directory.split("/")[1] not in ("etc", "usr", "bin", "dev", "lib", "run", "sys", "proc", "boot", "tmp")
         assert directory not in ("", "/", "/var", "/srv", "/home", "/opt")
         assert not {"", ".", ".."} & set(directory.split("/")[1:])
 
 
-def test_the_whole_check_takes_it_and_the_summary_names_it() -> None:
+def test_validation_checks_the_service_and_the_summary_names_it() -> None:
     servers, values = on_disk()
     values["service"] = WEB
     assert problems(servers, values) == []

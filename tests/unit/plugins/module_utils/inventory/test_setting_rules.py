@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Settings of PostgreSQL that the cluster depends on are refused, and what to use in their place is named."""
+"""PostgreSQL settings that the cluster manages are refused, with the alternative to use."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.validation 
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
 
 
-def said(wanted: Any, agent: bool = False) -> list[str]:
-    """Return what is said of two servers with these settings."""
+def messages(wanted: Any, agent: bool = False) -> list[str]:
+    """Return the problems of two nodes with these settings."""
     hostvars = {name: {"pgha_postgresql_settings": wanted} for name in ("n1", "n2")}
     return [str(one) for one in settings(servers_of(hostvars, ["n1", "n2"], []), agent)]
 
@@ -39,8 +39,8 @@ def said(wanted: Any, agent: bool = False) -> list[str]:
         ({"primary_conninfo": "host=n1"}, "remove it"),
     ],
 )
-def test_what_the_cluster_depends_on_is_refused_once(wanted: dict[str, Any], words: str) -> None:
-    (problem,) = said(wanted)
+def test_a_managed_setting_is_refused_once(wanted: dict[str, Any], words: str) -> None:
+    (problem,) = messages(wanted)
     assert problem.startswith("pgha_postgresql_settings: ")
     assert words in problem
 
@@ -56,17 +56,17 @@ def test_what_the_cluster_depends_on_is_refused_once(wanted: dict[str, Any], wor
         {"unix_socket_directories": "/var/run/postgresql, /tmp"},
     ],
 )
-def test_everything_else_is_the_operators(wanted: Any) -> None:
-    assert said(wanted) == []
+def test_other_settings_are_accepted(wanted: Any) -> None:
+    assert messages(wanted) == []
 
 
-def test_who_is_who_on_the_socket_is_the_agents_where_there_is_one() -> None:
+def test_ident_file_is_refused_only_with_pgha_agent() -> None:
     wanted = {"ident_file": "/etc/postgresql/mine.conf"}
-    assert said(wanted) == []
-    assert "set postgresql_socket_users" in said(wanted, agent=True)[0]
+    assert messages(wanted) == []
+    assert "set postgresql_socket_users" in messages(wanted, agent=True)[0]
 
 
-def test_the_whole_check_refuses_them() -> None:
+def test_validation_includes_the_settings() -> None:
     servers, values = good()
     servers[1]["settings"] = {"port": 5433}
     assert len(problems(servers, values)) == 1

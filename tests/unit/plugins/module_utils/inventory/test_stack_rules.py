@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each stack needs and refuses."""
+"""The inventory rules of each stack."""
 
 from __future__ import annotations
 
@@ -45,26 +45,26 @@ def good(stack: str) -> tuple[list[dict[str, Any]], dict[str, Any]]:
     return servers, values
 
 
-def bare(servers: list[dict[str, Any]], *names: str) -> None:
+def remove_fencing(servers: list[dict[str, Any]], *names: str) -> None:
     for one in servers:
         if one["name"] in names:
             one["fence_devices"] = []
 
 
-def asked_over_management(servers: list[dict[str, Any]], values: dict[str, Any]) -> None:
+def witness_on_management(servers: list[dict[str, Any]], values: dict[str, Any]) -> None:
     values["networks"]["management"] = "10.0.2.0/24"
     servers[2]["addresses"] = {"management": "10.0.2.19"}
 
 
 @pytest.mark.parametrize("stack", ["keepalived", "vote"])
-def test_two_servers_two_addresses_and_a_third_party_are_enough(stack: str) -> None:
+def test_two_nodes_two_vips_and_a_witness_are_enough(stack: str) -> None:
     servers, values = good(stack)
     assert problems(servers, values) == []
     assert warnings(values, servers) == []
     assert "VIPs: write 10.0.0.100, read 10.0.0.101" in summary(values, servers)
 
 
-def test_what_breaks_a_tie_is_announced() -> None:
+def test_the_summary_names_the_witness() -> None:
     servers, values = good("keepalived")
     assert "witness: VRRP and 10.0.0.1" in summary(values, servers)[2]
     servers, values = good("vote")
@@ -79,8 +79,8 @@ WRONG: list[tuple[tuple[str, ...], Change, str]] = [
     (BOTH, lambda s, v: v.update(replication_mode="async"), "async is refused on the stack {}"),
     (BOTH, lambda s, v: v.update(replication_mode="quick"), "'quick' is unknown; valid values are sync, strict"),
     (BOTH, lambda s, v: v.update(replication_mode=["sync"]), "is unknown; valid values are sync, strict"),
-    (BOTH, lambda s, v: bare(s, "n2"), "n2 cannot be powered off"),
-    (BOTH, lambda s, v: bare(s, "n1", "n2"), "n1, n2 cannot be powered off"),
+    (BOTH, lambda s, v: remove_fencing(s, "n2"), "n2 cannot be powered off"),
+    (BOTH, lambda s, v: remove_fencing(s, "n1", "n2"), "n1, n2 cannot be powered off"),
     (
         BOTH,
         lambda s, v: v.update(replication_mode="strict") or s[1].update(fence_devices=[]),
@@ -106,7 +106,7 @@ WRONG: list[tuple[tuple[str, ...], Change, str]] = [
     (("vote",), lambda s, v: v.update(relay_port=True), "pgha_relay_port: True is not a port"),
     (
         ("vote",),
-        asked_over_management,
+        witness_on_management,
         "n1: pgha_addresses: has no address in the network management",
     ),
     (("vote",), lambda s, v: s[2].update(addresses=None), "v1: pgha_addresses: must map"),
@@ -115,25 +115,26 @@ WRONG: list[tuple[tuple[str, ...], Change, str]] = [
 
 
 @pytest.mark.parametrize(
-    ("stack", "change", "says"), [(stack, change, says) for stacks, change, says in WRONG for stack in stacks]
+    ("stack", "change", "expected"),
+    [(stack, change, expected) for stacks, change, expected in WRONG for stack in stacks],
 )
-def test_each_mistake_is_named(stack: str, change: Change, says: str) -> None:
+def test_each_mistake_is_reported(stack: str, change: Change, expected: str) -> None:
     servers, values = good(stack)
     change(servers, values)
     found = [str(problem) for problem in problems(servers, values)]
-    assert any(says.format(stack) in problem for problem in found), found
+    assert any(expected.format(stack) in problem for problem in found), found
 
 
 @pytest.mark.parametrize("stack", BOTH)
-def test_strict_needs_no_fence_device_and_says_what_it_costs(stack: str) -> None:
+def test_strict_needs_no_fence_device_and_gives_a_warning(stack: str) -> None:
     servers, values = good(stack)
-    bare(servers, "n1", "n2")
+    remove_fencing(servers, "n1", "n2")
     values["replication_mode"] = "strict"
     assert problems(servers, values) == []
     assert "writes wait until it is back" in warnings(values, servers)[0]
 
 
-def test_a_port_may_be_text_as_out_of_an_older_template() -> None:
+def test_the_relay_port_may_be_a_string() -> None:
     servers, values = good("vote")
     assert problems(servers, values | {"relay_port": "5433"}) == []
 
@@ -145,7 +146,7 @@ def test_the_vote_stack_needs_no_ping_target() -> None:
     assert "is not detected" in warnings(values, servers)[0]
 
 
-def test_pacemaker_knows_no_strict() -> None:
+def test_pacemaker_refuses_strict() -> None:
     servers, values = good("vote")
     values.update(stack="pacemaker", replication_mode="strict")
     values["virtual_addresses"]["replication"] = "10.0.1.100"
@@ -155,7 +156,7 @@ def test_pacemaker_knows_no_strict() -> None:
     ]
 
 
-def test_a_stack_that_nobody_knows_has_rules_all_the_same() -> None:
+def test_an_unknown_stack_gets_the_default_rules() -> None:
     assert stack_named("galera") is stack_named(None) is stack_named(["keepalived"]) is STACKS["pacemaker"]
 
 
@@ -167,7 +168,7 @@ def on_disk() -> tuple[list[dict[str, Any]], dict[str, Any]]:
     return servers, values
 
 
-def test_two_servers_with_a_disk_and_one_address_are_enough() -> None:
+def test_two_nodes_with_a_disk_and_one_vip_are_enough() -> None:
     servers, values = on_disk()
     assert problems(servers, values) == []
     said = summary(values, servers)
@@ -184,11 +185,11 @@ def test_two_servers_with_a_disk_and_one_address_are_enough() -> None:
         (lambda s, v: s[0].update(disk="sdb"), "'sdb' is not a device"),
         (lambda s, v: v.update(replication_mode="async"), "async is refused on the stack drbd"),
         (lambda s, v: v["virtual_addresses"].update(read="10.0.0.101"), "read: is unknown; valid keys are write"),
-        (lambda s, v: bare(s, "n1"), "cannot be powered off by another node"),
+        (lambda s, v: remove_fencing(s, "n1"), "cannot be powered off by another node"),
         (lambda s, v: v.update(ping_targets=["10.0.0.11"]), "10.0.0.11 belongs to the cluster itself"),
     ],
 )
-def test_what_a_disk_that_moves_needs_is_asked_for(change: Change, said: str) -> None:
+def test_each_mistake_on_the_drbd_stack_is_reported(change: Change, said: str) -> None:
     servers, values = on_disk()
     change(servers, values)
     assert said in "\n".join(str(problem) for problem in problems(servers, values))
@@ -200,7 +201,7 @@ def on_shared_disk() -> tuple[list[dict[str, Any]], dict[str, Any]]:
 
 
 @pytest.mark.parametrize("device", ["/dev/disk/by-id/wwn-0x5000c500a1b2c3d4", "/dev/mapper/mpatha"])
-def test_one_disk_for_two_servers_is_enough(device: str) -> None:
+def test_one_shared_disk_for_two_nodes_is_enough(device: str) -> None:
     servers, values = on_shared_disk()
     for one in servers[:2]:
         one["disk"] = device
@@ -224,11 +225,11 @@ def disks(servers: list[dict[str, Any]], device: str) -> None:
         (lambda s, v: disks(s, "/dev/disk/by-uuid/b244f42f"), "names a file system, and an empty disk has none"),
         (lambda s, v: s[1].update(disk="/dev/mapper/mpatha"), "same name on both nodes, but they have 2"),
         (lambda s, v: s[0].update(disk=None), "n1: pgha_disk: None is not a device"),
-        (lambda s, v: bare(s, "n1"), "n1 cannot be powered off by another node. Only fencing"),
+        (lambda s, v: remove_fencing(s, "n1"), "n1 cannot be powered off by another node. Only fencing"),
         (lambda s, v: v.update(accept_split_brain=True), "pgha_accept_split_brain: is always refused"),
     ],
 )
-def test_what_a_shared_disk_needs_is_asked_for(change: Change, said: str) -> None:
+def test_each_mistake_with_a_shared_disk_is_reported(change: Change, said: str) -> None:
     servers, values = on_shared_disk()
     change(servers, values)
     assert said in "\n".join(str(problem) for problem in problems(servers, values))
@@ -236,18 +237,18 @@ def test_what_a_shared_disk_needs_is_asked_for(change: Change, said: str) -> Non
 
 def test_nothing_can_be_accepted_in_place_of_fencing_on_a_shared_disk() -> None:
     servers, values = on_shared_disk()
-    bare(servers, "n1")
+    remove_fencing(servers, "n1")
     values["accept_split_brain"] = True
     said = [str(problem) for problem in problems(servers, values)]
     assert len(said) == 2
     assert not any("pgha_accept_split_brain: true" in one for one in said)
     servers, values = on_disk()
-    bare(servers, "n1")
+    remove_fencing(servers, "n1")
     assert problems(servers, values | {"accept_split_brain": True}) == []
 
 
-def barring(servers: list[dict[str, Any]], *names: str, **changes: Any) -> None:
-    """Give servers a second device, which takes their disk away."""
+def add_fence_scsi(servers: list[dict[str, Any]], *names: str, **changes: Any) -> None:
+    """Give nodes a fence_scsi device as their second level."""
     for one in servers:
         if one["name"] in names:
             device = {
@@ -259,38 +260,39 @@ def barring(servers: list[dict[str, Any]], *names: str, **changes: Any) -> None:
             one["fence_devices"].append(device | changes)
 
 
-def test_a_disk_may_bar_its_servers_behind_a_power_switch_or_in_its_place() -> None:
+def test_fence_scsi_may_be_the_second_level_or_the_only_device() -> None:
     servers, values = on_shared_disk()
-    barring(servers, "n1", "n2")
+    add_fence_scsi(servers, "n1", "n2")
     assert problems(servers, values) == []
     servers, values = on_shared_disk()
-    bare(servers, "n1")
-    bare(servers, "n2")
-    barring(servers, "n1", "n2", level=1)
+    remove_fencing(servers, "n1")
+    remove_fencing(servers, "n2")
+    add_fence_scsi(servers, "n1", "n2", level=1)
     assert problems(servers, values) == []
 
 
 @pytest.mark.parametrize(
     ("change", "said"),
     [
-        (lambda s, v: barring(s, "n1"), "n2: pgha_fence_devices: has no fence_scsi, but n1 has"),
-        (lambda s, v: barring(s, "n1", "n2", options={"devices": "/dev/sdb"}), "fences the node from '/dev/sdb'"),
-        (lambda s, v: barring(s, "n1", "n2", options={}), "fences the node from None"),
-        (lambda s, v: barring(s, "n1", "n2", level=1), "fence_scsi needs a level of its own"),
-        (lambda s, v: barring(s, "n1", "n2", options={"devices": s[0]["disk"], "key": "1"}), "leave it out"),
+        (lambda s, v: add_fence_scsi(s, "n1"), "n2: pgha_fence_devices: has no fence_scsi, but n1 has"),
+        (
+            lambda s, v: add_fence_scsi(s, "n1", "n2", options={"devices": "/dev/sdb"}),
+            "fences the node from '/dev/sdb'",
+        ),
+        (lambda s, v: add_fence_scsi(s, "n1", "n2", options={}), "fences the node from None"),
+        (lambda s, v: add_fence_scsi(s, "n1", "n2", level=1), "fence_scsi needs a level of its own"),
+        (lambda s, v: add_fence_scsi(s, "n1", "n2", options={"devices": s[0]["disk"], "key": "1"}), "leave it out"),
     ],
 )
-def test_what_a_disk_that_bars_needs_is_asked_for(change: Change, said: str) -> None:
+def test_each_mistake_with_fence_scsi_is_reported(change: Change, said: str) -> None:
     servers, values = on_shared_disk()
     change(servers, values)
     assert said in "\n".join(str(problem) for problem in problems(servers, values))
 
 
 @pytest.mark.parametrize(("servers", "values"), [good("vote"), on_disk()], ids=["streaming", "drbd"])
-def test_a_reservation_is_refused_where_each_server_has_its_own_disk(
-    servers: list[dict[str, Any]], values: dict[str, Any]
-) -> None:
-    barring([one | {"disk": one.get("disk")} for one in servers], "n1", "n2")
+def test_fence_scsi_is_refused_without_a_shared_disk(servers: list[dict[str, Any]], values: dict[str, Any]) -> None:
+    add_fence_scsi([one | {"disk": one.get("disk")} for one in servers], "n1", "n2")
     found = [str(problem) for problem in problems(servers, values)]
     assert len(found) == 2
     assert all("fence_scsi is for pgha_storage: shared" in one for one in found)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inventory check of the failure tolerance, and of the timeouts that an operator sets beside it."""
+"""Validation of the failure tolerance and of explicit timeouts."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ def nodes(count: int = 2, **variables: Any) -> list[dict[str, Any]]:
     return servers_of({**dict.fromkeys(names, variables), "v1": {}}, names, ["v1"])
 
 
-def said(count: int = 2, **variables: Any) -> list[str]:
-    """Return what is said of servers with these variables, from wherever in the inventory they have them."""
+def messages(count: int = 2, **variables: Any) -> list[str]:
+    """Return the problems of nodes with these variables."""
     return [str(one) for one in timing(nodes(count, **variables), PACEMAKER)]
 
 
@@ -45,8 +45,8 @@ def timeout(value: Any) -> dict[str, Any]:
         (2, timeout("2.3s")),
     ],
 )
-def test_what_is_found_first_is_taken(count: int, values: dict[str, Any]) -> None:
-    assert said(count, **values) == []
+def test_timeouts_with_which_corosync_detects_first_are_accepted(count: int, values: dict[str, Any]) -> None:
+    assert messages(count, **values) == []
 
 
 @pytest.mark.parametrize(
@@ -69,18 +69,18 @@ def test_what_is_found_first_is_taken(count: int, values: dict[str, Any]) -> Non
         (2, {"failover_agent_timing": {"silent": "long"}}, "failover_agent_timing: silent: 'long' is not a number"),
     ],
 )
-def test_what_is_found_too_late_is_refused(count: int, values: dict[str, Any], words: str) -> None:
-    (problem,) = said(count, **values)
+def test_unsafe_or_invalid_timeouts_are_refused(count: int, values: dict[str, Any], words: str) -> None:
+    (problem,) = messages(count, **values)
     assert words in problem
 
 
 @pytest.mark.parametrize("name", ["token", "consensus", "token_coefficient"])
-def test_corosync_is_told_no_other_time_behind_this_check(name: str) -> None:
-    (problem,) = said(corosync_settings={"totem": {name: 6000}, "quorum": {"wait_for_all": 1}})
+def test_corosync_settings_cannot_override_the_validated_timeouts(name: str) -> None:
+    (problem,) = messages(corosync_settings={"totem": {name: 6000}, "quorum": {"wait_for_all": 1}})
     assert problem.startswith(f"corosync_settings: totem.{name} ")
 
 
-def test_one_server_that_differs_is_enough() -> None:
+def test_an_unsafe_value_on_one_node_is_refused() -> None:
     servers = servers_of({"n1": {}, "n2": {"corosync_token_ms": 6000, **timeout("5s")}}, ["n1", "n2"], [])
     assert len(timing(servers, PACEMAKER)) == 1
 
@@ -91,7 +91,7 @@ def test_a_tolerance_out_of_range_is_refused_by_name(stack: str) -> None:
     assert str(problem) == "pgha_failure_tolerance_seconds: 61 is not a number of seconds from 1 to 60"
 
 
-def test_an_explicit_value_that_shortens_the_tolerance_is_warned_of_once() -> None:
+def test_an_explicit_value_that_shortens_the_tolerance_gives_one_warning() -> None:
     assert timing_warnings(nodes(), PACEMAKER) == []
     (warning,) = timing_warnings(nodes(**timeout("7s")), PACEMAKER)
     assert "token timeout is lowered to 4700 ms" in warning
@@ -100,6 +100,6 @@ def test_an_explicit_value_that_shortens_the_tolerance_is_warned_of_once() -> No
 
 
 @pytest.mark.parametrize("playbook", ["add_standby", "deploy", "reload", "rolling_restart"])
-def test_what_puts_such_a_setting_in_force_checks_it_first(playbook: str) -> None:
+def test_playbooks_that_apply_settings_validate_first(playbook: str) -> None:
     plays = yaml.safe_load((PROJECT / f"playbooks/{playbook}.yml").read_text("utf-8"))
     assert plays[0]["ansible.builtin.import_playbook"] == "refuse.yml"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the roles are told about the other servers."""
+"""The topology that the roles get from the inventory."""
 
 from __future__ import annotations
 
@@ -45,14 +45,14 @@ def test_corosync_links_start_with_replication() -> None:
     ]
 
 
-def test_a_network_that_one_server_lacks_is_no_link() -> None:
+def test_a_network_that_one_node_lacks_is_not_a_link() -> None:
     variables = hostvars()
     del variables["n2"]["pgha_addresses"]["management"]
     assert made(variables)["links"] == ["replication", "public"]
 
 
-def test_further_networks_are_further_links_in_the_inventorys_order() -> None:
-    """Whichever server comes first: a link that changes its number is one that no running cluster can take."""
+def test_extra_networks_become_links_in_inventory_order() -> None:
+    """The order must not depend on the node order: a running cluster cannot renumber a link."""
     further = [f"cable{number}" for number in (6, 5, 4, 3, 2, 1)]
     networks = {further[0]: "10.79.0.0/24", **NETWORKS, **{name: f"10.79.{name[-1]}.0/24" for name in further[1:]}}
     variables = hostvars()
@@ -64,7 +64,7 @@ def test_further_networks_are_further_links_in_the_inventorys_order() -> None:
     assert made_of["nodes"][1]["addresses"][3] == "10.79.6.12"
 
 
-def test_corosync_takes_eight_links() -> None:
+def test_at_most_eight_links_are_used() -> None:
     variables = hostvars()
     further = {f"cable{number}": f"10.79.{number}.0/24" for number in range(9)}
     for name in ("n1", "n2"):
@@ -77,37 +77,37 @@ def test_virtual_addresses_take_the_prefix_of_their_network() -> None:
     assert made()["virtual"]["write"] == {"address": "10.78.0.100", "prefix": 24}
 
 
-def test_fence_devices_know_their_server() -> None:
+def test_each_fence_device_names_its_node() -> None:
     assert [(device["name"], device["server"], device["level"]) for device in made()["fence_devices"]] == [
         ("fence-11", "n1", 1),
         ("fence-12", "n2", 1),
     ]
 
 
-def test_the_vote_host_is_asked_over_management() -> None:
+def test_the_witness_is_reached_over_the_management_network() -> None:
     assert made()["vote_address"] == "10.78.2.19"
     apart = hostvars()
     for name in ("n1", "n2"):
         del apart[name]["pgha_addresses"]["management"]
-    assert made(apart)["vote_address"] == "10.78.0.19", "the management controllers are in a network of their own"
+    assert made(apart)["vote_address"] == "10.78.0.19", "only the witness and the BMCs are in the management network"
     assert made(vote=[])["vote"] is None
     assert made(vote=[])["vote_address"] is None
 
 
-def test_certificates_name_every_way_to_a_server() -> None:
+def test_a_certificate_lists_every_name_and_address_of_its_node() -> None:
     names = made()["certificate_names"]["n1"]
     assert {"DNS:n1", "IP:10.78.0.11", "IP:10.78.0.100", "IP:10.78.0.101", "IP:10.78.1.100"} <= set(names)
     assert "IP:10.78.0.12" not in names
 
 
-def test_a_server_without_any_address_is_named() -> None:
+def test_a_host_without_any_address_is_reported() -> None:
     variables = hostvars()
     variables["v1"]["pgha_addresses"] = {}
     with pytest.raises(PghaError, match="v1"):
         made(variables)
 
 
-def test_a_server_that_is_being_removed_counts_as_gone() -> None:
+def test_a_node_that_is_being_removed_is_omitted() -> None:
     listed = servers_of(hostvars() | {"n3": hostvars()["n2"]}, ["n1", "n2", "n3"], ["v1"], "n2")
     assert [one["name"] for one in listed] == ["n1", "n3", "v1"]
     assert topology(listed, NETWORKS, VIRTUAL)["database"] == ["n1", "n3"]
@@ -123,14 +123,14 @@ def test_a_server_that_is_being_removed_counts_as_gone() -> None:
     ],
     ids=["a new cluster", "one more", "the second one gone", "one more in front"],
 )
-def test_a_server_keeps_its_number(names: list[str], known: dict[str, int], numbers: dict[str, int]) -> None:
+def test_a_node_keeps_its_id(names: list[str], known: dict[str, int], numbers: dict[str, int]) -> None:
     assert numbered(names, known) == numbers
     listed = servers_of({name: hostvars()["n1"] for name in names}, names, [])
     made_of = topology(listed, NETWORKS, VIRTUAL, known)["nodes"]
     assert {one["name"]: one["id"] for one in made_of} == numbers
 
 
-def test_the_numbers_of_a_running_cluster_count_more_than_an_old_file() -> None:
+def test_the_ids_of_a_running_cluster_override_a_stale_file() -> None:
     def told(running: bool, **numbers: int) -> dict[str, Any]:
         return {"stack_x_discovered": {"crm": {"cluster_running": running, "configured_nodes": numbers}}}
 

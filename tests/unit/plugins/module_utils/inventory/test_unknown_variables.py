@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Names of variables: those that are read, and nothing that is near one of them."""
+"""Unknown variables, and cluster-wide variables that differ between hosts."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.unknown_var
         ("pgha_zzz", "correct or remove the variable"),
     ],
 )
-def test_a_name_that_nobody_reads_is_refused(given: str, advice: str) -> None:
+def test_an_unknown_variable_is_refused_with_a_suggestion(given: str, advice: str) -> None:
     with pytest.raises(PghaError, match=f"Unknown variable {given}") as refused:
         refuse_unknown(["pgha_target", given, "my_targt"])
     assert advice in str(refused.value.as_result())
 
 
-def test_what_is_one_for_the_cluster_is_told_to_all() -> None:
-    """In group_vars/pgha_database.yml it would be deployed, and another value checked and announced."""
+def test_a_cluster_wide_variable_must_be_the_same_on_all_hosts() -> None:
+    """A value in group_vars/pgha_database.yml would be deployed without having been validated."""
     everywhere = {"pgha_replication_mode": "sync", "pgha_addresses": {}}
     refuse_different(everywhere, [everywhere, {"pgha_addresses": {"public": "10.0.0.11"}}])
     refuse_different(everywhere, [{"pgha_replication_mode": "Sync"}])

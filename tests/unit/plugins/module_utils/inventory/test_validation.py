@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an inventory may be, and everything that it may not: each problem with its place."""
+"""Inventory validation: valid inventories pass, and each problem names its variable."""
 
 from __future__ import annotations
 
@@ -48,14 +48,14 @@ def good() -> tuple[list[dict[str, Any]], dict[str, Any]]:
     return servers, values
 
 
-def test_a_good_inventory_has_no_problem() -> None:
+def test_a_valid_inventory_has_no_problems() -> None:
     servers, values = good()
     assert problems(servers, values) == []
     assert warnings(values, servers) == []
     assert "fencing: n1, n2; witness: v1" in summary(values, servers)
 
 
-def test_a_vote_host_may_tell_whether_the_public_network_works() -> None:
+def test_the_witness_may_be_a_ping_target_on_pacemaker() -> None:
     servers, values = good()
     assert problems(servers, values | {"ping_targets": ["10.0.0.19"]}) == []
 
@@ -64,7 +64,7 @@ Change = Callable[[list[dict[str, Any]], dict[str, Any]], Any]
 WRONG: list[tuple[str, Change, str]] = [
     ("no network", lambda s, v: v.update(networks=None), "pgha_networks"),
     (
-        "a network lacks",
+        "missing network",
         lambda s, v: v["networks"].pop("replication"),
         "has no network replication; nodes with a single",
     ),
@@ -78,12 +78,12 @@ WRONG: list[tuple[str, Change, str]] = [
     ("broadcast", lambda s, v: s[0]["addresses"].update(public="10.0.0.255"), "broadcast"),
     ("unknown network", lambda s, v: s[0]["addresses"].update(storage="10.3.0.1"), "no network storage"),
     ("duplicate", lambda s, v: s[1]["addresses"].update(public="10.0.0.11"), "already used by n1"),
-    ("virtual taken", lambda s, v: v["virtual_addresses"].update(write="10.0.0.12"), "already used by n2"),
-    ("virtual lacks", lambda s, v: v["virtual_addresses"].pop("read"), "has no read VIP"),
+    ("duplicate VIP", lambda s, v: v["virtual_addresses"].update(write="10.0.0.12"), "already used by n2"),
+    ("missing VIP", lambda s, v: v["virtual_addresses"].pop("read"), "has no read VIP"),
     ("virtual outside", lambda s, v: v["virtual_addresses"].update(replication="10.0.0.5"), "outside of the network"),
     ("virtual unknown", lambda s, v: v["virtual_addresses"].update(wirte="10.0.0.7"), "is unknown"),
     ("primary unknown", lambda s, v: v.update(primary="n9"), "'n9' is not a node in pgha_database (n1, n2)"),
-    ("primary is the vote host", lambda s, v: v.update(primary="v1"), "not a node in pgha_database"),
+    ("primary is the witness", lambda s, v: v.update(primary="v1"), "not a node in pgha_database"),
     ("mode", lambda s, v: v.update(replication_mode="quick"), "valid values are sync, async"),
     ("stack", lambda s, v: v.update(stack="pacemaker2"), "'pacemaker2' is unknown; valid values are pacemaker"),
     ("firewall", lambda s, v: v.update(firewall="no"), "pgha_firewall"),
@@ -91,7 +91,7 @@ WRONG: list[tuple[str, Change, str]] = [
     ("server name", lambda s, v: s[0].update(name="N_1"), "not a valid host name"),
     ("ping", lambda s, v: v.update(ping_targets="10.0.0.1"), "pgha_ping_targets"),
     ("ping a server", lambda s, v: v.update(ping_targets=["10.0.0.12"]), "10.0.0.12 belongs to the cluster itself"),
-    ("the gateway is to move", lambda s, v: v["virtual_addresses"].update(write="10.0.0.1"), "10.0.0.1 belongs to"),
+    ("the gateway as a VIP", lambda s, v: v["virtual_addresses"].update(write="10.0.0.1"), "10.0.0.1 belongs to"),
     ("clients", lambda s, v: v.update(client_networks=["everyone"]), "pgha_client_networks"),
     ("rate too low", lambda s, v: v.update(clone_max_rate=31), "pgha_clone_max_rate: 31 is not a valid rate; use kilo"),
     (
@@ -100,30 +100,30 @@ WRONG: list[tuple[str, Change, str]] = [
         "pgha_clone_max_rate: 1048577 is not a valid rate",
     ),
     ("rate with a unit", lambda s, v: v.update(clone_max_rate="50M"), "pgha_clone_max_rate: '50M' is not a valid rate"),
-    ("rate that is none", lambda s, v: v.update(clone_max_rate=True), "pgha_clone_max_rate: True is not a valid rate"),
+    ("boolean rate", lambda s, v: v.update(clone_max_rate=True), "pgha_clone_max_rate: True is not a valid rate"),
     ("no fencing", lambda s, v: s[1].update(fence_devices=[]), "n2 cannot be powered off"),
     ("no BMC address", lambda s, v: s[0]["fence_devices"][0].update(options={}), "options.ip of the BMC"),
     ("no BMC password", lambda s, v: s[0]["fence_devices"][0].update(secrets={}), "secrets.password"),
     ("one server", lambda s, v: s.pop(1), "a cluster needs two or more"),
-    ("two vote hosts", lambda s, v: s.append(server("v2", 20, "vote")), "more than one host"),
+    ("two witnesses", lambda s, v: s.append(server("v2", 20, "vote")), "more than one host"),
     ("accept is text", lambda s, v: v.update(accept_split_brain="maybe"), "neither true nor false"),
     (
-        "four without a tie-breaker",
+        "four nodes without a witness",
         lambda s, v: s.__setitem__(slice(2, 3), [server("n3", 13), server("n4", 14)]),
         "halves",
     ),
 ]
 
 
-@pytest.mark.parametrize(("what", "change", "says"), WRONG, ids=[one[0] for one in WRONG])
-def test_each_mistake_is_named(what: str, change: Change, says: str) -> None:
+@pytest.mark.parametrize(("what", "change", "expected"), WRONG, ids=[one[0] for one in WRONG])
+def test_each_mistake_is_reported(what: str, change: Change, expected: str) -> None:
     servers, values = copy.deepcopy(good())
     change(servers, values)
     found = [str(problem) for problem in problems(servers, values)]
-    assert any(says in problem for problem in found), f"{what}: {found}"
+    assert any(expected in problem for problem in found), f"{what}: {found}"
 
 
-def test_all_mistakes_are_told_at_once() -> None:
+def test_all_mistakes_are_reported_at_once() -> None:
     servers, values = good()
     values.update(primary="n9", replication_mode="quick")
     servers[1]["fence_devices"] = []
@@ -134,7 +134,7 @@ def test_all_mistakes_are_told_at_once() -> None:
     ("count", "said"),
     [(2, ["lose the last commits"]), (3, ["only reduces availability", "lose the last", "does not fail over"])],
 )
-def test_what_commits_that_wait_for_nobody_cost_is_said(count: int, said: list[str]) -> None:
+def test_async_replication_gives_warnings(count: int, said: list[str]) -> None:
     servers, values = good()
     values["replication_mode"] = "async"
     third = {**servers[1], "name": "n3"}
@@ -159,5 +159,5 @@ anything = st.recursive(
 
 
 @given(anything, st.dictionaries(st.sampled_from(sorted(good()[1])), anything))
-def test_whatever_is_written_yields_problems_and_no_crash(servers: Any, values: dict[str, Any]) -> None:
+def test_arbitrary_values_yield_problems_and_no_crash(servers: Any, values: dict[str, Any]) -> None:
     assert problems(servers, values)

@@ -120,5 +120,5 @@ def test_no_yaml_value_crashes_before_validation_can_name_it(value: Any) -> None
     assert len([canonical(name, value) for name in VARIABLES]) == len(VARIABLES)
 
 
-def test_of_two_spellings_of_a_setting_the_later_counts() -> None:
+def test_the_later_of_two_spellings_of_a_setting_wins() -> None:
     assert canonical_settings({"work_mem": "1MB", "Work_Mem": "2MB"}) == {"work_mem": "2MB"}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An address with a label belongs to its device, which is the only name that keepalived takes."""
+"""A labelled address resolves to its device, because keepalived accepts only device names."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The VRRP instances of two servers: each sees whether the other one advertises, and the addresses have one owner."""
+"""The VRRP instances of two nodes: each monitors its peer, and each VIP has one owner."""
 
 from __future__ import annotations
 
@@ -21,17 +21,17 @@ def of(name: str, addresses: dict[str, str] | None = None, first: int = 51) -> d
     return {one["name"]: one for one in instances(name, NAMES, addresses or ADDRESSES, VIRTUAL, first)}
 
 
-def test_each_watches_the_beacon_of_the_other_one() -> None:
+def test_each_node_watches_the_beacon_of_its_peer() -> None:
     one, two = of("n1"), of("n2")
     assert one["beacon"]["router_id"] == two["watch"]["router_id"]
     assert two["beacon"]["router_id"] == one["watch"]["router_id"]
     for here, there in ((one, two), (two, one)):
-        # The beacon's server is always its master: it takes it back as soon as it is there again.
+        # A node is always master of its own beacon, and preempts as soon as it returns.
         assert here["beacon"]["priority"] > there["watch"]["priority"]
         assert here["beacon"]["preempt"] and here["beacon"]["address"] == there["watch"]["address"]
 
 
-def test_the_addresses_are_the_same_instance_on_both() -> None:
+def test_the_vip_instances_are_identical_on_both_nodes() -> None:
     one, two = of("n1"), of("n2")
     for kind in ("write", "read"):
         assert one[kind] == two[kind]
@@ -40,11 +40,11 @@ def test_the_addresses_are_the_same_instance_on_both() -> None:
     assert len({instance["router_id"] for instance in (*one.values(), *two.values())}) == 4
 
 
-def test_only_the_read_address_comes_back() -> None:
+def test_only_the_read_vip_preempts() -> None:
     assert (of("n1")["write"]["preempt"], of("n1")["read"]["preempt"]) == (False, True)
 
 
-def test_what_watches_goes_on_without_the_agent() -> None:
+def test_only_the_watch_instance_runs_without_pgha_agent() -> None:
     found = of("n1")
     assert [name for name, one in found.items() if one["tracked"]] == ["write", "read", "beacon"]
 
@@ -61,13 +61,13 @@ def test_the_instances_without_clients_have_an_address_that_no_client_can_use(ow
 
 
 @pytest.mark.parametrize(("names", "first"), [(["n2", "n3"], 51), (["n1"], 51), (["n1", "n2", "n3"], 51)])
-def test_it_is_for_two_servers(names: list[str], first: int) -> None:
+def test_exactly_two_nodes_are_required(names: list[str], first: int) -> None:
     with pytest.raises(PghaError, match="exactly two nodes"):
         instances("n1", names, ADDRESSES, VIRTUAL, first)
 
 
 @pytest.mark.parametrize("first", [0, -1, 253, 255])
-def test_four_numbers_are_needed(first: int) -> None:
+def test_four_router_ids_are_required(first: int) -> None:
     with pytest.raises(PghaError, match="first of the four"):
         instances("n1", NAMES, ADDRESSES, VIRTUAL, first)
     assert of("n1", first=252)["watch"]["router_id"] == 255
@@ -94,6 +94,6 @@ def test_the_interface_of_an_address_is_found(address: str, device: str) -> None
 
 
 @pytest.mark.parametrize("facts", [FACTS, {}])
-def test_an_address_that_nobody_has_is_refused(facts: dict[str, Any]) -> None:
+def test_an_address_that_no_interface_has_is_refused(facts: dict[str, Any]) -> None:
     with pytest.raises(PghaError, match=r"No interface of this host has the address 10\.9\.9\.9"):
         interface_of(facts, "10.9.9.9")
