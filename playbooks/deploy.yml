@@ -22,7 +22,7 @@
 
     - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
-      when: inventory_hostname == pgha_leaving | default('')
+      when: inventory_hostname == __pgha_leaving
 
     - name: Gather network and platform facts
       ansible.builtin.setup:
@@ -64,7 +64,7 @@
       pgha.cluster.cluster_data_plan:
         primary: "{{ __pgha_primary }}"
         cluster: "{{ __pgha_cluster_name }}"
-        leaving: "{{ pgha_leaving | default('') }}"
+        leaving: "{{ __pgha_leaving }}"
         servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, __pgha_stack) }}"
       register: pgha_data_plan
 

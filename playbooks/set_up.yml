@@ -12,7 +12,7 @@
   tasks:
     - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
-      when: inventory_hostname == pgha_leaving | default('')
+      when: inventory_hostname == __pgha_leaving
 
     - name: Compare the host with its deploy record
       pgha.cluster.deploy_record:
@@ -78,7 +78,7 @@
 
     - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
-      when: inventory_hostname == pgha_leaving | default('')
+      when: inventory_hostname == __pgha_leaving
 
     - name: Install and configure the node
       ansible.builtin.include_role:
@@ -115,7 +115,7 @@
 
     - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
-      when: inventory_hostname == pgha_leaving | default('')
+      when: inventory_hostname == __pgha_leaving
 
     - name: Write the deploy record
       pgha.cluster.deploy_record:

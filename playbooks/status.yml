@@ -17,7 +17,7 @@
 
     - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
-      when: inventory_hostname == pgha_leaving | default('')
+      when: inventory_hostname == __pgha_leaving
 
     - name: Gather platform facts
       ansible.builtin.setup:

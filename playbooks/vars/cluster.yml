@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Values that every playbook derives from the inventory. Ansible evaluates them at each use.
+# remove_standby.yml sets pgha_leaving for the playbooks that it imports.
 __pgha_leaving: "{{ pgha_leaving | default('') }}"
 pgha_servers: >-
   {{ hostvars | pgha.cluster.servers(groups['pgha_database'] | default([]), groups['pgha_vote'] | default([]),
@@ -21,9 +22,8 @@ pgha_secrets: "{{ hostvars['localhost']['secrets_values'] }}"
 # Set here because an installed collection has no ansible.cfg. Without pipelining, an unprivileged SSH user cannot pass a task's
 # files to postgres, and the first deploy fails at the PostgreSQL tasks.
 ansible_pipelining: true
-# Where the role host has placed what keeps modules compiled (docs/adr/bytecode.md). Until then, Python finds nothing there.
-pgha_module_environment:
-  PYTHONPATH: /usr/local/lib/pgha/python
+# The environment of the tasks on the hosts.
+pgha_module_environment: {}
 
 # Every timeout derives from the failure tolerance (docs/adr/S7-a-stall-is-not-a-failure.md). hostvars holds only the values that
 # the inventory sets explicitly, and not the role defaults, which refer to this variable.

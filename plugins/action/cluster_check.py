@@ -23,6 +23,7 @@ from ansible.utils.vars import load_extra_vars
 
 from ..module_utils.common.boundary import system_refused
 from ..module_utils.common.errors import PghaError
+from ..module_utils.common.status_query import QUOTING
 from ..module_utils.inventory.config_files import SERIALISERS, check_config_files
 from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
@@ -71,6 +72,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _refuse_invalid_options(self, extra_vars: Mapping[str, Any]) -> None:
         """Refuse invalid run options up front, because some are first read halfway through an operation."""
+        # Ansible splits -e at spaces, and the first word alone may well be a valid expression.
+        if "pgha_status_query" in extra_vars and "_raw_params" in extra_vars:
+            raise PghaError("The expression in pgha_status_query was cut off at its first space.", next_step=QUOTING)
         for name in RUN_OPTIONS:
             with contextlib.suppress(AnsibleError):
                 if PREFIX + name in extra_vars:

@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 DOCUMENTATION:
   name: how_to_call
-  short_description: How to call a playbook, for a person who copies it
+  short_description: Return the command that runs a playbook, for the operator to copy
   version_added: 0.1.0
   author:
     - pgha.cluster contributors (@pgha)
   description:
-    - Returns the command up to the name of the playbook. Each path is written the shorter way, absolute or from O(start).
+    - Returns the command up to the name of the playbook. Each path is absolute or relative to O(start), whichever is shorter.
+    - In an installed collection the command ends with C(pgha.cluster.) instead of the directory of the playbooks.
   positional: program, sources, options, start
   options:
     _input:
@@ -24,11 +25,11 @@ DOCUMENTATION:
       elements: path
       required: true
     options:
-      description: Further options that every call of a playbook needs.
+      description: Additional options that every playbook run needs.
       type: str
       default: ""
     start:
-      description: Where the person is. The working directory without it.
+      description: The operator's working directory; by default the current one.
       type: path
 EXAMPLES: |
   command: "{{ playbook_dir | pgha.cluster.how_to_call('/usr/bin/ansible-playbook', ansible_inventory_sources) }}"

@@ -75,11 +75,12 @@ def _shorter(path: str, start: str) -> str:
 def how_to_call(
     directory: str, program: str, sources: Sequence[str], options: str = "", start: str | None = None
 ) -> str:
-    """Return how this person calls a playbook of that directory, up to the playbook's name."""
+    """Return the command with which the operator runs a playbook of that directory, up to the playbook's name."""
     start = str(Path.cwd()) if start is None else start
     inventories = " ".join(f"-i {_shorter(source, start)}" for source in sources)
-    words = [_shorter(program, start), inventories, options.strip(), _shorter(directory, start)]
-    return " ".join(word for word in words if word) + "/"
+    installed = (Path(directory).parent / "MANIFEST.json").exists()
+    prefix = "pgha.cluster." if installed else f"{_shorter(directory, start)}/"
+    return " ".join(word for word in (_shorter(program, start), inventories, options.strip(), prefix) if word)
 
 
 class FilterModule:

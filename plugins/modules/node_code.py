@@ -60,13 +60,13 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Install the release, then the launchers that need it."""
     releases, sources = Releases(Path(params["path"])), unpack(params["sources"])
     launchers = [releases.launcher(Path(path), module, sources) for path, module in params["programs"].items()]
-    launchers = [launcher for launcher in launchers if not launcher.is_so()]
+    launchers = [launcher for launcher in launchers if not launcher.matches()]
     before, outdated = releases.current(), not releases.is_current(sources)
     if not check_mode:
         if outdated:
             releases.install(sources)
         for launcher in launchers:
-            launcher.make_so()
+            launcher.apply()
     after = digest(sources) if outdated and check_mode else releases.current()
     return {
         "changed": outdated or bool(launchers),

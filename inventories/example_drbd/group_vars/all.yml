@@ -34,7 +34,7 @@ pgha_failure_tolerance_seconds: 5
 # The networks of the cluster. Replication should have its own cable. Management is optional, but it is the route to the BMCs,
 # which must stay reachable when the other networks fail. You can add further networks; every network in which all nodes have an
 # address carries heartbeats.
-# Two address ranges are required. For nodes with a single network, see docs/runbooks/deploy.md#servers-with-a-single-network
+# Two address ranges are required. For nodes with a single network, see docs/guides/networks.md#a-single-network
 pgha_networks:
   public: 198.51.100.0/24
   replication: 203.0.113.0/24
@@ -64,5 +64,5 @@ pgha_accept_split_brain: false
 
 # true restricts the ports of PostgreSQL, DRBD, Corosync and the witness to the cluster's hosts and pgha_client_networks. Other
 # ports and existing firewall rules are not affected.
-# The ports that an existing firewall must allow: docs/runbooks/deploy.md#ports
+# The ports that an existing firewall must allow: docs/reference/ports-and-files.md
 pgha_firewall: false

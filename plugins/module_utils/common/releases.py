@@ -22,7 +22,7 @@ from itertools import count
 from pathlib import Path
 
 from .errors import PghaError
-from .files import Wanted, write
+from .files import FileSpec, write_atomically
 
 ROOT = Path("/usr/lib/pgha")
 PACKAGE = "pgha"
@@ -124,7 +124,7 @@ class Releases:
             if old.name not in (release.name, previous):
                 shutil.rmtree(old)
 
-    def launcher(self, path: Path, module: str, sources: Sources) -> Wanted:
+    def launcher(self, path: Path, module: str, sources: Sources) -> FileSpec:
         """Return a script that runs the function ``main`` of a module of the current release.
 
         :raises PghaError: the release has no such module.
@@ -132,14 +132,14 @@ class Releases:
         if module.replace(".", "/") + ".py" not in sources:
             raise PghaError(f"Cannot install {path}: the code for nodes has no module {module}.")
         text = LAUNCHER.format(module=f"{PACKAGE}.{module}", current=str(self.link))
-        return Wanted(path=path, owner="root", group="root", mode=0o755, content=text.encode())
+        return FileSpec(path=path, owner="root", group="root", mode=0o755, content=text.encode())
 
 
 def _write_release(release: Path, sources: Sources) -> None:
     for name, text in sources.items():
         path = release / PACKAGE / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        write(path, text.encode(), (os.geteuid(), os.getegid(), 0o644))
+        write_atomically(path, text, 0o644)
     # Unprivileged programs cannot cache bytecode here, and keepalived starts pgha-agent every second.
     if not compileall.compile_dir(release, quiet=2, invalidation_mode=py_compile.PycInvalidationMode.CHECKED_HASH):
         raise PghaError(

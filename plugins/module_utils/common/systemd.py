@@ -102,15 +102,19 @@ def newer_than(since: float, paths: Sequence[str]) -> list[str]:
     """
     now = time.time()
     then = now - time.monotonic() + since
-    return [path for path in paths if any(then < one.stat().st_ctime <= now for one in _files(Path(path)))]
+    return [path for path in paths if any(then < ctime <= now for ctime in _ctimes(Path(path)))]
 
 
-def _files(path: Path) -> Iterator[Path]:
+def _ctimes(path: Path) -> Iterator[float]:
+    if path.is_symlink():
+        # The link may have been switched to files that are older than the daemon.
+        yield path.lstat().st_ctime
     if path.is_dir():
         # Python may write bytecode at any time.
-        yield from (one for one in path.rglob("*") if one.is_file() and one.parent.name != "__pycache__")
+        files = (one for one in path.rglob("*") if one.is_file() and one.parent.name != "__pycache__")
+        yield from (one.stat().st_ctime for one in files)
     elif path.exists():
-        yield path
+        yield path.stat().st_ctime
 
 
 def steps_of(unit: Unit, newer: Sequence[str], on_change: str) -> list[str]:

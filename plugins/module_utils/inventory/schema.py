@@ -236,7 +236,7 @@ _CLUSTER = {
             "host": Key("str", "Its address.", required=True),
             "port": Key("int", "Its port.", default=6432),
             "user": Key("str", "One of its `admin_users`.", required=True),
-            "password": Key("str", "The password of that user. Keep it in a vault."),
+            "password": Key("str", "The password of that user. Keep it in a vault.", required=True),
         },
         stacks=("pacemaker",),
     ),
@@ -382,14 +382,14 @@ _RUN = {
     "rebuild": Variable(
         "str",
         Scope.RUN,
-        "How to rebuild the standby.",
+        "How to rebuild a standby.",
         spellings.keyword,
         default="cheapest",
         choices={
             "cheapest": "Reuse the existing data where possible, for example with `pg_rewind`.",
             "clone": "Copy all data from the primary.",
         },
-        playbooks=("rebuild_standby",),
+        playbooks=("rebuild_standby", "deploy"),
     ),
     "restart": Variable(
         "str",

@@ -43,7 +43,7 @@ REQUIRED_NETWORKS = tuple(name for name, key in VARIABLES["networks"].keys.items
 OPTIONAL = "management is optional, so remove it here and from pgha_addresses"
 TWO_RANGES = (
     "nodes with a single network need a second address range on the same interface "
-    "(docs/runbooks/deploy.md#servers-with-a-single-network)"
+    "(docs/guides/networks.md#a-single-network)"
 )
 
 

@@ -17,6 +17,7 @@ from typing import Any
 
 from ..common import spellings
 from ..common.errors import PghaError
+from ..common.status_query import compile_query
 from ..corosync.render import canonical_sections
 from .schema import VARIABLES, Scope
 
@@ -48,7 +49,8 @@ def canonical(name: str, value: Any) -> Any:
 def normalise(name: str, value: Any) -> Any:
     """Return the canonical form of a value, for a playbook or role to act on.
 
-    :raises PghaError: a boolean or keyword is invalid. In a Jinja condition it would silently pick a branch.
+    :raises PghaError: the status query, a boolean or a keyword is invalid. A Jinja condition would silently pick a
+        branch.
     """
     if name not in VARIABLES:
         raise PghaError(f"Unknown variable pgha_{name}.")
@@ -59,6 +61,8 @@ def normalise(name: str, value: Any) -> Any:
             expected=" or ".join(str(one).lower() for one in choices),
             next_step="correct it in the inventory or on the command line.",
         )
+    if name == "status_query" and found:
+        compile_query(str(found))
     return found
 
 

@@ -26,20 +26,39 @@ def in_expressions(pattern: str) -> list[str]:
     return [
         f"{path.relative_to(PROJECT)}: {use[0]}"
         for path in files(*SOURCES)
-        if path.name != "refuse.yml"
         for expression in EXPRESSION.findall(path.read_text("utf-8"))
         for use in re.finditer(pattern, expression)
     ]
 
 
 def test_the_schema_has_exactly_the_variables_that_are_used() -> None:
-    places = files("playbooks/**/*.yml", "roles/stack_*/*/*.yml", "plugins/module_utils/inventory/topology.py")
+    places = files(
+        "playbooks/**/*.yml",
+        "roles/stack_*/*/*.yml",
+        "roles/common_*/*/*.yml",
+        "plugins/module_utils/inventory/topology.py",
+    )
     used = {name for path in places for name in re.findall(r"\bpgha_([a-z0-9_]+)", path.read_text("utf-8"))}
     assert used - GROUPS == {*VARIABLES, *INTERNAL}
+
+
+def test_no_expression_reads_a_variable_that_the_schema_lacks() -> None:
+    known = "|".join((*VARIABLES, *INTERNAL))
+    assert not in_expressions(rf"(?<![\w'\"./-])pgha_(?!({known})\b)\w+")
 
 
 def test_every_variable_is_read_through_the_filter_under_its_own_name() -> None:
     """The filter ``topology`` normalises the networks itself, and ``pgha_secrets_file`` is resolved per host."""
     names = "|".join(set(VARIABLES) - {"networks", "secrets_file"})
-    normalised = r"( \| default\(none\))? \| pgha\.cluster\.normalise\('\1'\)"
+    normalised = r" \| pgha\.cluster\.normalise\('\1'\)"
     assert not in_expressions(rf"(?<![\w'])pgha_({names})\b(?!=)(?!{normalised})")
+
+
+def test_no_variable_has_a_default_outside_the_schema() -> None:
+    names = "|".join(VARIABLES)
+    read = rf"(?<![\w'])(__)?pgha_({names})\b(\.\w+)*( \| pgha\.cluster\.normalise\('\w+'\))?"
+    assert not in_expressions(rf"{read} *(\| *(default|d)\b|is (not |un)?defined)")
+    assigned = re.compile(rf"^pgha_({names}):", re.MULTILINE)
+    assert not [
+        path for path in files("roles/*/defaults/*", "roles/*/vars/*") if assigned.search(path.read_text("utf-8"))
+    ]

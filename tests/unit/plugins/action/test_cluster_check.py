@@ -43,3 +43,12 @@ def test_a_misspelt_option_is_refused(tmp_path: Path) -> None:
     result, _started = ask_ansible("cluster_data_plan", arguments, tmp_path, ("--extra-vars", "pgha_targt=n2"))
     assert result["failed"]
     assert "Did you mean pgha_target?" in result["msg"]
+
+
+@pytest.mark.parametrize(
+    ("expression", "message"), [("problems[", "Invalid JMESPath"), ("problems | length(@)", "at its first space")]
+)
+def test_an_invalid_or_truncated_status_query_is_refused(tmp_path: Path, expression: str, message: str) -> None:
+    arguments, options = {"primary": "n1", "servers": SERVERS}, ("--extra-vars", f"pgha_status_query={expression}")
+    result, _started = ask_ansible("cluster_data_plan", arguments, tmp_path, options)
+    assert message in result["msg"]

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -92,8 +93,14 @@ def test_a_node_without_a_result_is_unreachable() -> None:
         ("/usr/bin/ansible-playbook", ["/etc/hosts.yml"], " -e a=b ", "-i /etc/hosts.yml -e a=b playbooks/"),
     ],
 )
-def test_a_command_can_be_copied_from_where_the_person_is(
+def test_a_command_uses_the_shorter_form_of_each_path(
     program: str, sources: list[str], options: str, expected: str
 ) -> None:
     called = FILTERS["how_to_call"]("/srv/pgha/playbooks", program, sources, options, "/srv/pgha")
     assert called == f"{min(program, program.removeprefix('/srv/pgha/'), key=len)} {expected}"
+
+
+def test_an_installed_collection_is_called_by_its_name(tmp_path: Path) -> None:
+    (tmp_path / "MANIFEST.json").touch()
+    called = FILTERS["how_to_call"](str(tmp_path / "playbooks"), "/bin/ansible-playbook", ["/srv/mine"], "", "/srv")
+    assert called == "/bin/ansible-playbook -i mine pgha.cluster."

@@ -88,14 +88,25 @@ def test_the_ctime_counts_and_not_the_mtime(tmp_path: Path) -> None:
 
 def test_a_directory_is_as_new_as_its_newest_file_except_bytecode(tmp_path: Path) -> None:
     (tmp_path / "agent" / "__pycache__").mkdir(parents=True)
-    (tmp_path / "agent" / "desk.py").write_text("")
+    (tmp_path / "agent" / "main.py").write_text("")
     _wait_for_the_clock(tmp_path / "agent")
     started = time.monotonic()
     _wait_for_the_clock(tmp_path / "agent")
-    (tmp_path / "agent" / "__pycache__" / "desk.cpython-311.pyc").write_text("")
+    (tmp_path / "agent" / "__pycache__" / "main.cpython-311.pyc").write_text("")
     assert newer_than(started, [str(tmp_path)]) == []
-    (tmp_path / "agent" / "desk.py").write_text("new")
+    (tmp_path / "agent" / "main.py").write_text("new")
     assert newer_than(started, [str(tmp_path)]) == [str(tmp_path)]
+
+
+def test_a_link_that_was_switched_to_older_files_is_newer(tmp_path: Path) -> None:
+    release, current = tmp_path / "release", tmp_path / "current"
+    release.mkdir()
+    (release / "main.py").write_text("")
+    _wait_for_the_clock(tmp_path)
+    started = time.monotonic()
+    _wait_for_the_clock(tmp_path)
+    current.symlink_to(release)
+    assert newer_than(started, [str(release), str(current)]) == [str(current)]
 
 
 def test_a_ctime_in_the_future_is_ignored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -115,7 +115,7 @@ PYTHON = {
     rf'(/ ?"?|\[")({CLIENTS})"(?!\), "--version"|\])|"({CLIENTS})", f?"-': (
         "postgres/clone.py",
         "postgres/rewind.py",
-        "common/deploy_record.py",
+        "postgres/privileges.py",
     ),
 }
 """Patterns that open a session, and the files that may contain them."""
