@@ -50,8 +50,8 @@ def test_servers_keep_modules_compiled_and_the_controller_keeps_its_own_python(v
 
 def output(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:
     """Run a playbook that reaches no host and must fail; return its output."""
-    nobody = {"ansible_host": "127.0.0.1", "ansible_port": 1, "pgha_target": "n1"}
-    argv = Playbooks(PROJECT / "inventories/lab_pacemaker", nobody, *further).argv(verb, *options)
+    unreachable = {"ansible_host": "127.0.0.1", "ansible_port": 1, "pgha_target": "n1"}
+    argv = Playbooks(PROJECT / "inventories/lab_pacemaker", unreachable, *further).argv(verb, *options)
     program = str(Path(sys.executable).with_name(argv[0]))
     done = subprocess.run(
         [program, *argv[1:]], cwd=place, env=Playbooks.environment(), capture_output=True, text=True, check=False

@@ -42,8 +42,8 @@ def test_a_file_matches_only_in_content_owner_and_mode_together(there: Path) -> 
     assert wanted(there).matches()
     assert not wanted(there, content="two\n").matches()
     assert not wanted(there, mode="0644").matches()
-    assert not wanted(there, owner="nobody-known").matches()
-    assert not wanted(there, group="nobody-known").matches()
+    assert not wanted(there, owner="no-such-user").matches()
+    assert not wanted(there, group="no-such-user").matches()
     assert not wanted(there.with_name("z.conf")).matches()
     link = there.with_name("link")
     link.symlink_to(there)
@@ -130,8 +130,8 @@ def test_an_interrupted_write_leaves_nothing_behind(there: Path, monkeypatch: py
 
 def test_an_unknown_owner_is_reported(there: Path) -> None:
     with pytest.raises(PghaError, match="owner or group of") as refused:
-        wanted(there, owner="nobody-known").apply()
-    assert "nobody-known" in str(refused.value.said)
+        wanted(there, owner="no-such-user").apply()
+    assert "no-such-user" in str(refused.value.said)
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fence devices and values of any kind, as an operator may have written them: refused before a server is touched."""
+"""Validation of fence devices, and its robustness against values of any type."""
 
 from __future__ import annotations
 
@@ -27,31 +27,31 @@ WRONG: list[tuple[str, Change, str]] = [
     ("agent", lambda d: d.update(agent="/bin/fence"), "is not a fence agent"),
     ("name", lambda d: d.update(name="Fence 1"), "needs a name of lower-case letters"),
     ("level is text", lambda d: d.update(level="first"), "the level 'first' is not a number"),
-    ("level is a truth", lambda d: d.update(level=True), "the level True is not a number"),
+    ("level is a boolean", lambda d: d.update(level=True), "the level True is not a number"),
     ("level too high", lambda d: d.update(level=10), "the level 10 is not a number"),
-    ("password for all to read", lambda d: d["options"].update(password="p"), "put it under secrets"),
+    ("password under options", lambda d: d["options"].update(password="p"), "put it under secrets"),
     ("option", lambda d: d["options"].update({"ip address": "10.0.2.1"}), "invalid option name"),
     ("two lines", lambda d: d["secrets"].update(password="one\ntwo"), "more than one line"),
-    ("longer than IPMI knows", lambda d: d["secrets"].update(password="p" * 21), "longer than the 20 bytes"),
+    ("longer than IPMI allows", lambda d: d["secrets"].update(password="p" * 21), "longer than the 20 bytes"),
     ("iLO without address", lambda d: d.update(agent="fence_ilo5", options={}), "options.ip of the BMC is None"),
 ]
 
 
-@pytest.mark.parametrize(("what", "change", "says"), WRONG, ids=[one[0] for one in WRONG])
-def test_each_mistake_in_a_device_is_named(what: str, change: Change, says: str) -> None:
+@pytest.mark.parametrize(("what", "change", "expected"), WRONG, ids=[one[0] for one in WRONG])
+def test_each_mistake_in_a_device_is_reported(what: str, change: Change, expected: str) -> None:
     servers, values = good()
     change(servers[0]["fence_devices"][0])
     found = [str(problem) for problem in problems(servers, values)]
-    assert [problem for problem in found if problem.startswith("n1: pgha_fence_devices") and says in problem], found
+    assert [problem for problem in found if problem.startswith("n1: pgha_fence_devices") and expected in problem], found
 
 
-def test_a_password_may_go_by_its_old_name() -> None:
+def test_passwd_is_accepted_for_password() -> None:
     servers, values = good()
     servers[0]["fence_devices"][0]["secrets"] = {"passwd": "s3cret"}
     assert problems(servers, values) == []
 
 
-def test_no_problem_tells_a_secret() -> None:
+def test_no_message_reveals_a_secret() -> None:
     servers, values = good()
     servers[0]["fence_devices"][0].update(secrets={"password": "s3cr3t-" * 9}, agent="fence_ilo5", options={})
     assert not [problem for problem in problems(servers, values) if "s3cr3t" in str(problem)]
@@ -76,13 +76,11 @@ def shared(first: dict[str, Any], second: dict[str, Any]) -> list[str]:
         ({"ip": "fd00::1"}, {"ip": "fd00:0::1"}, True),
     ],
 )
-def test_one_plug_is_not_the_device_of_two_servers(
-    first: dict[str, Any], second: dict[str, Any], problem: bool
-) -> None:
+def test_two_nodes_cannot_share_a_plug(first: dict[str, Any], second: dict[str, Any], problem: bool) -> None:
     assert bool(shared(first, second)) is problem
 
 
-def test_one_controller_may_be_asked_in_two_ways_for_one_server() -> None:
+def test_a_node_may_have_two_devices_for_the_same_bmc() -> None:
     servers, values = good()
     spare = {**copy.deepcopy(servers[0]["fence_devices"][0]), "name": "fence-n1-spare", "level": 2}
     servers[0]["fence_devices"].append(spare)
@@ -95,19 +93,19 @@ def test_two_devices_of_one_name_would_overwrite_each_other() -> None:
     assert any("fence-n1 is already used by a device of n1" in str(one) for one in problems(servers, values))
 
 
-def test_a_controller_does_not_have_the_address_of_a_server() -> None:
+def test_a_bmc_cannot_have_the_address_of_a_host() -> None:
     servers, values = good()
     servers[0]["fence_devices"][0]["options"]["ip"] = "10.0.1.12"
     assert any("10.0.1.12 is already used by n2" in str(one) for one in problems(servers, values))
 
 
-def test_a_database_server_is_not_its_own_tie_breaker() -> None:
+def test_a_node_cannot_be_its_own_witness() -> None:
     servers, values = good()
     servers[2]["name"] = "n1"
     assert any(str(one).startswith("n1: is in pgha_database and in pgha_vote") for one in problems(servers, values))
 
 
-def test_one_address_in_two_spellings_is_one_address() -> None:
+def test_two_spellings_of_an_address_are_duplicates() -> None:
     servers, values = good()
     values["networks"]["management"] = "fd00::/64"
     servers[0]["addresses"]["management"] = "fd00::12"
@@ -118,7 +116,7 @@ def test_one_address_in_two_spellings_is_one_address() -> None:
 @pytest.mark.parametrize(
     "text", ["10/8", "10.0.0.0/ 24", "10.0.0.0/24\n", "10.0.0.0/٢٤", "10.0.0.0/255.0.0.0", "0.0.0.0", "", None, 24]
 )
-def test_what_only_netaddr_takes_for_a_network_is_none(text: Any) -> None:
+def test_only_strict_cidr_is_a_network(text: Any) -> None:
     assert network(text) is None
 
 
@@ -128,7 +126,7 @@ def test_addresses_and_how_they_are_compared() -> None:
     assert comparable(7) == "7"
 
 
-def test_the_role_and_the_check_know_the_same_ipmitool_agents() -> None:
+def test_the_role_and_validation_list_the_same_ipmitool_agents() -> None:
     path = Path(__file__).parents[5] / "roles" / "fencing" / "vars" / "main.yml"
     assert set(yaml.safe_load(path.read_text(encoding="utf-8"))["__fencing_ipmitool_agents"]) == IPMITOOL_AGENTS
 
@@ -160,7 +158,7 @@ def test_servers_of_any_shape_yield_problems_and_no_crash(servers: list[Any], va
 
 
 @given(device_like)
-def test_a_device_without_a_problem_is_one_that_the_role_takes(device: dict[str, Any]) -> None:
+def test_the_role_accepts_every_valid_device(device: dict[str, Any]) -> None:
     written = {"agent": "fence_ipmilan", "name": "fence-n1", **device}
     if list(devices({"name": "n1", "fence_devices": [written]})):
         return
@@ -169,7 +167,7 @@ def test_a_device_without_a_problem_is_one_that_the_role_takes(device: dict[str,
 
 
 @given(st.sampled_from(["10.0.0.0", "10.0.0.0/24", "10.0.1.0/24", "fd00::/64", "10.0.0.0/ 24", "10/8", "0.0.0.0/0"]))
-def test_what_passes_can_be_joined_to_a_topology(text: str) -> None:
+def test_every_valid_inventory_has_a_topology(text: str) -> None:
     servers, values = good()
     values["networks"]["public"] = text
     try:
