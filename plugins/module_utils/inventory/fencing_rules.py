@@ -103,7 +103,7 @@ def shared_devices(servers: Sequence[Mapping[str, Any]]) -> Iterator[Problem]:
 def _reserving(server: Mapping[str, Any]) -> tuple[list[Mapping[str, Any]], list[Mapping[str, Any]]]:
     """Return a node's SCSI reservation devices, and its other fence devices."""
     listed = server.get("fence_devices")
-    devices = [
+    devices: list[Mapping[str, Any]] = [
         with_key_defaults("fence_devices", one)
         for one in (listed if isinstance(listed, list) else ())
         if isinstance(one, Mapping)
