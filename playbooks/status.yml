@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Shows the primary, the VIPs, replication lag, the state of fencing, and each problem with its next command. Read-only.
 #
-#   ansible-playbook -i <inventory> playbooks/status.yml [-e pgha_status_file=status.json]
+#   ansible-playbook -i <inventory> playbooks/status.yml [-e pgha_status_file=status.json] [-e pgha_status_query=primary]
 - name: Collect the status of the nodes
   hosts: pgha_database
   gather_facts: false
@@ -14,6 +14,13 @@
   tasks:
     - name: Require all hosts
       ansible.builtin.import_tasks: tasks/all_servers.yml
+
+    # Normalising the variable compiles the expression.
+    - name: Check pgha_status_query
+      ansible.builtin.assert:
+        that: __pgha_status_query is string
+        quiet: true
+      when: pgha_status_query is defined
 
     - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
@@ -45,6 +52,15 @@
         path: "{{ __pgha_status_file | expanduser | realpath if __pgha_status_file else '' }}"
       register: pgha_status
 
+    # A list, because most callbacks print a string on one line.
     - name: Status
       ansible.builtin.debug:
-        msg: "{{ pgha_status.lines | join('\n') }}"
+        msg: "{{ pgha_status.lines }}"
+      when: not __pgha_status_query
+
+    - name: Result of pgha_status_query
+      ansible.builtin.debug:
+        msg: "{{ pgha_status.report | pgha.cluster.status_query(__pgha_status_query) }}"
+      when: __pgha_status_query | length > 0
+      # The callback pgha.cluster.summary prints only this task.
+      tags: [pgha_query_result]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The path of the JSON status is relative to the operator's working directory."""
+"""The output options of status.yml, on a cluster whose nodes are all unreachable."""
 
 from __future__ import annotations
 
@@ -10,18 +10,40 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 
 # Connections to this port are refused immediately.
 UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1}
 
 
-def test_the_status_file_is_relative_to_the_working_directory(tmp_path: Path) -> None:
-    asked = {**UNREACHABLE, "pgha_status_file": "status.json"}
-    argv = Playbooks(PROJECT / "inventories" / "lab_pacemaker", asked).argv("status")
+def status(directory, *options, callback="ansible.builtin.default", **variables):
+    argv = Playbooks(PROJECT / "inventories" / "lab_pacemaker", UNREACHABLE | variables).argv("status", *options)
     program = str(Path(sys.executable).with_name(argv[0]))
-    done = subprocess.run(
-        [program, *argv[1:]], cwd=tmp_path, env=Playbooks.environment(), capture_output=True, text=True, check=False
+    environment = Playbooks.environment() | {"ANSIBLE_STDOUT_CALLBACK": callback}
+    environment["ANSIBLE_CALLBACK_RESULT_FORMAT"] = "json"
+    return subprocess.run(
+        [program, *argv[1:]], cwd=directory, env=environment, capture_output=True, text=True, check=False
     )
+
+
+def test_the_status_file_is_relative_to_the_working_directory_and_the_table_has_lines(tmp_path):
+    done = status(tmp_path, pgha_status_file="status.json")
     assert (tmp_path / "status.json").exists(), done.stdout
     assert json.loads((tmp_path / "status.json").read_text("utf-8"))["primary"] is None
+    table = done.stdout.partition("TASK [Status]")[2].partition("TASK [")[0]
+    assert len(table.splitlines()) > 8
+    assert "\\n" not in table
+
+
+@pytest.mark.parametrize(("query", "printed"), [("state", "unknown\n"), ("servers[].name", '["n1", "n2"]\n')])
+def test_a_query_prints_only_its_result(tmp_path, query, printed):
+    done = status(tmp_path, "-e", f"pgha_status_query={query}", callback="pgha.cluster.summary")
+    assert (done.returncode, done.stdout) == (0, printed), done.stderr
+
+
+def test_an_invalid_query_is_refused_before_a_node_is_contacted(tmp_path):
+    done = status(tmp_path, pgha_status_query="state[", callback="pgha.cluster.summary")
+    assert (done.returncode, done.stdout) == (2, "")
+    assert done.stderr.count("Invalid JMESPath") == 1
+    assert "unreachable" not in done.stderr
