@@ -66,6 +66,7 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
         if outdated:
             releases.install(sources)
         for launcher in launchers:
+            launcher.path.parent.mkdir(mode=0o755, exist_ok=True)
             launcher.apply()
     after = digest(sources) if outdated and check_mode else releases.current()
     return {

@@ -1,7 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 __common_pacemaker_topology: "{{ pgha_topology }}"
-__common_pacemaker_sources: "{{ role_path }}/../../plugins/module_utils/daemons"
 __common_pacemaker_watch: /usr/local/sbin/pgha-watch
 
 # Installed before the resource agent that sources it: a running cluster calls that every second, and treats an error as a crash.
@@ -10,15 +9,11 @@ __common_pacemaker_library_files:
   - path: /usr/local/lib/pgha/ocf-shellfuncs
     mode: "0644"
     content: "{{ lookup('ansible.builtin.file', 'ocf-shellfuncs', rstrip=false) }}"
+__common_pacemaker_programs:
+  /usr/local/sbin/pgha-watch: daemons.postmaster_watch
   # The path that pgha-pg-ctl calls in both Pacemaker stacks.
-  - path: /usr/local/lib/pgha/shutdown.py
-    mode: "0644"
-    content: "{{ lookup('ansible.builtin.file', __common_pacemaker_sources ~ '/../postgres/shutdown.py', rstrip=false) }}"
-# A single-file program that needs only Python's standard library, and its unit.
+  /usr/local/lib/pgha/shutdown.py: postgres.shutdown
 __common_pacemaker_watch_files:
-  - path: "{{ __common_pacemaker_watch }}"
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.file', __common_pacemaker_sources ~ '/postmaster_watch.py', rstrip=false) }}"
   - path: /etc/systemd/system/pgha-watch.service
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-watch.service.j2') }}"

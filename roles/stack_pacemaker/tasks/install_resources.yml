@@ -24,9 +24,10 @@
     name: pgha.cluster.common_pacemaker
   vars:
     __common_pacemaker_disk_hang_file: "{{ __stack_pacemaker_disk_hang_file }}"
+    __common_pacemaker_extra_programs: "{{ {__stack_pacemaker_guard: 'daemons.promotion_guard'} }}"
     __common_pacemaker_extra_files: "{{ __stack_pacemaker_agent_files + __stack_pacemaker_guard_files }}"
 
 - name: Run pgha-guard, now and at boot
   pgha.cluster.daemon:
     name: pgha-guard.service
-    files: "{{ __stack_pacemaker_guard_files | map(attribute='path') }}"
+    files: [/usr/lib/pgha/current, "{{ __stack_pacemaker_guard }}", /etc/systemd/system/pgha-guard.service]

@@ -32,15 +32,10 @@ __stack_pacemaker_agent_files:
   - path: /etc/systemd/system/pacemaker.service.d/pgha-data.conf
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-data.conf.j2') }}"
-# A single-file program that needs only Python's standard library, and its unit.
 __stack_pacemaker_guard_files:
-  - path: "{{ __stack_pacemaker_guard }}"
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.file', __stack_pacemaker_sources ~ '/promotion_guard.py', rstrip=false) }}"
   - path: /etc/systemd/system/pgha-guard.service
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
-__stack_pacemaker_sources: "{{ role_path }}/../../plugins/module_utils/daemons"
 # The path that files/pgsql checks. Not for DRBD, which may suspend I/O until a lost node is fenced.
 __stack_pacemaker_disk_hang_file: "{{ '/run/resource-agents/pgha-disk-hangs' if __stack_pacemaker_input_stack == 'pacemaker' else '' }}"
 __stack_pacemaker_guard_socket: /run/pgha-guard/ask
