@@ -26,7 +26,9 @@ def test_pg_hba_conf_is_validated_before_it_is_installed() -> None:
     assert paths.index("{{ __postgresql_try }}") < paths.index(entries["path"])
 
 
-def run_pgha_try(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, what: str, answer: str) -> subprocess.CompletedProcess[str]:
+def run_pgha_try(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, what: str, answer: str
+) -> subprocess.CompletedProcess[str]:
     """Run pgha-try against a fake postgres that runs ``answer``, and check that it cleans up."""
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     programs.add("runuser", 'shift 3; exec "$@"')
@@ -48,7 +50,9 @@ def run_pgha_try(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, what: str, ans
 
 
 @pytest.mark.parametrize(("answer", "rc"), [("exit 0", 0), ("echo 'FATAL: line 2' >&2; exit 1", 1)])
-def test_the_verdict_of_postgresql_is_passed_on(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, answer: str, rc: int) -> None:
+def test_the_verdict_of_postgresql_is_passed_on(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, answer: str, rc: int
+) -> None:
     done = run_pgha_try(tmp_path, monkeypatch, "hba", answer)
     assert (done.returncode, done.stderr) == (rc, "FATAL: line 2\n" if rc else "")
 
