@@ -15,24 +15,28 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.effects import Effects, Ended
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.handlers import Desk
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.scheduler import ActionResult, Scheduler
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import config_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Engine
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.events import Journal
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Action, Arbiter, Fenced, Postgres
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.observation import View
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.state import load, store
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.transport import Wire
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.config import config_of
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.state_files import Note
-from ansible_collections.pgha.cluster.tests.support.agents import PlayedServer, settings
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
+    Action,
+    FenceStatus,
+    Postgres,
+    Snapshot,
+    Witness,
+)
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.transport import Transport
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import EventLog
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.handlers import Handlers
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag, load_record, store_record
+from ansible_collections.pgha.cluster.tests.support.agents import FakeNode, settings
 
 FIXTURE = Path(__file__).parents[1] / "fixtures/agent/formats-0.1.0.json"
 KINDS = ("datagrams", "state_files", "responses", "hook_events", "log_lines")
 
-_DOWN = View(Postgres.STOPPED, reach=True, arbiter=Arbiter.ALIVE)
-_PRIMARY = replace(_DOWN, postgres=Postgres.PRIMARY, follows=True, waiting=True, caught_up=True, received=900)
-_STANDBY = replace(_DOWN, postgres=Postgres.STANDBY, follows=True, received=900)
+_DOWN = Snapshot(Postgres.STOPPED, clients_reachable=True, witness=Witness.ALIVE)
+_PRIMARY = replace(_DOWN, postgres=Postgres.PRIMARY, streaming=True, sync_active=True, caught_up=True, received=900)
+_STANDBY = replace(_DOWN, postgres=Postgres.STANDBY, streaming=True, received=900)
 
 
 def _without_prose(data: Any) -> str:
@@ -47,25 +51,25 @@ class _Node:
         directory, self.output = scenario.directory / name, scenario.output
         directory.mkdir()
         self.path = directory / "record.json"
-        config, server = config_of(settings(name=name, peer=peer, tolerance=1)), PlayedServer(name)
+        config, server = config_of(settings(name=name, peer=peer, tolerance=1)), FakeNode(name)
         self.engine = Engine(
-            config, load(self.path), boot="boot-1", session=7, secret=b"secret", store=self.save, now=0.0
+            config, load_record(self.path), boot="boot-1", session=7, secret=b"secret", store=self.save, now=0.0
         )
-        self.journal = Journal(self.write_log, self.hook, clock=scenario.clock, wall=scenario.clock)
-        self.effects = Effects(server, lambda: None, scenario.clock, Note(directory, "power_owed"))
-        self.desk = Desk(
+        self.event_log = EventLog(self.write_log, self.hook, clock=scenario.clock, wall=scenario.clock)
+        self.scheduler = Scheduler(server, lambda: None, scenario.clock, Flag(directory, "power_owed"))
+        self.handlers = Handlers(
             config,
             self.engine,
-            pause=Note(directory, "paused"),
-            effects=self.effects,
-            journal=self.journal,
-            eyes=server,
-            wire=Wire(config.listen, config.peers),
+            pause=Flag(directory, "paused"),
+            scheduler=self.scheduler,
+            event_log=self.event_log,
+            collector=server,
+            transport=Transport(config.listen, config.peers),
             clock=scenario.clock,
         )
 
     def save(self, changed: Any) -> None:
-        store(self.path, changed)
+        store_record(self.path, changed)
         self.output["state_files"].append(self.path.read_text(encoding="utf-8"))
 
     def write_log(self, level: int, line: str) -> None:
@@ -75,7 +79,7 @@ class _Node:
         self.output["hook_events"].append(_without_prose(event))
 
     def call(self, verb: str, **arguments: Any) -> None:
-        response = {**self.desk.looks(), **self.desk.changes()}[verb]({"verb": verb, **arguments})
+        response = {**self.handlers.read_verbs(), **self.handlers.write_verbs()}[verb]({"verb": verb, **arguments})
         self.output["responses"].append(f"{verb} {_without_prose(response)}")
 
 
@@ -88,16 +92,16 @@ class _Scenario:
     def clock(self) -> float:
         return self.now
 
-    def run(self, ticks: int, first: View | None, second: View | None) -> None:
+    def run(self, ticks: int, first: Snapshot | None, second: Snapshot | None) -> None:
         """Run both agents; one without a view is down."""
         for _tick in range(ticks):
             self.now += 0.5
-            for node, other, view in ((self.n1, self.n2, first), (self.n2, self.n1, second)):
-                if view is not None:
-                    node.journal.decided(node.engine.tick(view, self.now), node.engine.observation)
+            for node, other, snapshot in ((self.n1, self.n2, first), (self.n2, self.n1, second)):
+                if snapshot is not None:
+                    node.event_log.decided(node.engine.tick(snapshot, self.now), node.engine.observation)
                     datagram = node.engine.message(self.now)
                     self.output["datagrams"].append(datagram.decode())
-                    other.engine.hear(datagram, self.now)
+                    other.engine.receive(datagram, self.now)
         self.n1.call("status")
 
 
@@ -107,26 +111,26 @@ def record_formats(directory: Path) -> dict[str, list[str]]:
     n1, n2 = scenario.n1, scenario.n2
     scenario.run(2, _DOWN, _DOWN)
     n1.call("init")
-    scenario.run(2, replace(_PRIMARY, follows=False, waiting=False, caught_up=False), _DOWN)
+    scenario.run(2, replace(_PRIMARY, streaming=False, sync_active=False, caught_up=False), _DOWN)
     n2.call("join")
     scenario.run(4, _PRIMARY, _STANDBY)
     n1.call("write")
-    scenario.run(1, replace(_PRIMARY, wanted="switchover"), _STANDBY)
+    scenario.run(1, replace(_PRIMARY, requested="switchover"), _STANDBY)
     stopped = replace(_DOWN, clean=True, received=800)
     scenario.run(3, stopped, _STANDBY)
     scenario.run(4, _STANDBY, _PRIMARY)
     n2.call("pause")
-    scenario.run(2, _STANDBY, replace(_PRIMARY, paused=True, healthy=False, slow=True, reach=False))
+    scenario.run(2, _STANDBY, replace(_PRIMARY, paused=True, healthy=False, slow=True, clients_reachable=False))
     n2.call("resume")
     scenario.run(2, _STANDBY, _PRIMARY)
-    lost = replace(_STANDBY, follows=False, arbiter=Arbiter.GONE)
+    lost = replace(_STANDBY, streaming=False, witness=Witness.GONE)
     scenario.run(6, replace(lost, answers=True), None)
-    scenario.run(2, replace(lost, fenced=Fenced.OFF), None)
-    n1.desk.effect_ended(Ended(Action.FENCE, 1.5, "", Fenced.FAILED))
-    n1.desk.effect_ended(Ended(Action.PROMOTE, 0.25))
-    scenario.run(2, replace(_DOWN, reach=False, healthy=False, slow=True, arbiter=Arbiter.SILENT), None)
-    scenario.run(1, replace(_PRIMARY, reach=False, healthy=False, slow=True, arbiter=Arbiter.SILENT), None)
+    scenario.run(2, replace(lost, fenced=FenceStatus.OFF), None)
+    n1.handlers.action_finished(ActionResult(Action.FENCE, 1.5, "", FenceStatus.FAILED))
+    n1.handlers.action_finished(ActionResult(Action.PROMOTE, 0.25))
+    scenario.run(2, replace(_DOWN, clients_reachable=False, healthy=False, slow=True, witness=Witness.SILENT), None)
+    scenario.run(1, replace(_PRIMARY, clients_reachable=False, healthy=False, slow=True, witness=Witness.SILENT), None)
     n1.call("failover", seen_off=True)
     n1.call("cancel")
-    n1.call("events", since=n1.journal.number - 4)
+    n1.call("events", since=n1.event_log.number - 4)
     return scenario.output

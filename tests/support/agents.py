@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two agents in one process, for tests: real sockets, engines and files; only PostgreSQL is played."""
+"""Two agents in one process, with real sockets, engines and files. Only PostgreSQL is fake."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import config_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import ask
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
-    Arbiter,
     Decision,
-    Fenced,
+    FenceStatus,
     Observation,
     Postgres,
+    Snapshot,
+    Witness,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.observation import View
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.config import config_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.daemon import build
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.loop import Service
 
@@ -74,11 +74,11 @@ STATUS: dict[str, Any] = {
     "at": 100.0,
     "event": 7,
 }
-"""What a primary with a standby that has every commit answers."""
+"""The status of a primary in a redundant cluster."""
 
 
 def settings(**changes: Any) -> dict[str, Any]:
-    """Return a whole configuration as it stands in the file, with some values changed."""
+    """Return a complete ``agent.json`` with some values changed."""
     return {
         "name": "n1",
         "peer": "n2",
@@ -104,12 +104,12 @@ def settings(**changes: Any) -> dict[str, Any]:
 
 
 def some_status(**changes: Any) -> dict[str, Any]:
-    """Return what a primary with a standby that has every commit answers, with some values changed."""
+    """Return :data:`STATUS` with some values changed."""
     return {**STATUS, **changes}
 
 
 def free_port(address: str) -> int:
-    """Return a UDP port that nobody uses now."""
+    """Return an unused UDP port."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with socket.socket(family, socket.SOCK_DGRAM) as opened:
         opened.bind((address, 0))
@@ -117,30 +117,30 @@ def free_port(address: str) -> int:
 
 
 def wait_until(condition: Callable[[], bool], what: str) -> None:
-    """Look until it is so; fail when it does not become so."""
+    """Poll until the condition holds, and fail on a timeout."""
     deadline = time.monotonic() + SECONDS
     while not condition():
-        assert time.monotonic() < deadline, f"it did not become so: {what}"
+        assert time.monotonic() < deadline, f"timed out waiting until {what}"
         time.sleep(0.005)
 
 
 @dataclass
-class PlayedServer:
-    """A PostgreSQL that is played, and the eyes and hands that belong to it."""
+class FakeNode:
+    """A fake PostgreSQL that serves as the agent's collector, executor and VIP manager."""
 
     name: str
     postgres: Postgres = Postgres.STOPPED
-    other: PlayedServer | None = None
-    waiting: bool | None = None
+    other: FakeNode | None = None
+    sync_active: bool | None = None
     received: int = 1000
     clean: bool = False
-    arbiter: Arbiter = Arbiter.ALIVE
+    witness: Witness = Witness.ALIVE
     notices: list[tuple[str, str]] = field(default_factory=list)
     done: list[Action] = field(default_factory=list)
-    fenced: Fenced = Fenced.FAILED
+    fenced: FenceStatus = FenceStatus.FAILED
     on: bool = False
     settled: list[Observation] = field(default_factory=list)
-    places_full: bool = False
+    track_files_full: bool = False
     stopped: bool = False
     busy: bool = False
     broken: bool = False
@@ -149,28 +149,28 @@ class PlayedServer:
     def start(self, wake: Callable[[], None]) -> None:
         self.wake = wake
 
-    def look(self, last: Observation | None) -> View:
+    def collect(self, last: Observation | None) -> Snapshot:
         assert self.other is not None
         pair = {self.postgres, self.other.postgres}
-        return View(
+        return Snapshot(
             postgres=self.postgres,
-            follows=pair == {Postgres.PRIMARY, Postgres.STANDBY},
-            waiting=self.waiting,
-            caught_up=self.waiting is True,
+            streaming=pair == {Postgres.PRIMARY, Postgres.STANDBY},
+            sync_active=self.sync_active,
+            caught_up=self.sync_active is True,
             received=self.received,
             clean=self.clean,
-            arbiter=self.arbiter,
+            witness=self.witness,
         )
 
     def settle(self, o: Observation) -> None:
-        if self.places_full:
+        if self.track_files_full:
             raise OSError("no space left")
         self.settled.append(o)
 
     def stop(self) -> None:
         self.stopped = True
 
-    def notice(self, instance: str, state: str) -> None:
+    def vrrp_changed(self, instance: str, state: str) -> None:
         self.notices.append((instance, state))
 
     def facts(self) -> dict[str, Any]:
@@ -179,7 +179,7 @@ class PlayedServer:
     def close(self) -> None:
         self.wake = lambda: None
 
-    def carry_out(self, decision: Decision, observation: Observation, overtaken: threading.Event) -> None:
+    def execute(self, decision: Decision, observation: Observation, preempted: threading.Event) -> None:
         action = decision.action
         self.done.append(action)
         if self.broken and action is Action.START_PRIMARY:
@@ -190,24 +190,24 @@ class PlayedServer:
                 # The checkpoint of the shutdown arrives at the standby before the primary is gone.
                 self.other.received = self.received + SHUTDOWN_CHECKPOINT_BYTES
         if action in (Action.OFFER, Action.STOP):
-            self.postgres, self.waiting = Postgres.STOPPED, None
-        elif action is Action.WAIT_FOR_PEER:
-            self.waiting = True
-        elif action is Action.GO_ON_ALONE:
-            self.waiting = False
+            self.postgres, self.sync_active = Postgres.STOPPED, None
+        elif action is Action.ENABLE_SYNC:
+            self.sync_active = True
+        elif action is Action.DISABLE_SYNC:
+            self.sync_active = False
         elif action is Action.START_STANDBY:
             self.postgres = Postgres.STANDBY
         else:
-            self.postgres, self.waiting = Postgres.PRIMARY, False
+            self.postgres, self.sync_active = Postgres.PRIMARY, False
 
     def checkpoint(self) -> None:
-        wait_until(lambda: not self.busy, f"{self.name} has written everything")
+        wait_until(lambda: not self.busy, f"the checkpoint on {self.name} has finished")
 
-    def fence(self, observation: Observation) -> Fenced:
+    def fence(self, observation: Observation) -> FenceStatus:
         self.done.append(Action.FENCE)
         return self.fenced
 
-    def check_power(self) -> Fenced:
+    def check_power(self) -> FenceStatus:
         self.done.append(Action.CHECK_POWER)
         return self.fenced
 
@@ -217,52 +217,54 @@ class PlayedServer:
 
 @dataclass
 class RunningAgent:
-    """An agent whose loop turns in a thread."""
+    """An agent whose main loop runs in a thread."""
 
     service: Service
     thread: threading.Thread
-    server: PlayedServer
+    server: FakeNode
     run_directory: str
     listen: tuple[str, int]
     peer_port: int
     lines: list[str]
 
     def ask(self, verb: str, **more: object) -> dict[str, Any]:
-        """Ask it over its control socket."""
+        """Send a request to its control socket."""
         return ask(self.run_directory, verb, **more)
 
     def status(self) -> dict[str, Any]:
         return self.ask("status")
 
     def stop(self) -> None:
-        """End it in order; not to end is a failure."""
+        """Stop it cleanly, and fail if it does not exit."""
         self.service.stop()
         self.thread.join(SECONDS)
-        assert not self.thread.is_alive(), "the agent did not end"
+        assert not self.thread.is_alive(), "the agent did not exit"
 
 
-def start_agent(data: dict[str, Any], server: PlayedServer) -> RunningAgent:
-    """Start an agent with what its configuration file would hold."""
+def start_agent(data: dict[str, Any], server: FakeNode) -> RunningAgent:
+    """Start an agent with this content of its configuration file."""
     config = config_of(data)
     for directory in (config.state_directory, config.run_directory):
         Path(directory).mkdir(parents=True, exist_ok=True)
     lines: list[str] = []
-    service = build(config, eyes=server, hands=server, places=server, say=lambda _level, line: lines.append(line))
+    service = build(
+        config, collector=server, executor=server, vips=server, write_line=lambda _level, line: lines.append(line)
+    )
     thread = threading.Thread(target=service.run, name=config.name, daemon=True)
     thread.start()
     return RunningAgent(service, thread, server, config.run_directory, config.listen[0], config.peers[0][1], lines)
 
 
 def pair_settings(base: Path, **changes: Any) -> list[dict[str, Any]]:
-    """Return the configurations of two servers that hear each other on loopback addresses."""
-    places = [[address, free_port(address)] for address in ("127.0.0.31", "127.0.0.32")]
+    """Return the configurations of two agents on loopback addresses."""
+    endpoints = [[address, free_port(address)] for address in ("127.0.0.31", "127.0.0.32")]
     own = {"hooks": {}, "tolerance": 1, **changes}
     return [
         settings(
             name=f"n{number + 1}",
             peer=f"n{2 - number}",
-            listen=[places[number]],
-            peers=[places[1 - number]],
+            listen=[endpoints[number]],
+            peers=[endpoints[1 - number]],
             state_directory=str(base / f"n{number + 1}" / "state"),
             run_directory=str(base / f"n{number + 1}" / "run"),
             **own,
@@ -271,34 +273,34 @@ def pair_settings(base: Path, **changes: Any) -> list[dict[str, Any]]:
     ]
 
 
-def played_pair() -> tuple[PlayedServer, PlayedServer]:
-    """Return two servers that follow each other."""
-    one, two = PlayedServer("n1"), PlayedServer("n2")
+def fake_pair() -> tuple[FakeNode, FakeNode]:
+    """Return two fake nodes that replicate to each other."""
+    one, two = FakeNode("n1"), FakeNode("n2")
     one.other, two.other = two, one
     return one, two
 
 
 @contextlib.contextmanager
 def agents(base: Path, **changes: Any) -> Iterator[list[RunningAgent]]:
-    """Run two agents for as long as the block lasts; the list may be changed, what is in it is ended."""
+    """Run two agents during the block. The test may change the list; the agents in it are stopped at the end."""
     running: list[RunningAgent] = []
     try:
-        for data, server in zip(pair_settings(base, **changes), played_pair(), strict=True):
+        for data, server in zip(pair_settings(base, **changes), fake_pair(), strict=True):
             running.append(start_agent(data, server))
         for agent in running:
-            wait_until((Path(agent.run_directory) / "control").exists, "its socket is there")
+            wait_until((Path(agent.run_directory) / "control").exists, "its socket exists")
         yield running
     finally:
         for agent in running:
             agent.stop()
 
 
-def alone(path: str) -> None:
-    """Run one agent in this process, from a file. ``python -m`` calls it, so that its cost can be measured."""
+def run_one(path: str) -> None:
+    """Run one agent from a configuration file, through ``python -m``, so that its resource use can be measured."""
     data = json.loads(Path(path).read_text(encoding="utf-8"))
-    agent = start_agent(data, played_pair()[0])
+    agent = start_agent(data, fake_pair()[0])
     agent.thread.join()
 
 
 if __name__ == "__main__":
-    alone(sys.argv[1])
+    run_one(sys.argv[1])

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A server played for the agent's eyes and hands: its sessions, its processes, its commands."""
+"""A fake node for the agent's monitor and executor: its sessions, processes and commands."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     Decision,
     Observation,
     Postgres,
-    Record,
     Role,
+    StateRecord,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
@@ -26,7 +26,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 
 
 class DriverError(Exception):
-    """What the driver raises, as far as the agent looks at it."""
+    """The part of a driver exception that the agent reads."""
 
     def __init__(self, code: str | None) -> None:
         super().__init__(code)
@@ -34,38 +34,38 @@ class DriverError(Exception):
 
 
 def refusal(code: str | None, said: str = "refused") -> PghaError:
-    """Return an error in the server's own words."""
+    """Return an error that the server sent."""
     error = PghaError("PostgreSQL gave no answer to a question.", said=said)
     error.__cause__ = DriverError(code)
     return error
 
 
 def silence() -> PghaError:
-    """Return the error of an answer that did not come in time."""
+    """Return a timeout error."""
     return PghaError("PostgreSQL does not answer.", said="no answer within 2 seconds")
 
 
 class FakeSession:
-    """Answers statements by a function."""
+    """Answers statements through a function."""
 
     def __init__(self, answer: Callable[[str, tuple[Any, ...]], Any]) -> None:
         self._answer = answer
         self.closed = False
 
     def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]:
-        """Answer."""
+        """Return the function's result."""
         found = self._answer(statement, values)
         if isinstance(found, Exception):
             raise found
         return list(found)
 
     def close(self) -> None:
-        """End."""
+        """Mark the session as closed."""
         self.closed = True
 
 
 class FakeProcesses:
-    """Says which processes run; each list is used up, and its last value stays."""
+    """Returns scripted processes; the last value of each list repeats."""
 
     def __init__(self, *postmasters: Postmaster | None, left: Sequence[list[int]] = ([],)) -> None:
         self.postmasters, self.left = list(postmasters), list(left)
@@ -81,7 +81,7 @@ class FakeProcesses:
 
 @dataclass
 class FakeRunner:
-    """Notes the commands; answers by the words that they end with, else with success."""
+    """Records commands. The result is looked up by the command's suffix, and defaults to success."""
 
     answers: dict[str, Completed | PghaError] = field(default_factory=dict)
     ran: list[str] = field(default_factory=list)
@@ -105,8 +105,8 @@ class FakeRunner:
 
 
 @dataclass(frozen=True)
-class Terms:
-    """The agent's configuration, as far as its eyes and hands read it."""
+class Settings:
+    """The part of the configuration that the monitor and the executor read."""
 
     name: str = "n1"
     peer: str = "n2"
@@ -117,7 +117,7 @@ class Terms:
     port: int = 5432
     data_directory: str = "/var/lib/postgresql/15/main"
     socket_directory: str = "/var/run/postgresql"
-    stack: str = "vote"
+    uses_vrrp: bool = False
     peers: tuple[tuple[str, int], ...] = (("10.0.0.12", 5480), ("10.1.0.12", 5480))
     ping_targets: tuple[str, ...] = ("10.0.0.1", "10.0.0.2")
     relay: tuple[str, int] | None = ("10.0.0.19", 5433)
@@ -126,23 +126,23 @@ class Terms:
     run_directory: str = "/run/pgha-agent"
 
 
-def play_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let time pass for effects only while they wait for something: a busy machine is no reason to give up."""
+def use_fake_clock(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Advance time only while an action sleeps, so that a busy machine causes no timeout."""
     now = [0.0]
 
-    def wait(_effect: server.Effect, seconds: float) -> None:
+    def wait(_effect: server.PostgresAction, seconds: float) -> None:
         now[0] += seconds
 
     monkeypatch.setattr(server, "time", SimpleNamespace(monotonic=lambda: now[0]))
-    monkeypatch.setattr(server.Effect, "_sleep", wait)
+    monkeypatch.setattr(server.PostgresAction, "_sleep", wait)
 
 
 def observed(postgres: Postgres = Postgres.PRIMARY, role: Role = Role.PRIMARY, **changes: Any) -> Observation:
-    """Return an observation of a server that is well."""
-    record = changes.pop("record", Record(3, role, "b"))
+    """Return an observation of a healthy node."""
+    record = changes.pop("record", StateRecord(3, role, "b"))
     return Observation(strict=False, fencing=True, boot="b", record=record, postgres=postgres, **changes)
 
 
 def decided(action: Action) -> Decision:
     """Return a decision to do something."""
-    return Decision(action, "test", "a test wants it")
+    return Decision(action, "test", "requested by a test")

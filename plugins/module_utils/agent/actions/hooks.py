@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Alert hooks: a program, a webhook, a mail. They run in a thread of their own and can never hold up the agent.
+"""Alert hooks: a command, a webhook and mail. They run in their own thread and never block the agent.
 
-A hook that fails is told in the journal. It is not tried again: the next event comes, and a monitoring that must not
-miss one asks ``pgha-agent check``.
+A failed hook is logged and not retried. Monitoring that must not miss a state should poll ``pgha-agent check``.
 
 This module util is private to the collection.
 """
@@ -20,10 +19,10 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from ..runtime.config import Hooks
+from ..config import Hooks
 
 WAITING = 100
-"""Events that wait for a slow hook. Further ones are dropped: an alert that comes an hour late alarms nobody."""
+"""The most events queued behind a slow hook. Further ones are dropped: an alert that is an hour late is useless."""
 COMMAND_SECONDS = 10.0
 WEBHOOK_SECONDS = 5.0
 MAIL_SECONDS = 10.0
@@ -33,9 +32,9 @@ Data = dict[str, Any]
 
 
 class Alerts:
-    """The hooks of one server, and the thread that works through them.
+    """One node's hooks, and the thread that runs them.
 
-    :param failed: told what went wrong; called in the thread.
+    :param failed: called from that thread with an error message.
     """
 
     def __init__(self, hooks: Hooks, server: str, failed: Callable[[str], None], *, sendmail: str = SENDMAIL) -> None:
@@ -49,16 +48,16 @@ class Alerts:
             self._hooks.append(("mail", lambda event: _mail(self._sendmail, hooks.mail, event)))
         self._queue: queue.Queue[Data] = queue.Queue(WAITING)
         if self._hooks:
-            # A daemon: the end of the agent waits for no web server.
+            # A daemon thread, so that shutdown does not wait for a web server.
             threading.Thread(target=self._work, name="alerts", daemon=True).start()
 
     def __call__(self, event: Data) -> None:
-        """Pass an event on. Returns at once."""
+        """Queue an event without blocking."""
         if self._hooks:
             try:
                 self._queue.put_nowait({"server": self._server, **event})
             except queue.Full:
-                self._failed(f"{WAITING} alerts wait already; this one is dropped")
+                self._failed(f"{WAITING} alerts are already queued; this one is dropped")
 
     def _work(self) -> None:
         while True:
@@ -67,7 +66,7 @@ class Alerts:
                 try:
                     hook(event)
                 except Exception as error:
-                    # Whatever an operator's program or a web server does must not end this thread.
+                    # No failure of an operator's program or a web server may end this thread.
                     self._failed(f"the alert hook {name} failed: {error}")
 
 
@@ -91,21 +90,21 @@ def _run(argv: list[str], text: str, seconds: float) -> None:
 
 
 def _post(address: str, event: Data) -> None:
-    # These take long to load, and few servers need them.
+    # These are slow to import, and few nodes need them.
     from http.client import HTTPConnection, HTTPSConnection  # noqa: PLC0415
     from urllib.parse import urlsplit  # noqa: PLC0415
 
     url = urlsplit(address)
     kind = {"http": HTTPConnection, "https": HTTPSConnection}.get(url.scheme)
     if kind is None or not url.hostname:
-        raise OSError(f"{address} is no web address")
+        raise OSError(f"{address} is not an HTTP or HTTPS URL")
     connection = kind(url.hostname, url.port, timeout=WEBHOOK_SECONDS)
     try:
         place = f"{url.path or '/'}?{url.query}" if url.query else url.path or "/"
         connection.request("POST", place, json.dumps(event), {"Content-Type": "application/json"})
         answer = connection.getresponse()
         if not 200 <= answer.status < 300:
-            raise OSError(f"{address} answered {answer.status} {answer.reason}")
+            raise OSError(f"{address} returned {answer.status} {answer.reason}")
     finally:
         connection.close()
 
@@ -115,12 +114,12 @@ def _mail(sendmail: str, receiver: str, event: Data) -> None:
 
 
 def mail_of(receiver: str, event: Data) -> str:
-    """Return an event as a mail."""
-    from email.message import EmailMessage  # noqa: PLC0415  # see above
+    """Format an event as a mail message."""
+    from email.message import EmailMessage  # noqa: PLC0415  # slow to import
 
     mail = EmailMessage()
     mail["To"] = receiver
-    # A header is one line. What an event says may come from a program's error message.
+    # A header must be one line, and an event can contain a program's error message.
     mail["Subject"] = " ".join(f"[pgha] {event['server']}: {event.get('action', event['kind'])}".split())
     when = time.strftime("%Y-%m-%d %H:%M:%S %z", time.localtime(event["time"]))
     mail.set_content(f"{event['text']}\n\n{when}\n\n{json.dumps(event, indent=2, ensure_ascii=False)}\n")

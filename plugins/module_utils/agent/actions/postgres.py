@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What can be done to the local PostgreSQL: start it, stop it, let its commits wait, promote it.
+"""Actions on the local PostgreSQL: start, stop, promote, and turn synchronous replication on or off.
 
 This module util is private to the collection.
 """
@@ -18,24 +18,24 @@ from typing import Protocol
 from ...common.errors import PghaError
 from ...common.runner import Completed, Runner
 from ...common.wait import look_until
-from ...postgres.switchover import AGAIN_SECONDS, BLOCKED, SLOT, Asks
+from ...postgres.switchover import BLOCKED, PROMOTE_RETRY_SECONDS, SLOT, SqlSession
 from ..core.model import Observation, Postgres
-from ..monitor.health_query import InForce, Waiting, names_of
+from ..monitor.health_query import SyncProof, SyncProofHolder, standby_names
 from ..monitor.processes import Processes
-from .sessions import HAND, HAND_SECONDS, Connect, code_of
+from ..monitor.sessions import HELPER, HELPER_SECONDS, Connect, code_of
 
 SYSTEMCTL = ["sudo", "-n", "/usr/bin/systemctl"]
 POLL_SECONDS = 0.02
 COMMAND_SECONDS = 20.0
 BEGIN_SECONDS = 10.0
-"""Until a start shows its first process."""
+"""The timeout for the postmaster to appear after a start."""
 OPEN_SECONDS = 600.0
-"""Until a server that starts takes connections: it may have much to replay."""
+"""The timeout for a starting server to accept connections; it may have a lot of WAL to replay."""
 CHECKPOINT_SECONDS = 600.0
-ORDERLY_SECONDS = 60.0
-HASTY_SECONDS = 3.0
-"""For a stop in order while nobody takes writes: after it the other server should have them sooner than in order."""
-MERCY_SECONDS = 2.0
+CLEAN_SHUTDOWN_SECONDS = 60.0
+QUICK_SECONDS = 3.0
+"""The timeout of a clean shutdown during an outage, when a quick takeover matters more."""
+SIGQUIT_SECONDS = 2.0
 END_SECONDS = 5.0
 PROMOTE_SECONDS = 60.0
 
@@ -49,8 +49,8 @@ PROMOTE = f"SELECT pg_promote(false), {BLOCKED}"
 POSITION = "SELECT (pg_current_wal_lsn() - '0/0')::bigint"
 
 
-class Terms(Protocol):
-    """What the hands have to know of the configuration."""
+class Settings(Protocol):
+    """The part of the configuration that these actions need."""
 
     @property
     def peer(self) -> str: ...
@@ -63,17 +63,17 @@ class Terms(Protocol):
 
 
 class Server:
-    """PostgreSQL on this server, as far as the agent can reach it.
+    """The agent's access to the local PostgreSQL.
 
-    :ivar changed: to be called when something was done to it, so that whoever watches it looks at once.
-    :ivar start_request: the file by which PostgreSQL's unit tells the agent's start from any other (S2).
+    :ivar changed: called after an action, so that the monitor polls immediately.
+    :ivar start_request: the file by which PostgreSQL's unit recognises a start by the agent (S2).
     """
 
     def __init__(
         self,
-        terms: Terms,
+        settings: Settings,
         processes: Processes,
-        waiting: Waiting,
+        sync_proof: SyncProofHolder,
         *,
         runner: Runner,
         connect: Connect,
@@ -81,25 +81,25 @@ class Server:
         start_request: Path | None = None,
     ) -> None:
         self.start_request = start_request
-        self.terms, self.processes, self.waiting, self.changed = terms, processes, waiting, changed
+        self.settings, self.processes, self.sync_proof, self.changed = settings, processes, sync_proof, changed
         self._runner, self._connect = runner, connect
 
-    def hand(self, *words: str, seconds: float = HAND_SECONDS) -> None:
-        """Let root's helper do something."""
-        done = self._runner([*HAND, *words], timeout=seconds)
+    def run_helper(self, *arguments: str, seconds: float = HELPER_SECONDS) -> None:
+        """Run a verb of the privileged helper."""
+        done = self._runner([*HELPER, *arguments], timeout=seconds)
         if done.rc != 0:
-            raise PghaError(f"pgha-agent-hand {' '.join(words)} failed.", said=done.stderr or done.stdout)
+            raise PghaError(f"pgha-agent-hand {' '.join(arguments)} failed.", said=done.stderr or done.stdout)
 
-    def systemctl(self, *words: str) -> Completed:
-        """Ask systemd for something that concerns PostgreSQL's unit."""
-        return self._runner([*SYSTEMCTL, *words, self.terms.unit], timeout=COMMAND_SECONDS)
+    def systemctl(self, *arguments: str) -> Completed:
+        """Run systemctl on PostgreSQL's unit."""
+        return self._runner([*SYSTEMCTL, *arguments, self.settings.unit], timeout=COMMAND_SECONDS)
 
-    def request_start(self, *, wanted: bool) -> None:
-        """Let the next start of the unit have the start permit, or withdraw that. The unit removes the file."""
+    def request_start(self, *, permitted: bool) -> None:
+        """Permit the next start of the unit, or revoke the permission. The unit removes the file."""
         if self.start_request is None:
             return
         try:
-            if wanted:
+            if permitted:
                 self.start_request.touch()
             else:
                 self.start_request.unlink(missing_ok=True)
@@ -107,43 +107,43 @@ class Server:
             raise PghaError(f"{self.start_request} cannot be written.", said=str(refused)) from refused
 
     @contextlib.contextmanager
-    def session(self) -> Iterator[Asks]:
-        """Open a new session for a moment."""
+    def session(self) -> Iterator[SqlSession]:
+        """Open a short-lived session."""
         with contextlib.closing(self._connect()) as session:
             yield session
 
     def checkpoint(self) -> None:
-        """Write to disk now what a stop would have to write. Without it the stop takes longer, and nothing is worse."""
+        """Run a checkpoint. Errors are ignored, because they only make the shutdown slower."""
         with contextlib.suppress(PghaError), self.session() as session:
             session.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
 
 
-class Effect:
-    """One effect under way. Each can be repeated, and ends when what it wants is so.
+class PostgresAction:
+    """One running action. Each is idempotent, and returns when its goal is reached.
 
-    :param overtaken: set when another effect has taken this one's place: then nothing more is started or changed.
+    :param preempted: set when another action has preempted this one; nothing more is then started or changed.
     """
 
-    def __init__(self, server: Server, overtaken: threading.Event) -> None:
-        self._server, self._terms, self._overtaken = server, server.terms, overtaken
+    def __init__(self, server: Server, preempted: threading.Event) -> None:
+        self._server, self._settings, self._preempted = server, server.settings, preempted
 
-    def _go_on(self) -> None:
-        if self._overtaken.is_set():
-            raise PghaError("Another effect has taken this one's place.")
+    def _check_preempted(self) -> None:
+        if self._preempted.is_set():
+            raise PghaError("The action was preempted by another one.")
 
     def _until(self, condition: Callable[[], bool], seconds: float, what: str, pause: float = POLL_SECONDS) -> None:
         def holds() -> bool:
-            self._go_on()
+            self._check_preempted()
             return condition()
 
         def late() -> PghaError:
-            return PghaError(f"Gave up waiting until {what}.", expected=f"within {seconds:g} seconds")
+            return PghaError(f"Timed out waiting until {what}.", expected=f"within {seconds:g} seconds")
 
-        # An overtaken effect does not sleep on.
+        # Preemption interrupts the sleep.
         look_until(holds, time.monotonic() + seconds, late, pause, clock=time.monotonic, pause=self._sleep)
 
     def _sleep(self, seconds: float) -> None:
-        self._overtaken.wait(seconds)
+        self._preempted.wait(seconds)
 
     def _runs(self) -> bool:
         return self._server.processes.postmaster() is not None
@@ -152,82 +152,82 @@ class Effect:
         return not self._runs() and not self._server.processes.running()
 
     def start_standby(self) -> None:
-        """Make the data follow the other server, and start PostgreSQL."""
-        self._go_on()
-        self._server.waiting.forget()
-        self._server.hand("follow")
+        """Configure PGDATA to stream from the peer, and start PostgreSQL."""
+        self._check_preempted()
+        self._server.sync_proof.forget()
+        self._server.run_helper("follow")
         self.start()
 
     def start(self) -> None:
-        """Start PostgreSQL as what its data directory says."""
-        self._go_on()
-        self._server.request_start(wanted=True)
+        """Start PostgreSQL in the role that PGDATA is configured for."""
+        self._check_preempted()
+        self._server.request_start(permitted=True)
         try:
             done = self._server.systemctl("start", "--no-block")
             if done.rc != 0:
-                raise PghaError(f"{self._terms.unit} cannot be started.", said=done.stderr)
-            self._until(self._runs, BEGIN_SECONDS, "PostgreSQL's first process appears")
+                raise PghaError(f"{self._settings.unit} cannot be started.", said=done.stderr)
+            self._until(self._runs, BEGIN_SECONDS, "the postmaster is running")
         finally:
-            # Otherwise the request may be that of the effect that took over.
-            if not self._overtaken.is_set():
-                self._server.request_start(wanted=False)
+            # After preemption the request may belong to the other action.
+            if not self._preempted.is_set():
+                self._server.request_start(permitted=False)
 
     def stop(self) -> None:
-        """Let nothing of PostgreSQL run here."""
+        """Stop every process of the local PostgreSQL."""
         with contextlib.suppress(PghaError):
-            self._server.request_start(wanted=False)
-        # Asked through systemd, which is in memory: it works also where a disk does not.
-        for number, seconds in (("SIGQUIT", MERCY_SECONDS), ("SIGKILL", END_SECONDS)):
+            self._server.request_start(permitted=False)
+        # systemd is already in memory, so this works even when the disk does not.
+        for number, seconds in (("SIGQUIT", SIGQUIT_SECONDS), ("SIGKILL", END_SECONDS)):
             if self._nothing_runs():
                 return
             self._server.systemctl("kill", "-s", number)
             with contextlib.suppress(PghaError):
-                self._until(self._nothing_runs, seconds, "nothing runs")
+                self._until(self._nothing_runs, seconds, "PostgreSQL has stopped")
                 return
-            self._go_on()
-        # Started by hand, it is not the unit's.
-        self._server.hand("kill")
-        self._until(self._nothing_runs, END_SECONDS, "no process of PostgreSQL runs any more")
+            self._check_preempted()
+        # A manually started PostgreSQL is outside the unit.
+        self._server.run_helper("kill")
+        self._until(self._nothing_runs, END_SECONDS, "all PostgreSQL processes have exited")
 
     def offer(self, o: Observation) -> None:
-        """Stop in order what works, and at once what does not."""
+        """Shut a healthy primary down cleanly, and any other immediately."""
         if o.postgres is Postgres.PRIMARY and o.healthy:
             with contextlib.suppress(PghaError):
-                self._stop_in_order(ORDERLY_SECONDS if o.wanted == "switchover" else HASTY_SECONDS)
-        self._go_on()
+                self._shut_down_cleanly(CLEAN_SHUTDOWN_SECONDS if o.requested == "switchover" else QUICK_SECONDS)
+        self._check_preempted()
         self.stop()
 
-    def _stop_in_order(self, seconds: float) -> None:
-        self._go_on()
-        # Not by the unit's own stop, which takes longer only to begin.
+    def _shut_down_cleanly(self, seconds: float) -> None:
+        self._check_preempted()
+        # A signal takes effect sooner than the unit's stop command.
         if self._server.systemctl("kill", "-s", "SIGINT", "--kill-who", "main").rc != 0:
             self._server.systemctl("stop", "--no-block")
-        self._until(self._nothing_runs, seconds, "PostgreSQL has stopped in order")
+        self._until(self._nothing_runs, seconds, "PostgreSQL has shut down cleanly")
 
-    def wait_for_peer(self) -> None:
-        """Let every commit wait for the other server, and prove that it does."""
-        names, postmaster = names_of(self._terms.peer), self._server.processes.postmaster()
+    def enable_sync(self) -> None:
+        """Turn synchronous replication on, and verify that it is in effect."""
+        names, postmaster = standby_names(self._settings.peer), self._server.processes.postmaster()
         if postmaster is None:
-            raise PghaError("PostgreSQL does not run.")
+            raise PghaError("PostgreSQL is not running.")
         with self._server.session() as session:
             if session.ask(RECOVERING)[0][0]:
-                raise PghaError("This server is a standby.")
-        # The first checkpoint may take minutes, and until its end PostgreSQL would not hear that commits wait no more.
-        self._go_on()
+                raise PghaError("This node is a standby.")
+        # The first checkpoint can take minutes, during which synchronous replication could not be turned off again.
+        self._check_preempted()
         self._server.checkpoint()
         self._set(names)
         with self._server.session() as session:
-            self._let_all_hear(session)
+            self._await_checkpointer(session)
             position = int(session.ask(POSITION)[0][0])
-        self._go_on()
+        self._check_preempted()
         if self._server.processes.postmaster() != postmaster:
-            raise PghaError("PostgreSQL was started anew meanwhile.")
-        self._server.waiting.proven(InForce(postmaster, names, position), self._overtaken)
+            raise PghaError("PostgreSQL was restarted meanwhile.")
+        self._server.sync_proof.proven(SyncProof(postmaster, names, position), self._preempted)
 
     def _set(self, names: str) -> None:
-        """Let PostgreSQL's setting be this, and see that it has been read."""
+        """Set synchronous_standby_names, and wait until it is reloaded."""
         with self._server.session() as session:
-            self._go_on()
+            self._check_preempted()
             try:
                 if not names:
                     session.ask(RESET)
@@ -236,44 +236,44 @@ class Effect:
             except PghaError as refused:
                 if code_of(refused) != ALTER_SYSTEM_DISABLED:
                     raise
-                self._server.hand("sync", "on" if names else "off")
+                self._server.run_helper("sync", "on" if names else "off")
             session.ask(RELOAD)
-        # A session is forked from the postmaster: one that shows the value is younger than the postmaster's word to all
-        # others to read it again.
-        self._until(lambda: self._shows(names), HASTY_SECONDS, "PostgreSQL has read its settings again")
+        # A new session is forked from the postmaster. If it shows the value, the postmaster has already signalled all
+        # other processes to reload.
+        self._until(lambda: self._shows(names), QUICK_SECONDS, "PostgreSQL has reloaded its configuration")
 
-    def _let_all_hear(self, session: Asks) -> None:
-        """See that commits wait from now on: the setting alone does not prove it.
+    def _await_checkpointer(self, session: SqlSession) -> None:
+        """Make sure that commits wait from now on, which the setting alone does not prove.
 
-        The checkpointer tells the others to wait. It may have been about to begin when the word came to read the
-        settings; before it begins a second time it has read them.
+        It is the checkpointer that makes backends wait. It may have been about to start a checkpoint when the reload
+        signal arrived, but it has reloaded before it starts a second one.
         """
         for _number in range(2):
-            self._go_on()
+            self._check_preempted()
             session.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
 
     def _shows(self, names: str) -> bool:
         with self._server.session() as session:
             return bool(session.ask(NAMES)[0][0] == names)
 
-    def go_on_alone(self) -> None:
-        """Let commits wait for nobody."""
-        self._server.waiting.forget()
+    def disable_sync(self) -> None:
+        """Turn synchronous replication off."""
+        self._server.sync_proof.forget()
         self._set("")
 
     def promote(self) -> None:
-        """Become a primary that takes writes and keeps what the other server will need.
+        """Promote this node, with a replication slot that retains WAL for the peer.
 
-        In strict mode it acknowledges nothing alone, not for a moment: its commits wait before it is promoted.
+        In strict mode synchronous replication is turned on first, so that it never acknowledges a commit alone.
         """
-        names = names_of(self._terms.peer) if self._terms.strict else ""
-        slot = (self._terms.peer_slot, self._terms.peer_slot)
-        self._server.waiting.forget()
+        names = standby_names(self._settings.peer) if self._settings.strict else ""
+        slot = (self._settings.peer_slot, self._settings.peer_slot)
+        self._server.sync_proof.forget()
         if not self._runs():
             self.start_standby()
-        self._until(self._opens, OPEN_SECONDS, "PostgreSQL takes connections", AGAIN_SECONDS)
-        self._go_on()
-        # Before: an agent that ends in between would leave a primary from which nobody can stream.
+        self._until(self._accepts_connections, OPEN_SECONDS, "PostgreSQL accepts connections", PROMOTE_RETRY_SECONDS)
+        self._check_preempted()
+        # Create the slot first: an agent that died in between would leave a primary that the peer cannot stream from.
         with contextlib.suppress(PghaError), self._server.session() as session:
             session.ask(SLOT, slot)
         with self._server.session() as session:
@@ -281,21 +281,22 @@ class Effect:
             if recovering and session.ask(NAMES)[0][0] != names:
                 self._set(names)
             if recovering and names:
-                self._let_all_hear(session)
+                self._await_checkpointer(session)
 
             def promoted() -> bool:
                 if not session.ask(RECOVERING)[0][0]:
                     return True
-                # Again and again: one that comes while the server gets over the loss of its primary is slept upon.
+                # Repeat the request: one that arrives while recovery retries the lost primary is only seen after a
+                # sleep.
                 with contextlib.suppress(PghaError):
                     if session.ask(PROMOTE)[0][1]:
-                        self._server.hand("way")
+                        self._server.run_helper("way")
                 return False
 
-            self._until(promoted, PROMOTE_SECONDS, "this server is promoted", AGAIN_SECONDS)
+            self._until(promoted, PROMOTE_SECONDS, "this node is promoted", PROMOTE_RETRY_SECONDS)
             session.ask(SLOT, slot)
 
-    def _opens(self) -> bool:
+    def _accepts_connections(self) -> bool:
         try:
             with self._server.session():
                 return True

@@ -1,20 +1,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent's hand: the few things on a server that its own user may not do, each a fixed word.
+"""The privileged helper: the few operations that the agent's own user may not perform, each a fixed verb.
 
-Reached through sudo, as root, with nothing but the word (``pgha-agent-hand``, role ``failover_agent``). What it works
-on is read from root's files and never from its caller. Whatever concerns PostgreSQL is done as PostgreSQL's user.
+It runs as root through sudo (``pgha-agent-hand``, role ``failover_agent``) and takes nothing but the verb. All
+parameters come from root-owned files, never from the caller. Operations on PostgreSQL run as its user.
 
-- ``control``: what the data directory of a stopped server says, as JSON.
-- ``follow``: make a stopped server follow the other one when it is started.
-- ``kill``: end every process that works in the data directory.
-- ``way``: end the readers that a promotion would have to wait for.
-- ``expedite``: see to it that no client holds up the shutdown of a switchover, which is about to begin.
+- ``control``: print the control data of a stopped PostgreSQL as JSON.
+- ``follow``: configure a stopped PostgreSQL to stream from the peer.
+- ``kill``: kill every process that works in the data directory.
+- ``way``: terminate the queries that block a promotion.
+- ``expedite``: keep clients from delaying the imminent shutdown of a switchover.
 - ``sync on``, ``sync off``: set or reset ``synchronous_standby_names`` where ``ALTER SYSTEM`` is disabled.
-- ``fence off``, ``fence on``, ``fence status``: the other server's power. ``off`` ends well only when every device of a
-  level says that the power is off. ``on`` refuses a machine that may be suspended.
-- ``fence ask``: whether all these devices answer. Changes nothing.
+- ``fence off``, ``fence on``, ``fence status``: switch or query the peer's power. ``off`` succeeds only when every
+  device of one level reports the power as off. ``on`` refuses a machine that may be suspended.
+- ``fence ask``: check that all of the peer's fence devices respond. Changes nothing.
 
 This module util is private to the collection.
 """
@@ -45,55 +45,55 @@ from ...postgres import auto_conf, pgdata, shutdown
 from ...postgres.gateway import Session
 from ...postgres.model import State
 from ...postgres.pgdata_swap import mark_standby
-from ...postgres.switchover import WAY, senders
+from ...postgres.switchover import TERMINATE_BLOCKERS, senders
 
 CONFIG, DEVICES = Path("/etc/pgha/agent.json"), Path("/etc/pgha/fence.json")
 MARKERS = Path("/run")
 """Holds a file for each fence device that has stopped a running VM, until that VM is powered on."""
 OWNER = "postgres"
-IN_ORDER = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
+CLEAN_STATES = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
 SWITCH_SECONDS = 40.0
-"""For one device: an agent switches, and asks until the power is as it should be."""
+"""The timeout of one fence agent call, which switches the power and polls until it has changed."""
 OFF_SECONDS = 10.0
-"""For a device that has said yes, to say off as well."""
-ASK_SECONDS = 2.0
-"""For a device to tell the power, while clients wait. One that has lost its own does not answer."""
-ASK_CALMLY_SECONDS = 10.0
-"""The same while nobody waits."""
-MERCY_SECONDS = 2.0
+"""The timeout for a device to report "off" after a successful power-off request."""
+STATUS_SECONDS = 2.0
+"""The timeout of a status query during an outage. A BMC that has lost its own power does not respond."""
+ROUTINE_STATUS_SECONDS = 10.0
+"""The timeout of a routine status query."""
+SIGQUIT_SECONDS = 2.0
 END_SECONDS = 10.0
 ARCHIVER_SECONDS = 1.5
-"""For the archiver in a switchover: the other server is promoted only when nothing of PostgreSQL runs here."""
+"""The archiver's time limit in a switchover. The peer is promoted only after every local process has exited."""
 BEGIN_SECONDS = 30.0
-"""From the checkpoint of a switchover to its shutdown."""
+"""The longest time from a switchover's checkpoint to its shutdown."""
 
 
 def follow(config: Mapping[str, Any]) -> None:
-    """Make the data directory a standby's. A server that runs is left alone."""
+    """Configure the data directory as a standby. Refuses while PostgreSQL is running."""
     data = Path(config["data_directory"])
-    if pgdata.served(data):
-        raise PghaError("PostgreSQL runs; it is not made a standby.", said=str(data))
+    if pgdata.in_use(data):
+        raise PghaError("PostgreSQL is running, so it cannot be reconfigured as a standby.", said=str(data))
     if not pgdata.has_data(data):
-        raise PghaError("There is no data that could follow.", said=str(data), next_step="run rebuild_standby.yml")
+        raise PghaError("The data directory holds no database.", said=str(data), next_step="run rebuild_standby.yml")
     if pgdata.half_rewound(data) or (pgdata.in_service(data) and not pgdata.record(data).get("in_place", True)):
-        raise PghaError("A rebuild of the data was cut off.", said=str(data), next_step="run rebuild_standby.yml")
-    wanted = {
+        raise PghaError("A rebuild of this node was interrupted.", said=str(data), next_step="run rebuild_standby.yml")
+    upstream = {
         "primary_conninfo": str(config["conninfo"]),
         "primary_slot_name": str(config["slot"]),
-        # A server that is promoted later must not wait for a standby that it does not have.
+        # After a later promotion the node must not wait for a standby that it does not have.
         "synchronous_standby_names": "",
         "recovery_target_timeline": "latest",
     }
-    auto_conf.replace(data, auto_conf.following(auto_conf.read(data), wanted))
+    auto_conf.replace(data, auto_conf.with_upstream(auto_conf.read(data), upstream))
     (data / "recovery.signal").unlink(missing_ok=True)
     _drop_slot(data / "pg_replslot" / str(config["peer_slot"]))
     mark_standby(data)
 
 
 def _drop_slot(slot: Path) -> None:
-    """Nobody streams from a standby: the slot would hold WAL until it is invalid, and be there when it is needed anew.
+    """Drop the peer's slot. Unused on a standby, it would retain WAL until invalidated, and then block a new slot.
 
-    By the way in which PostgreSQL does it: what has this name when it starts is the rest of a slot that was dropped.
+    This uses PostgreSQL's own method: at startup it removes a ``.tmp`` directory as the remains of a dropped slot.
     """
     leaving = slot.with_name(f"{slot.name}.tmp")
     if slot.exists():
@@ -103,44 +103,44 @@ def _drop_slot(slot: Path) -> None:
 
 
 def control(config: Mapping[str, Any], runner: Runner = run) -> dict[str, Any]:
-    """Tell what a stopped server is."""
+    """Return the control data of a stopped PostgreSQL."""
     data = Path(config["data_directory"])
     found = None
-    if not (running := pgdata.served(data)):
+    if not (running := pgdata.in_use(data)):
         found = pgdata.control(data, Path(config["bin_directory"]), runner)
     return {
         "running": running,
         "state": found.state.value if found else "",
-        "clean": found is not None and found.state in IN_ORDER,
+        "clean": found is not None and found.state in CLEAN_STATES,
         "timeline": found.timeline if found else 0,
         "checkpoint": found.checkpoint_lsn.value if found else 0,
     }
 
 
 def kill(config: Mapping[str, Any]) -> None:
-    """End what works in the data directory: asked to at first, for a moment."""
+    """Kill the processes that work in the data directory: SIGQUIT first, then SIGKILL."""
     data = Path(config["data_directory"])
-    for number, seconds in ((signal.SIGQUIT, MERCY_SECONDS), (signal.SIGKILL, END_SECONDS)):
+    for number, seconds in ((signal.SIGQUIT, SIGQUIT_SECONDS), (signal.SIGKILL, END_SECONDS)):
         for pid in pgdata.processes(data):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
         with contextlib.suppress(PghaError):
-            wait_until(lambda: not pgdata.processes(data), time.monotonic() + seconds, "it has ended", 0.02)
+            wait_until(lambda: not pgdata.processes(data), time.monotonic() + seconds, "they have exited", 0.02)
             return
-    raise PghaError("Processes of PostgreSQL cannot be ended.", said=str(pgdata.processes(data)))
+    raise PghaError("PostgreSQL processes could not be killed.", said=str(pgdata.processes(data)))
 
 
-def way(config: Mapping[str, Any]) -> None:
-    """End the readers that keep a standby from becoming a primary. The agent's own role may end no superuser's."""
+def terminate_blockers(config: Mapping[str, Any]) -> None:
+    """Terminate the queries that block a promotion. The agent's own role may not terminate a superuser's."""
     place = {"host": config["socket_directory"], "port": config["port"], "user": OWNER}
     with contextlib.closing(Session(**place, application_name="pgha-agent-hand")) as session:
-        session.ask(WAY)
+        session.ask(TERMINATE_BLOCKERS)
 
 
 def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
-    """Start what attends to the coming shutdown, as PostgreSQL's user.
+    """Start the shutdown helper as PostgreSQL's user.
 
-    In a unit of its own: it may run archive_command, which must not see the agent's private /tmp.
+    It gets its own unit because it may run archive_command, which must not see the agent's private /tmp.
     """
     place = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
     with contextlib.closing(Session(**place, application_name="pgha-agent-hand")) as session:
@@ -163,8 +163,8 @@ def set_synchronous(config: Mapping[str, Any], *, on: bool) -> None:
 
 
 @dataclass(frozen=True)
-class Plug:
-    """One fence device, as the role ``fencing`` describes it."""
+class FenceDevice:
+    """One fence device, as the ``fencing`` role describes it."""
 
     name: str
     agent: str
@@ -173,15 +173,15 @@ class Plug:
     off_seconds: float = 0.0
 
     @property
-    def ask_seconds(self) -> float:
-        """How long a status request may take while clients wait."""
-        return max(ASK_SECONDS, self.off_seconds / OFF_FACTOR)
+    def status_seconds(self) -> float:
+        """The timeout of a status query during an outage."""
+        return max(STATUS_SECONDS, self.off_seconds / OFF_FACTOR)
 
 
-def plugs_of(raw: Sequence[Mapping[str, Any]], server: str) -> list[list[Plug]]:
-    """Return a server's devices level by level, in the order in which they are tried."""
-    plugs = [
-        Plug(
+def levels_of(raw: Sequence[Mapping[str, Any]], server: str) -> list[list[FenceDevice]]:
+    """Return a node's fence devices, grouped by level in the order in which they are tried."""
+    devices = [
+        FenceDevice(
             str(one["name"]),
             str(one["agent"]),
             int(one["level"]),
@@ -191,87 +191,93 @@ def plugs_of(raw: Sequence[Mapping[str, Any]], server: str) -> list[list[Plug]]:
         for one in raw
         if one["server"] == server
     ]
-    return [[plug for plug in plugs if plug.level == level] for level in sorted({plug.level for plug in plugs})]
+    return [
+        [device for device in devices if device.level == level]
+        for level in sorted({device.level for device in devices})
+    ]
 
 
 def fence(
-    levels: Sequence[Sequence[Plug]], word: str, runner: Runner = run, pause: Callable[[float], None] = time.sleep
+    levels: Sequence[Sequence[FenceDevice]],
+    action: str,
+    runner: Runner = run,
+    pause: Callable[[float], None] = time.sleep,
 ) -> None:
-    """Switch a server's power, with the first level that does it.
+    """Switch a node's power, trying each level until one succeeds.
 
-    :raises PghaError: no level did it; with what each device said.
+    :raises PghaError: every level failed; includes each device's error.
     """
-    said = [] if levels else ["there is no device"]
+    message = [] if levels else ["no fence device is configured"]
     for level in levels:
-        complaints = [complaint for plug in level if (complaint := _switched(plug, word, runner, pause))]
-        if not complaints:
+        errors = [error for device in level if (error := _switch(device, action, runner, pause))]
+        if not errors:
             return
-        said += complaints
-    raise PghaError(f"No fence device did it ({word}).", said="; ".join(said))
+        message += errors
+    raise PghaError(f"Power {action} failed on every fence level.", said="; ".join(message))
 
 
-def _switched(plug: Plug, word: str, runner: Runner, pause: Callable[[float], None]) -> str:
-    """Return a device's complaint."""
+def _switch(device: FenceDevice, action: str, runner: Runner, pause: Callable[[float], None]) -> str:
+    """Switch one device; return its error, or an empty string on success."""
     try:
-        marker = MARKERS / f"pgha-powered-off.{plug.name}"
-        complaint = fencing.switch_without_resuming(
-            plug.agent, plug.params, word, runner, SWITCH_SECONDS, marker=marker
+        marker = MARKERS / f"pgha-powered-off.{device.name}"
+        error = fencing.switch_without_resuming(
+            device.agent, device.params, action, runner, SWITCH_SECONDS, marker=marker
         )
-        if complaint:
-            return f"{plug.name}: {complaint}"
-        if word == "on":
+        if error:
+            return f"{device.name}: {error}"
+        if action == "on":
             return ""
         deadline = time.monotonic() + OFF_SECONDS
-        # That it said yes proves nothing; what it says of the power does.
-        while (power := fencing.power(plug.agent, plug.params, runner)) != "off":
+        # A successful exit status proves nothing; only the reported power state does.
+        while (power := fencing.power(device.agent, device.params, runner)) != "off":
             if time.monotonic() >= deadline:
-                return f"{plug.name}: the power is {power or 'unknown'}"
+                return f"{device.name}: the power is {power or 'unknown'}"
             pause(0.2)
     except PghaError as silent:
-        return f"{plug.name}: {silent.message}"
+        return f"{device.name}: {silent.message}"
     return ""
 
 
-def must_be_off(levels: Sequence[Sequence[Plug]], runner: Runner = run) -> None:
-    """See that a server's power is off, by the first level that knows.
+def verify_off(levels: Sequence[Sequence[FenceDevice]], runner: Runner = run) -> None:
+    """Verify that a node is powered off, according to the first level that responds.
 
-    The next one is asked only where this one does not answer: its outlet may be another server's, or one of two.
+    A later level is only a fallback: its outlet may belong to another machine, or be one of two power supplies.
 
-    :raises PghaError: it is on, or nobody knows.
+    :raises PghaError: the power is on or unknown.
     """
     for level in levels:
-        said = {_power(plug, runner, plug.ask_seconds) for plug in level}
-        if said == {"off"}:
+        message = {_power(device, runner, device.status_seconds) for device in level}
+        if message == {"off"}:
             return
-        if "on" in said:
+        if "on" in message:
             break
-    raise PghaError("No fence device says that the power is off.")
+    raise PghaError("No fence device reports the power as off.")
 
 
-def must_answer(
-    levels: Sequence[Sequence[Plug]], runner: Runner = run, pause: Callable[[float], None] = time.sleep
+def verify_responsive(
+    levels: Sequence[Sequence[FenceDevice]], runner: Runner = run, pause: Callable[[float], None] = time.sleep
 ) -> None:
-    """See that every device tells the power, also a spare one: a fault here shows itself before a device is needed.
+    """Verify that every device, including fallbacks, reports a power state, to find faults before fencing is needed.
 
-    :raises PghaError: one does not; with its name.
+    :raises PghaError: a device does not; includes its name.
     """
-    silent = [plug for level in levels for plug in level if not _power(plug, runner, ASK_CALMLY_SECONDS)]
+    silent = [device for level in levels for device in level if not _power(device, runner, ROUTINE_STATUS_SECONDS)]
     if silent:
-        # Some take one caller at a time, and the other server's agent asks once a minute, too.
+        # Some devices serve one client at a time, and the peer's agent also queries once a minute.
         pause(random.uniform(1, 3))
-        silent = [plug for plug in silent if not _power(plug, runner, ASK_CALMLY_SECONDS)]
+        silent = [device for device in silent if not _power(device, runner, ROUTINE_STATUS_SECONDS)]
     if silent:
-        raise PghaError(f"No answer from {', '.join(plug.name for plug in silent)}.")
+        raise PghaError(f"No response from {', '.join(device.name for device in silent)}.")
 
 
-def _power(plug: Plug, runner: Runner, seconds: float) -> str:
+def _power(device: FenceDevice, runner: Runner, seconds: float) -> str:
     with contextlib.suppress(PghaError):
-        return fencing.power(plug.agent, plug.params, runner, seconds)
+        return fencing.power(device.agent, device.params, runner, seconds)
     return ""
 
 
 def become(user: str) -> None:
-    """Be another user from now on, for good."""
+    """Drop privileges to this user permanently."""
     entry = pwd.getpwnam(user)
     os.setgroups(os.getgrouplist(user, entry.pw_gid))
     os.setgid(entry.pw_gid)
@@ -283,44 +289,44 @@ def become(user: str) -> None:
 def _read(path: Path) -> Any:
     try:
         return json.loads(path.read_text(encoding="utf-8"))
-    except (OSError, ValueError) as wrong:
-        raise PghaError(f"{path} cannot be read: {wrong}.", next_step="run the deploy playbook") from wrong
+    except (OSError, ValueError) as error:
+        raise PghaError(f"{path} cannot be read: {error}.", next_step="run the deploy playbook") from error
 
 
-def work(words: Sequence[str]) -> str:
-    """Do what a word says; return what to print."""
+def run_verb(arguments: Sequence[str]) -> str:
+    """Run a verb, and return its output."""
     config = _read(CONFIG)
-    if len(words) == 2 and words[0] == "fence" and words[1] in ("off", "on", "status", "ask"):
-        levels = plugs_of(_read(DEVICES), str(config["peer"]))
-        if words[1] == "status":
-            must_be_off(levels)
-        elif words[1] == "ask":
-            must_answer(levels)
+    if len(arguments) == 2 and arguments[0] == "fence" and arguments[1] in ("off", "on", "status", "ask"):
+        levels = levels_of(_read(DEVICES), str(config["peer"]))
+        if arguments[1] == "status":
+            verify_off(levels)
+        elif arguments[1] == "ask":
+            verify_responsive(levels)
         else:
-            fence(levels, words[1])
+            fence(levels, arguments[1])
         return ""
-    if list(words) == ["expedite"]:
+    if list(arguments) == ["expedite"]:
         expedite(config)
         return ""
-    if list(words) in (["sync", "on"], ["sync", "off"]):
+    if list(arguments) in (["sync", "on"], ["sync", "off"]):
         become(OWNER)
-        set_synchronous(config, on=words[1] == "on")
+        set_synchronous(config, on=arguments[1] == "on")
         return ""
-    if list(words) not in (["control"], ["follow"], ["kill"], ["way"]):
-        raise PghaError("The hand does not know that word.", said=" ".join(words))
+    if list(arguments) not in (["control"], ["follow"], ["kill"], ["way"]):
+        raise PghaError("Unknown verb for pgha-agent-hand.", said=" ".join(arguments))
     become(OWNER)
-    if words[0] == "control":
+    if arguments[0] == "control":
         return json.dumps(control(config))
-    {"follow": follow, "kill": kill, "way": way}[words[0]](config)
+    {"follow": follow, "kill": kill, "way": terminate_blockers}[arguments[0]](config)
     return ""
 
 
 def main() -> int:
     """Run as a program."""
     try:
-        sys.stdout.write(work(sys.argv[1:]) + "\n")
+        sys.stdout.write(run_verb(sys.argv[1:]) + "\n")
     except (PghaError, OSError) as failed:
-        said = getattr(failed, "said", None)
-        sys.stderr.write(f"{failed} {said or ''}".strip() + "\n")
+        message = getattr(failed, "said", None)
+        sys.stderr.write(f"{failed} {message or ''}".strip() + "\n")
         return 1
     return 0

@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where clients find the servers: files that keepalived reads, or addresses that the agent takes by itself.
+"""VIP placement: through keepalived's track files, or by adding and removing the addresses directly.
 
-What is wanted follows from what the agent has observed and recorded, and is pure; carrying it out changes only what
-differs.
+The desired state is a pure function of the observation. Applying it changes only what differs.
 
 This module util is private to the collection.
 """
@@ -23,19 +22,19 @@ from typing import Any, Protocol
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
-from ..control.report import holds_write
 from ..core.model import Observation, Postgres, Role
+from ..core.state import holds_write_vip
 
 IP_SECONDS = 5.0
 ARPING_SECONDS = 10.0
 ADVERTISEMENTS = 3
-AGAIN_SECONDS = 5.0
-"""An address that somebody else took away is taken again after this long."""
+RECHECK_SECONDS = 5.0
+"""A VIP that something else removed is added again after this long."""
 READS_BEST, READS, READS_NOT = 100, 50, -100
 
 
 class Address(Protocol):
-    """An address that clients use."""
+    """A VIP."""
 
     @property
     def ip(self) -> str: ...
@@ -45,53 +44,53 @@ class Address(Protocol):
     def kind(self) -> str: ...
 
 
-def tracks(o: Observation) -> dict[str, int]:
-    """Return what keepalived is to read: a fault (not 0) of the write address, a weight of the read address."""
+def track_values(o: Observation) -> dict[str, int]:
+    """Return the track file values: a fault (non-zero) for the write VIP, and a weight for the read VIP."""
     reads = READS_NOT
-    if o.postgres is Postgres.STANDBY and o.follows:
+    if o.postgres is Postgres.STANDBY and o.streaming:
         reads = READS_BEST
-    elif holds_write(o):
+    elif holds_write_vip(o):
         reads = READS
-    return {"write": 0 if holds_write(o) else 1, "read": reads}
+    return {"write": 0 if holds_write_vip(o) else 1, "read": reads}
 
 
-def holds(o: Observation) -> frozenset[str]:
-    """Return the kinds of addresses that this server is to hold."""
-    heard = o.heard
+def vips_to_hold(o: Observation) -> frozenset[str]:
+    """Return the kinds of VIP that this node must hold."""
+    peer_state = o.peer_state
     found = set()
-    if holds_write(o):
+    if holds_write_vip(o):
         found.add("write")
-    # One that has said nothing yet, or for a moment, still has the address, and would not announce it again.
-    standby_reads = o.follows and (heard is None or heard.postgres is Postgres.STANDBY)
-    if (o.postgres is Postgres.STANDBY and o.follows) or (holds_write(o) and not standby_reads):
+    # A standby whose heartbeat is missing or late still has the VIP, and would not announce it again.
+    standby_reads = o.streaming and (peer_state is None or peer_state.postgres is Postgres.STANDBY)
+    if (o.postgres is Postgres.STANDBY and o.streaming) or (holds_write_vip(o) and not standby_reads):
         found.add("read")
     return frozenset(found)
 
 
-def keeps(o: Observation) -> frozenset[str]:
-    """Return the kinds of addresses that this server need not give up yet, and must not take either.
+def vips_to_keep(o: Observation) -> frozenset[str]:
+    """Return the kinds of VIP that this node may keep but must not add.
 
-    A primary whose PostgreSQL is down keeps the write address, and refuses, until the other server has won the reign: a
-    client that is refused tries again at once, and one that finds nobody waits a whole second. It keeps it only while
-    the other agent is heard. Seen: one that took it for the same reason, after a boot, had it beside the new primary.
+    A stopped primary keeps the write VIP until the peer has won the term: a refused client retries immediately, while
+    one that gets no reply waits a full second. It keeps the VIP only while it receives heartbeats, and never adds it,
+    because a rebooted node would then hold it alongside the new primary.
     """
-    heard = o.heard
-    handing_over = o.fresh and heard is not None and heard.role is not Role.PRIMARY
+    peer_state = o.peer_state
+    handing_over = o.fresh and peer_state is not None and peer_state.role is not Role.PRIMARY
     was_primary = o.record.role is Role.PRIMARY or o.record.yielded
     serves = o.postgres in (Postgres.PRIMARY, Postgres.STANDBY)
     return frozenset({"write"} if was_primary and handing_over and not serves else ())
 
 
 class TrackFiles:
-    """The files that keepalived watches. Written only when something changes, and never half."""
+    """The files that keepalived tracks. They are replaced atomically, and only on a change."""
 
     def __init__(self, directory: str) -> None:
         self._directory = Path(directory)
         self._written: dict[str, int] = {}
 
-    def write(self, wanted: dict[str, int]) -> None:
-        """Let the files say what is wanted."""
-        for name, value in wanted.items():
+    def write(self, desired: dict[str, int]) -> None:
+        """Write the values that have changed."""
+        for name, value in desired.items():
             if self._written.get(name) != value:
                 draft = self._directory / f".{name}.new"
                 draft.write_text(f"{value}\n", encoding="ascii")
@@ -100,8 +99,8 @@ class TrackFiles:
                 self._written[name] = value
 
 
-def places_of(listing: str, address: str) -> dict[str, int]:
-    """Return who carries an address, from ``ip -j addr show``: each interface, with the length of its network part."""
+def interfaces_of(listing: str, address: str) -> dict[str, int]:
+    """Return each interface that has the address, with its prefix length, from ``ip -j addr show``."""
     return {
         str(link["ifname"]): int(one["prefixlen"])
         for link in json.loads(listing)
@@ -111,28 +110,28 @@ def places_of(listing: str, address: str) -> dict[str, int]:
 
 
 def interface_of(listing: str, address: str) -> str:
-    """Return the interface that carries an address; nothing when none does."""
-    return next(iter(places_of(listing, address)), "")
+    """Return the interface that has the address; an empty string if none does."""
+    return next(iter(interfaces_of(listing, address)), "")
 
 
 def advertisement(ip: str, hardware: str) -> bytes:
-    """Return the message that tells neighbours where an address of IPv6 is now (RFC 4861, 4.4), without its checksum.
+    """Return an IPv6 neighbour advertisement (RFC 4861, 4.4) without its checksum.
 
-    Of type 136, with the flag "override", the address, and as its only option that of the interface.
+    It has type 136, the override flag, the target address, and the link-layer address as its only option.
     """
-    place = bytes.fromhex(hardware.replace(":", ""))
-    return b"\x88\0\0\0\x20\0\0\0" + ipaddress.IPv6Address(ip).packed + b"\x02\x01" + place
+    location = bytes.fromhex(hardware.replace(":", ""))
+    return b"\x88\0\0\0\x20\0\0\0" + ipaddress.IPv6Address(ip).packed + b"\x02\x01" + location
 
 
 def _advertise(ip: str, interface: str) -> None:
-    """Say it at once and again. Linux does so by itself only for an address that it was allowed to doubt."""
+    """Send neighbour advertisements. Linux sends them itself only after duplicate address detection."""
     for _time in range(ADVERTISEMENTS):
         with contextlib.suppress(OSError, ValueError):
             hardware = Path(f"/sys/class/net/{interface}/address").read_text(encoding="ascii").strip()
-            with socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6) as way:
-                way.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
-                way.bind((ip, 0))
-                way.sendto(advertisement(ip, hardware), ("ff02::1", 0, 0, socket.if_nametoindex(interface)))
+            with socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6) as method:
+                method.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
+                method.bind((ip, 0))
+                method.sendto(advertisement(ip, hardware), ("ff02::1", 0, 0, socket.if_nametoindex(interface)))
         time.sleep(1)
 
 
@@ -142,113 +141,113 @@ def _same(one: str, other: str) -> bool:
     return False
 
 
-class Addresses:
-    """The addresses of clients on this server's own interface.
+class InterfaceVips:
+    """The VIPs on this node's interface.
 
-    :param beside: an address of this server in the clients' network: the others go to its interface.
+    :param node_address: this node's address in the client network; the VIPs are added to its interface.
     """
 
-    def __init__(self, addresses: Sequence[Address], beside: str, runner: Runner) -> None:
-        self._addresses, self._beside, self._runner = tuple(addresses), beside, runner
+    def __init__(self, addresses: Sequence[Address], node_address: str, runner: Runner) -> None:
+        self._addresses, self._node_address, self._runner = tuple(addresses), node_address, runner
 
     def set(self, kinds: frozenset[str], keep: frozenset[str] = frozenset()) -> list[str]:
-        """Hold the addresses of these kinds and no others; return what was done. Blocks for a moment.
+        """Hold exactly the VIPs of these kinds, and return the changes. Blocks briefly.
 
-        :param keep: kinds of which one that is held may stay.
+        VIPs are removed before others are added.
 
-        An address is given up before another one is taken.
+        :param keep: kinds that may stay if they are already present.
         """
         listing = self._ip("-j", "addr", "show")
-        # Wherever it is: this server's own address, which tells where to take one, may be gone by now.
-        places = {one.ip: places_of(listing, one.ip) for one in self._addresses}
+        # Search every interface: the node's own address, which identifies the usual one, may be gone.
+        interfaces = {one.ip: interfaces_of(listing, one.ip) for one in self._addresses}
         done = []
         for one in self._addresses:
             if one.kind not in kinds | keep:
-                # As it is held: somebody may have set it by hand, or corrected its network since.
-                for place, prefix in places[one.ip].items():
-                    self._change(one, prefix, place, take=False)
-                    done.append(f"gave up {one.ip}")
-        interface = interface_of(listing, self._beside)
+                # Use the actual prefix: the VIP may have been added manually, or its prefix reconfigured since.
+                for location, prefix in interfaces[one.ip].items():
+                    self._change(one, prefix, location, take=False)
+                    done.append(f"removed VIP {one.ip}")
+        interface = interface_of(listing, self._node_address)
         for one in self._addresses:
-            if one.kind in kinds and not interface and not places[one.ip]:
-                raise PghaError(f"No interface carries {self._beside}.", next_step="bring the clients' network up")
-            if one.kind in kinds and interface and interface not in places[one.ip]:
+            if one.kind in kinds and not interface and not interfaces[one.ip]:
+                raise PghaError(f"No interface has {self._node_address}.", next_step="bring the client network up")
+            if one.kind in kinds and interface and interface not in interfaces[one.ip]:
                 self._change(one, one.prefix, interface, take=True)
-                done.append(f"took {one.ip}")
+                done.append(f"added VIP {one.ip}")
         return done
 
     def _change(self, one: Address, prefix: int, interface: str, *, take: bool) -> None:
-        six = ipaddress.ip_address(one.ip).version == 6
-        # Nobody may wait until it is proven that nobody else has it: the agent has proven more than that.
-        # And of the addresses of IPv6 Linux speaks from the newest, which the other server does not admit.
-        more = ["nodad", "preferred_lft", "0"] if six and take else []
+        ipv6 = ipaddress.ip_address(one.ip).version == 6
+        # Skip duplicate address detection, which costs time and proves less than the agent has. Deprecate the VIP, or
+        # Linux would use it, the newest IPv6 address, as the source address, which the peer does not accept.
+        more = ["nodad", "preferred_lft", "0"] if ipv6 and take else []
         self._ip("addr", "add" if take else "del", f"{one.ip}/{prefix}", "dev", interface, *more)
         if take:
-            way = _advertise if six else self._announce
-            threading.Thread(target=way, args=(one.ip, interface), name="announce", daemon=True).start()
+            method = _advertise if ipv6 else self._announce
+            threading.Thread(target=method, args=(one.ip, interface), name="announce", daemon=True).start()
 
     def _announce(self, ip: str, interface: str) -> None:
-        """Tell the neighbours, at once and again: whoever missed it asks the old server until its memory fades."""
-        for way in ("-U", "-A"):
+        """Send gratuitous ARP repeatedly. A neighbour that misses it uses the old node until its cache expires."""
+        for method in ("-U", "-A"):
             with contextlib.suppress(PghaError):
-                self._runner(["arping", way, "-c", "2", "-I", interface, ip], timeout=ARPING_SECONDS)
+                self._runner(["arping", method, "-c", "2", "-I", interface, ip], timeout=ARPING_SECONDS)
 
-    def _ip(self, *words: str) -> str:
-        argv = ["ip", *words]
+    def _ip(self, *arguments: str) -> str:
+        argv = ["ip", *arguments]
         done: Any = self._runner(argv, timeout=IP_SECONDS)
         if done.rc != 0:
-            raise PghaError("An address could not be changed.", ran=argv, said=done.stderr)
+            raise PghaError("A VIP could not be changed.", ran=argv, said=done.stderr)
         return str(done.stdout)
 
 
-class Announcer:
-    """Lets clients find the servers as the agent has decided; never blocks.
+class VipManager:
+    """Places the VIPs as the agent has decided, without blocking.
 
-    :param addresses: what takes addresses; None where keepalived does, by the files.
-    :param tell: called, in a thread, with what was done or what hinders it.
+    :param addresses: adds and removes the VIPs; None where keepalived does that from the track files.
+    :param log: called from a thread with each change or error.
     """
 
-    def __init__(self, files: TrackFiles, addresses: Addresses | None, tell: Callable[[str], None]) -> None:
-        self._files, self._addresses, self._tell = files, addresses, tell
-        # Nothing is known before the first look: an address from before a restart may have to go.
-        self._wanted: tuple[frozenset[str], frozenset[str]] | None = None
-        self._told = ""
+    def __init__(self, files: TrackFiles, addresses: InterfaceVips | None, log: Callable[[str], None]) -> None:
+        self._files, self._addresses, self._log = files, addresses, log
+        # None until the first poll, so that the first result is always applied: a stale VIP may have to be removed.
+        self._desired: tuple[frozenset[str], frozenset[str]] | None = None
+        self._last_logged = ""
         self._wake = threading.Event()
-        self._over = False
+        self._stopped_event = False
         if addresses is not None:
             self._thread = threading.Thread(target=self._run, args=(addresses,), name="addresses", daemon=True)
             self._thread.start()
 
     def settle(self, o: Observation) -> None:
-        """Take note of what is so now, with the record as it is after the last decision."""
-        wanted = holds(o), keeps(o)
-        if wanted != self._wanted:
-            self._wanted = wanted
+        """Update the desired state from an observation that has the state record after the last decision."""
+        desired = vips_to_hold(o), vips_to_keep(o)
+        if desired != self._desired:
+            self._desired = desired
             self._wake.set()
-        self._files.write(tracks(o))
+        self._files.write(track_values(o))
 
     def stop(self) -> None:
-        """End; the addresses stay as they are, for PostgreSQL does so, too."""
-        self._over = True
+        """Stop. Like PostgreSQL, the VIPs stay as they are."""
+        self._stopped_event = True
         self._wake.set()
 
-    def _run(self, addresses: Addresses) -> None:
-        # Not before the first decision: an agent that starts anew changes nothing that is right.
+    def _run(self, addresses: InterfaceVips) -> None:
+        # Wait for the first decision, so that a restarted agent does not disturb a correct VIP.
         self._wake.wait()
-        while not self._over:
+        while not self._stopped_event:
             self._wake.clear()
-            self.carry_out(addresses)
-            self._wake.wait(AGAIN_SECONDS)
+            self.execute(addresses)
+            self._wake.wait(RECHECK_SECONDS)
 
-    def carry_out(self, addresses: Addresses) -> None:
-        """Hold what is wanted now."""
-        if self._wanted is None:
+    def execute(self, addresses: InterfaceVips) -> None:
+        """Apply the desired state."""
+        if self._desired is None:
             return
         try:
-            said = ", ".join(addresses.set(*self._wanted))
+            message = ", ".join(addresses.set(*self._desired))
         except Exception as failed:
-            # Whatever it was, such as a machine that could start no program for a moment: the next time may do.
-            said = f"{failed} {getattr(failed, 'said', None) or ''}".strip()
-        if said and said != self._told:
-            self._tell(said)
-        self._told = said
+            # Any error, such as a failed fork, may be temporary, and the next attempt may succeed.
+            message = f"{failed} {getattr(failed, 'said', None) or ''}".strip()
+        if message and message != self._last_logged:
+            self._log(message)
+        self._last_logged = message

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``pgha-agent``: the daemon, and what operators, monitoring, keepalived and the playbooks call.
+"""The ``pgha-agent`` command line: the daemon, and the verbs for operators, monitoring, keepalived and playbooks.
 
-Only what a command needs is loaded: keepalived calls ``check alive`` every other second.
+Each verb imports only what it needs, because keepalived runs ``check alive`` every two seconds.
 
 This module util is private to the collection.
 """
@@ -17,92 +17,101 @@ import sys
 
 from . import client
 
-# What typing would cost is a third of a short command's time; mypy takes this name for true.
+# Importing typing would take a third of a short command's run time. mypy treats this name as true.
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-DENIED, AWAY = 3, 4
-"""Exit statuses beside 1 (refused) and 2 (used wrongly, or no end in time). ``check`` has those of a Nagios plugin."""
+DENIED, NO_RESPONSE = 3, 4
+"""Exit codes besides 1 (refused) and 2 (usage error or timeout). ``check`` uses the Nagios plugin codes."""
 
 HELP = {
-    "run": "run the agent (systemd does this)",
-    "status": "show what is so now",
-    "check": "check it for a monitoring (Nagios plugin conventions)",
-    "why": "show the last decision, what it rests upon, and what happened before",
-    "pause": "do nothing from now on, over restarts and reboots, until resume",
+    "run": "run the daemon (used by systemd)",
+    "status": "show the state of this node and its peer",
+    "check": "run a monitoring check (Nagios plugin conventions)",
+    "why": "show the last decision, the observation behind it, and recent events",
+    "pause": "take no action until resume, even after a restart or reboot",
     "resume": "end a pause",
-    "switchover": "hand over to the other server; on the primary",
-    "failover": "make this server primary, and give up what only the lost one has",
-    "init": "begin the first reign here (the deploy playbook does this)",
-    "join": "take the data here for a copy of the primary's (the playbooks do this)",
-    "leave": "be no standby any more (the playbooks do this)",
+    "switchover": "hand the primary role to the standby (run on the primary)",
+    "failover": "make this node the primary; commits that only the peer has are lost",
+    "init": "start the first term with this node as primary (used by the deploy playbook)",
+    "join": "declare this node's data a copy of the primary (used by playbooks)",
+    "leave": "declare that this node is no longer a standby (used by playbooks)",
 }
 
 
 def parser() -> argparse.ArgumentParser:
-    """Return what the command line may hold."""
+    """Return the argument parser."""
     top = argparse.ArgumentParser(prog="pgha-agent", description="The failover agent of pgha.cluster.")
     common = argparse.ArgumentParser(add_help=False)
-    common.add_argument("--json", action="store_true", help="answer in JSON")
-    common.add_argument("--run-directory", default=client.RUN_DIRECTORY, help="where the agent's control socket is")
+    common.add_argument("--json", action="store_true", help="print JSON")
+    common.add_argument("--run-directory", default=client.RUN_DIRECTORY, help="the directory of the control socket")
     verbs = top.add_subparsers(dest="verb", required=True, metavar="COMMAND")
-    made = {name: verbs.add_parser(name, parents=[common], help=text) for name, text in HELP.items()}
-    made["run"].add_argument("--config", default="/etc/pgha/agent.json", help="the configuration file")
-    made["run"].add_argument("--only-read-it", action="store_true", help="say whether it can be used, and end")
-    for name in ("switchover", "failover"):
-        made[name].add_argument("--timeout", type=float, default=60.0, help="seconds (60)")
-    made["failover"].add_argument(
-        "--peer-is-off", action="store_true", help="no fence device has to prove it: you have seen that it has no power"
+    commands = {name: verbs.add_parser(name, parents=[common], help=text) for name, text in HELP.items()}
+    commands["run"].add_argument("--config", default="/etc/pgha/agent.json", help="the configuration file")
+    commands["run"].add_argument(
+        "--check-config",
+        "--only-read-it",
+        dest="check_config",
+        action="store_true",
+        help="validate the configuration file and exit",
     )
-    made["pause"].add_argument("--standby", action="store_true", help="refuse when this server is the primary")
+    for name in ("switchover", "failover"):
+        commands[name].add_argument("--timeout", type=float, default=60.0, help="seconds to wait")
+    commands["failover"].add_argument(
+        "--peer-is-off", action="store_true", help="skip fencing: you have verified that the peer is powered off"
+    )
+    commands["pause"].add_argument("--standby", action="store_true", help="refuse if this node is the primary")
     subjects = ("all", "agent", "lag", "redundancy", "fencing", "write", "alive")
-    made["check"].add_argument("subject", nargs="?", default="all", choices=subjects)
+    commands["check"].add_argument("subject", nargs="?", default="all", choices=subjects, help="what to check")
     for level in ("warning", "critical"):
-        made["check"].add_argument(f"--lag-{level}", type=int, metavar="BYTES")
+        commands["check"].add_argument(
+            f"--lag-{level}", type=int, metavar="BYTES", help=f"the {level} threshold for lag"
+        )
     return top
 
 
-def _say(line: str) -> None:
-    """Print at once: what a playbook shows while it waits."""
+def _print(line: str) -> None:
+    """Print a line unbuffered, so that progress is visible while the command runs."""
     sys.stdout.write(line + "\n")
     sys.stdout.flush()
 
 
 def main(arguments: list[str] | None = None) -> int:
-    """Carry a command line out; return the exit status."""
+    """Run a command line and return the exit code."""
     given = sys.argv[1:] if arguments is None else arguments
     if given in (["check", "alive"], ["check", "write"]):
-        return _check_shortly(client.RUN_DIRECTORY, given[1])
+        return _quick_check(client.RUN_DIRECTORY, given[1])
     options = parser().parse_args(given)
     try:
-        return int(_VERBS.get(options.verb, _tell)(options))
+        return int(_VERBS.get(options.verb, _simple_request)(options))
     except client.DeniedError as error:
-        return _complain(str(error), DENIED)
-    except client.SilentError as error:
-        return _complain(str(error), AWAY)
+        return _fail(str(error), DENIED)
+    except client.NoResponseError as error:
+        return _fail(str(error), NO_RESPONSE)
     except client.RefusedError as error:
-        return _complain(str(error), 1)
+        return _fail(str(error), 1)
 
 
-def _complain(text: str, status: int) -> int:
+def _fail(text: str, status: int) -> int:
     sys.stderr.write(text + "\n")
     return status
 
 
 def _run(options: argparse.Namespace) -> int:
     from ...common.errors import PghaError  # noqa: PLC0415
-    from ..runtime import config, daemon  # noqa: PLC0415
+    from .. import config  # noqa: PLC0415
+    from ..runtime import daemon  # noqa: PLC0415
 
     try:
-        if options.only_read_it:
+        if options.check_config:
             config.load(options.config)
         else:
             daemon.run(options.config)
-            # All is closed. Python would still wait for a question to a management controller that does not answer.
+            # Everything is closed. A normal exit would wait for a thread that queries an unresponsive BMC.
             os._exit(0)
     except PghaError as error:
-        return _complain(error.as_result()["msg"], 1)
+        return _fail(error.as_result()["msg"], 1)
     return 0
 
 
@@ -110,7 +119,7 @@ def _status(options: argparse.Namespace) -> int:
     from .text import status_text  # noqa: PLC0415
 
     status = client.ask(options.run_directory, "status")
-    _say(json.dumps(status, indent=2) if options.json else status_text(status))
+    _print(json.dumps(status, indent=2) if options.json else status_text(status))
     return 0
 
 
@@ -118,60 +127,60 @@ def _why(options: argparse.Namespace) -> int:
     from .text import why_text  # noqa: PLC0415
 
     answer = client.ask(options.run_directory, "events")
-    _say(json.dumps(answer, indent=2) if options.json else why_text(answer))
+    _print(json.dumps(answer, indent=2) if options.json else why_text(answer))
     return 0
 
 
-def _check_shortly(run_directory: str, subject: str) -> int:
-    """The short way for who asks all the time. No answer is a no (S3); any answer comes from the loop itself."""
+def _quick_check(run_directory: str, subject: str) -> int:
+    """The fast path for frequent checks. The main loop itself responds, and no response is a failure (S3)."""
     try:
         may = client.ask(run_directory, "write")["write"]
-    except (client.SilentError, client.RefusedError, client.DeniedError) as error:
-        return _complain(str(error), 2)
+    except (client.NoResponseError, client.RefusedError, client.DeniedError) as error:
+        return _fail(str(error), 2)
     if subject == "alive":
-        _say("PGHA alive OK - the agent answers")
+        _print("PGHA alive OK - pgha-agent responds")
         return 0
-    _say("PGHA write OK - this server may hold it" if may else "PGHA write CRITICAL - this server must not hold it")
+    _print(f"PGHA write {'OK - this node may' if may else 'CRITICAL - this node must not'} hold the write VIP")
     return 0 if may else 2
 
 
 def _check(options: argparse.Namespace) -> int:
     if options.subject == "alive":
-        return _check_shortly(options.run_directory, options.subject)
+        return _quick_check(options.run_directory, options.subject)
     from . import nagios  # noqa: PLC0415
 
     status = None
     try:
         status = client.ask(options.run_directory, "status")
     except client.DeniedError as error:
-        _say(f"PGHA {options.subject} UNKNOWN - {error}")
+        _print(f"PGHA {options.subject} UNKNOWN - {error}")
         return nagios.UNKNOWN
-    except (client.SilentError, client.RefusedError):
+    except (client.NoResponseError, client.RefusedError):
         pass
     level, line = nagios.check(status, options.subject, options.lag_warning, options.lag_critical)
-    _say(json.dumps({"status": level, "line": line}) if options.json else line)
+    _print(json.dumps({"status": level, "line": line}) if options.json else line)
     return level
 
 
-def _follow(options: argparse.Namespace) -> int:
-    from .operation import Follower  # noqa: PLC0415
+def _track(options: argparse.Namespace) -> int:
+    from .operation import OperationTracker  # noqa: PLC0415
 
     def ask(verb: str, **more: object) -> dict[str, Any]:
         return client.ask(options.run_directory, verb, **more)
 
-    follower = Follower(ask, (lambda _line: None) if options.json else (_say))
+    tracker = OperationTracker(ask, (lambda _line: None) if options.json else (_print))
     more = {"seen_off": True} if getattr(options, "peer_is_off", False) else {}
-    status = follower.follow(options.verb, options.timeout, **more)
+    status = tracker.track(options.verb, options.timeout, **more)
     if options.json:
-        _say(json.dumps(follower.result, indent=2))
+        _print(json.dumps(tracker.result, indent=2))
     return status
 
 
-def _tell(options: argparse.Namespace) -> int:
-    """A request that is done with its answer."""
+def _simple_request(options: argparse.Namespace) -> int:
+    """Send a request that is complete with its response."""
     more = {"standby": True} if getattr(options, "standby", False) else {}
     answer = client.ask(options.run_directory, options.verb, **more)
-    _say(json.dumps(answer) if options.json else ", ".join(f"{name}: {value}" for name, value in answer.items()))
+    _print(json.dumps(answer) if options.json else ", ".join(f"{name}: {value}" for name, value in answer.items()))
     return 0
 
 
@@ -180,6 +189,6 @@ _VERBS = {
     "status": _status,
     "check": _check,
     "why": _why,
-    "switchover": _follow,
-    "failover": _follow,
+    "switchover": _track,
+    "failover": _track,
 }

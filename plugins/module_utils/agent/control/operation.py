@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Following a switchover or failover to its end, as whoever has asked for it sees it.
+"""Requests a switchover or failover and reports its progress until it ends.
 
-The agent does the work. This only watches, so that nothing is lost when it is interrupted.
+The daemon does the work. This client only watches, so interrupting it is harmless.
 
 This module util is private to the collection.
 """
@@ -14,78 +14,78 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from .client import RefusedError, SilentError
+from .client import NoResponseError, RefusedError
 
-DONE, FAILED, LATE = 0, 1, 2
+DONE, FAILED, TIMED_OUT = 0, 1, 2
 POLL_SECONDS = 0.02
 REFUSALS = {"cannot_hand", "may_start", "not_needed", "out", "paused"}
 REFUSED_AFTER_SECONDS = 5.0
-"""A standby that came back a moment ago may still be about to be admitted."""
+"""A standby that has just returned may be about to become eligible."""
 
 Ask = Callable[..., dict[str, Any]]
 
 
-class Follower:
-    """One request, from the asking to the end.
+class OperationTracker:
+    """Tracks one request to its end.
 
-    :param ask: asks the agent: a verb and what belongs to it.
-    :param say: takes a line for a person.
+    :param ask: sends a verb and its arguments to the agent.
+    :param output: prints a line for the operator.
     """
 
     def __init__(
         self,
         ask: Ask,
-        say: Callable[[str], None],
+        output: Callable[[str], None],
         *,
         clock: Callable[[], float] = time.monotonic,
         pause: Callable[[float], None] = time.sleep,
     ) -> None:
-        self._ask, self._say, self._clock, self._pause = ask, say, clock, pause
+        self._ask, self._output, self._clock, self._pause = ask, output, clock, pause
         self._refused_since: float | None = None
         self.result: dict[str, Any] = {}
 
-    def follow(self, wanted: str, seconds: float, **more: object) -> int:
-        """Ask, and watch until the end; return the exit status.
+    def track(self, requested: str, seconds: float, **more: object) -> int:
+        """Send the request, watch until it ends, and return the exit code.
 
-        :param more: what else belongs to the request.
+        :param more: further arguments of the request.
         """
-        asked = self._ask(wanted, seconds=seconds, **more)
-        seen, began, deadline = asked["since"], asked["at"], self._clock() + seconds
-        self.result = {"wanted": wanted, "phases": [], "ended": "", "milliseconds": None}
+        asked = self._ask(requested, seconds=seconds, **more)
+        last_event, began, deadline = asked["since"], asked["at"], self._clock() + seconds
+        self.result = {"wanted": requested, "phases": [], "ended": "", "milliseconds": None}
         while True:
             try:
-                answer = self._ask("events", since=seen)
-            except SilentError:
-                # An agent that is restarted goes on from its record; only its memory of the request is gone.
+                answer = self._ask("events", since=last_event)
+            except NoResponseError:
+                # A restarted agent resumes from its state file, and loses only the pending request.
                 answer = {"events": [], "status": None}
             for event in answer["events"]:
-                seen = event["number"]
+                last_event = event["number"]
                 self._phase(event, began)
-            end = self._end(wanted, asked["reign"], answer["status"], began)
+            end = self._end(requested, asked["reign"], answer["status"], began)
             if end is not None:
                 return end
             if self._clock() >= deadline:
-                return self._give_up("it has found no end in time", LATE)
+                return self._abort("it timed out", TIMED_OUT)
             self._pause(POLL_SECONDS)
 
     def _phase(self, event: dict[str, Any], began: float) -> None:
         phase = {"milliseconds": round((event["at"] - began) * 1000), "kind": event["kind"], "text": event["text"]}
         self.result["phases"].append(phase)
-        self._say(f"{phase['milliseconds']:+6d} ms  {event['kind']}: {event['text']}")
+        self._output(f"{phase['milliseconds']:+6d} ms  {event['kind']}: {event['text']}")
 
-    def _end(self, wanted: str, reign: int, status: dict[str, Any] | None, began: float) -> int | None:
+    def _end(self, requested: str, term: int, status: dict[str, Any] | None, began: float) -> int | None:
         if status is None:
             return None
-        won = _taken_here(status, reign) if wanted == "failover" else _taken_there(status, reign)
+        won = _taken_here(status, term) if requested == "failover" else _taken_there(status, term)
         if won:
             milliseconds = round((status["at"] - began) * 1000)
-            where = status["name"] if wanted == "failover" else status["peer"]
+            where = status["name"] if requested == "failover" else status["peer"]
             self.result |= {"ended": "done", "milliseconds": milliseconds, "primary": where}
-            self._say(f"{milliseconds:+6d} ms  {where} is primary and takes writes")
+            self._output(f"{milliseconds:+6d} ms  {where} is primary and accepts writes")
             return DONE
-        if not status["wanted"] and not _changed(status, reign):
+        if not status["wanted"] and not _changed(status, term):
             self.result["ended"] = "given up"
-            self._say(f"It was given up: {status['decision']['text']}.")
+            self._output(f"Aborted: {status['decision']['text']}.")
             return FAILED
         return self._refusal(status)
 
@@ -97,29 +97,29 @@ class Follower:
             self._refused_since = self._clock()
         if self._clock() - self._refused_since < REFUSED_AFTER_SECONDS:
             return None
-        return self._give_up(status["decision"]["text"], FAILED)
+        return self._abort(status["decision"]["text"], FAILED)
 
-    def _give_up(self, why: str, status: int) -> int:
+    def _abort(self, why: str, status: int) -> int:
         self.result["ended"] = "given up"
         try:
             self._ask("cancel")
-        except (SilentError, RefusedError) as error:
-            why = f"{why}; the request could not be taken back: {error}"
-        self._say(f"It was given up: {why}.")
+        except (NoResponseError, RefusedError) as error:
+            why = f"{why}; the request could not be cancelled: {error}"
+        self._output(f"Aborted: {why}.")
         return status
 
 
-def _changed(status: dict[str, Any], reign: int) -> bool:
-    """Return whether the reign that was asked to end has ended, or is about to."""
-    return bool(status["reign"] != reign or status["offered"] or status["yielded"])
+def _changed(status: dict[str, Any], term: int) -> bool:
+    """Return whether the term of the request has ended or is about to."""
+    return bool(status["reign"] != term or status["offered"] or status["yielded"])
 
 
-def _taken_here(status: dict[str, Any], reign: int) -> bool:
-    return bool(status["write"] and status["reign"] > reign)
+def _taken_here(status: dict[str, Any], term: int) -> bool:
+    return bool(status["write"] and status["reign"] > term)
 
 
-def _taken_there(status: dict[str, Any], reign: int) -> bool:
-    heard = status["peer_state"]["heard"] if status["peer_state"]["fresh"] else None
-    if heard is None or heard["role"] != "primary" or heard["reign"] <= reign:
+def _taken_there(status: dict[str, Any], term: int) -> bool:
+    peer_state = status["peer_state"]["heard"] if status["peer_state"]["fresh"] else None
+    if peer_state is None or peer_state["role"] != "primary" or peer_state["reign"] <= term:
         return False
-    return bool(heard["postgres"] == "primary")
+    return bool(peer_state["postgres"] == "primary")

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent without its eyes and hands: keeps the record, the conversation and how long things have been as they are.
+"""The agent's state machine: the state record, the peer session, and how long each condition has held.
 
-The same engine runs on a server and in the simulation of two servers; only what stands around it differs.
+It does no I/O, so the same engine runs on a node and in the simulator.
 
 This module util is private to the collection.
 """
@@ -15,15 +15,26 @@ from dataclasses import dataclass, field, replace
 from typing import Protocol
 
 from ...common.errors import PghaError
-from ..peer.protocol import Talk
-from .decide import SWITCHOVER, decide, rest
-from .model import Action, Arbiter, Decision, Fenced, Heard, Observation, Postgres, Record, Role, Timing
-from .observation import View
-from .state import after, told
+from .decide import SWITCHOVER, decide, no_action
+from .model import (
+    Action,
+    Decision,
+    FenceStatus,
+    Observation,
+    PeerState,
+    Postgres,
+    Role,
+    Snapshot,
+    StateRecord,
+    Timing,
+    Witness,
+)
+from .protocol import PeerSession
+from .state import after_decision, after_heartbeat
 
 
-class Terms(Protocol):
-    """What an engine has to know of its cluster."""
+class Settings(Protocol):
+    """The part of the configuration that the engine needs."""
 
     @property
     def name(self) -> str: ...
@@ -40,234 +51,257 @@ class Terms(Protocol):
 
 
 @dataclass
-class Since:
-    """For how long something has been so."""
+class Durations:
+    """Tracks how long conditions have held."""
 
     began: dict[str, float] = field(default_factory=dict)
 
-    def note(self, what: str, is_so: bool, now: float) -> float:
-        """Return for how many seconds it has been so."""
-        if not is_so:
+    def track(self, what: str, holds: bool, now: float) -> float:
+        """Return for how many seconds the condition has held."""
+        if not holds:
             self.began.pop(what, None)
             return 0.0
         return now - self.began.setdefault(what, now)
 
 
 class Engine:
-    """One agent's mind.
+    """The state machine of one agent.
 
-    :param boot: the kernel's boot.
-    :param session: one higher than at this agent's last start.
-    :param store: keeps the record; has it on disk when it returns.
-    :ivar stuck: PostgreSQL cannot be stopped: this server has to lose its power, and is silent for that.
-    :ivar unkept: the record could not be written. Until it can, nothing is said: a server that speaks is not replaced.
+    :param boot: identifies the current boot.
+    :param session: higher than at any earlier start of this agent.
+    :param store: saves the state record, and returns only when it is durable.
+    :ivar stuck: PostgreSQL cannot be killed. The agent stops sending heartbeats, so that the peer fences this node.
+    :ivar write_failed: the state file cannot be written. The agent sends no heartbeats until it can, so that the peer
+        treats it as failed.
     """
 
     def __init__(
         self,
-        terms: Terms,
-        record: Record,
+        settings: Settings,
+        record: StateRecord,
         *,
         boot: str,
         session: int,
         secret: bytes,
-        store: Callable[[Record], None],
+        store: Callable[[StateRecord], None],
         now: float,
     ) -> None:
-        self._terms, self._boot, self._store = terms, boot, store
-        self._talk = Talk(terms.name, terms.peer, secret, session, terms.timing.fresh)
-        self._since = Since()
-        self._handing = self._fence_asked = self._resigned = self.unkept = self.stuck = False
-        self._doubtful, self._ticked_at, self._alone_for = True, now, 0.0
-        self._heard_at = now
+        self._settings, self._boot, self._store = settings, boot, store
+        self._session = PeerSession(settings.name, settings.peer, secret, session, settings.timing.message_max_age)
+        self._durations = Durations()
+        self._takeover_granted = self._fence_requested = self._stopped_without_offer = self.write_failed = (
+            self.stuck
+        ) = False
+        self._was_isolated, self._ticked_at, self._isolated_for = True, now, 0.0
+        self._last_heartbeat_at = now
         self.record = record
-        self.heard: Heard | None = None
+        self.peer_state: PeerState | None = None
         self.observation: Observation | None = None
-        self.decision: Decision = rest("begins", "the agent has just started")
+        self.decision: Decision = no_action("begins", "pgha-agent has just started")
 
     def silent_for(self, now: float) -> float:
-        """Return for how many seconds the other agent has said nothing that counts."""
-        return now - self._heard_at
+        """Return the seconds since the last valid message from the peer."""
+        return now - self._last_heartbeat_at
 
     @property
-    def leaves(self) -> bool:
-        """Whether PostgreSQL here is down, and the other server still has to be told what follows from that."""
+    def handover_pending(self) -> bool:
+        """Whether the local PostgreSQL is down and the peer has yet to learn the consequence."""
         o, record = self.observation, self.record
         down = o is None or o.postgres not in (Postgres.PRIMARY, Postgres.STANDBY)
         return record.offered or (down and (record.role is Role.PRIMARY or record.eligible))
 
-    def hear(self, datagram: bytes, now: float) -> bool:
-        """Take a datagram; return whether it counts."""
+    def receive(self, datagram: bytes, now: float) -> bool:
+        """Process a datagram; return whether it was accepted."""
         try:
-            heard = self._talk.hear(datagram, now)
+            peer_state = self._session.decode(datagram, now)
         except (ValueError, KeyError, TypeError):
-            # Signed, and of no shape that this version knows: as if nothing had been said.
+            # Signed, but in a format that this version does not know: ignore it.
             return False
-        if heard is None:
+        if peer_state is None:
             return False
-        if self._handing:
-            heard = replace(heard, knows_withdrawn=False)
-        self.heard, self._heard_at, self._fence_asked, self._doubtful = heard, now, False, False
-        self._keep(told(self.record, heard, self._boot))
+        if self._takeover_granted:
+            peer_state = replace(peer_state, revocation_acked=False)
+        self.peer_state, self._last_heartbeat_at, self._fence_requested, self._was_isolated = (
+            peer_state,
+            now,
+            False,
+            False,
+        )
+        self._save(after_heartbeat(self.record, peer_state, self._boot))
         return True
 
-    def tick(self, view: View, now: float) -> Decision:
-        """Decide; what follows from it for the record is on disk when this returns."""
-        self._mistrust(view, now)
-        self.observation = o = self._observe(view, now)
-        decision = self._note(decide(o), o)
-        if decision.action is Action.ADMIT:
-            self._handing = True
-            if self.heard is not None:
-                # What it said before it was admitted answers no withdrawal that comes after.
-                self.heard = replace(self.heard, knows_withdrawn=False)
-        elif decision.action in (Action.WITHDRAW, Action.GO_ON_ALONE, Action.YIELD, Action.STOP, Action.FOLLOW):
-            self._take_back()
+    def tick(self, snapshot: Snapshot, now: float) -> Decision:
+        """Decide. The resulting state record is durable when this returns."""
+        self._track_isolation(snapshot, now)
+        self.observation = o = self._observe(snapshot, now)
+        decision = self._persist(decide(o), o)
+        if decision.action is Action.GRANT_TAKEOVER:
+            self._takeover_granted = True
+            if self.peer_state is not None:
+                # A message from before the grant must not count as the acknowledgement of a later revocation.
+                self.peer_state = replace(self.peer_state, revocation_acked=False)
+        elif decision.action in (
+            Action.REVOKE_TAKEOVER,
+            Action.DISABLE_SYNC,
+            Action.YIELD,
+            Action.STOP,
+            Action.ADOPT_TERM,
+        ):
+            self._revoke_takeover()
         if decision.action in (Action.FENCE, Action.CHECK_POWER):
-            self._fence_asked = True
-        lives_on = decision.action in (Action.OFFER, Action.STOP) and o.postgres is Postgres.UNKNOWN
-        self.stuck = self._since.note("stuck", lives_on, now) > o.timing.stuck
+            self._fence_requested = True
+        survives = decision.action in (Action.OFFER, Action.STOP) and o.postgres is Postgres.UNKNOWN
+        self.stuck = self._durations.track("stuck", survives, now) > o.timing.kill_timeout
         self.decision = decision
         return decision
 
     def message(self, now: float) -> bytes:
-        """Return what to send to the other agent."""
+        """Return the next heartbeat for the peer."""
         o, record = self.observation, self.record
         if o is None:
-            raise PghaError("The agent has not looked at anything yet.")
-        # Who asks for a reign gets it for good: not without a disk to write it to.
-        if self.unkept or replace(o, record=record).taking:
+            raise PghaError("pgha-agent has not polled PostgreSQL yet.")
+        # A handover is final, so request one only after proving that the state file can be written.
+        if self.write_failed or replace(o, record=record).wants_takeover:
             self._write(record)
         o = replace(o, record=record)
-        state = Heard(
-            reign=record.reign,
+        state = PeerState(
+            term=record.term,
             role=record.role,
             postgres=o.postgres,
-            waits=record.waits,
+            sync_required=record.sync_required,
             eligible=record.role is Role.STANDBY and o.may_take_over,
             offered=record.offered,
             yielded=record.yielded,
-            taking=o.taking,
-            granting=record.role is Role.PRIMARY and record.waits and self._handing,
+            wants_takeover=o.wants_takeover,
+            grants_takeover=record.role is Role.PRIMARY and record.sync_required and self._takeover_granted,
             healthy=o.healthy,
-            reach=o.reach,
+            clients_reachable=o.clients_reachable,
             paused=o.paused,
             received=o.received,
             clean=o.clean,
             strict=o.strict,
         )
-        return self._talk.say(state, now)
+        return self._session.encode(state, now)
 
-    def command(self, word: str, now: float) -> None:
-        """Carry out what a playbook has judged before: begin a cluster here, or say what the data here is.
+    def command(self, name: str, now: float) -> None:
+        """Run a command whose preconditions a playbook has checked: initialise the cluster, join it or leave it.
 
-        :raises PghaError: it does not fit to what the servers know.
+        :raises PghaError: the command contradicts the state of this node or its peer.
         """
-        look = "run the status playbook"
-        if word == "init_primary":
-            if self.record.reign:
-                raise PghaError("This server knows a reign already.", next_step=look)
-            self._keep(Record(1, Role.PRIMARY, self._boot))
-        elif word == "leave":
+        next_step = "run the status playbook"
+        if name == "init_primary":
+            if self.record.term:
+                raise PghaError("This node is already initialised.", next_step=next_step)
+            self._save(StateRecord(1, Role.PRIMARY, self._boot))
+        elif name == "leave":
             if self.record.role is Role.PRIMARY and not self.record.yielded:
-                raise PghaError("This server is the primary.", next_step=look)
-            self._keep(Record(self.record.reign, Role.OUT, self._boot))
-        elif word == "join":
-            heard = self.heard
-            if heard is None or self.silent_for(now) > self._terms.timing.fresh or heard.role is not Role.PRIMARY:
-                raise PghaError("The agent of the primary does not answer.", next_step=look)
+                raise PghaError("This node is the primary.", next_step=next_step)
+            self._save(StateRecord(self.record.term, Role.OUT, self._boot))
+        elif name == "join":
+            peer_state = self.peer_state
+            if (
+                peer_state is None
+                or self.silent_for(now) > self._settings.timing.message_max_age
+                or peer_state.role is not Role.PRIMARY
+            ):
+                raise PghaError("pgha-agent on the primary does not respond.", next_step=next_step)
             if self.record.role is Role.PRIMARY:
-                raise PghaError("This server is the primary.", next_step=look)
-            self._keep(Record(heard.reign, Role.STANDBY, self._boot))
+                raise PghaError("This node is the primary.", next_step=next_step)
+            self._save(StateRecord(peer_state.term, Role.STANDBY, self._boot))
         else:
-            raise PghaError(f"The agent knows no command {word}.")
+            raise PghaError(f"Unknown command {name}.")
 
-    def _mistrust(self, view: View, now: float) -> None:
-        """Note whether this server itself was the one that nobody reached."""
-        if now - self._ticked_at > self._terms.timing.cut_off:
-            # It was asleep: nothing that it has not heard meanwhile was not said.
-            self._heard_at, self._doubtful = now, True
+    def _track_isolation(self, snapshot: Snapshot, now: float) -> None:
+        """Track whether this node was isolated or suspended."""
+        if now - self._ticked_at > self._settings.timing.isolation_timeout:
+            # This process was suspended, so the missing heartbeats prove nothing about the peer.
+            self._last_heartbeat_at, self._was_isolated = now, True
         self._ticked_at = now
-        alone = self.silent_for(now) > self._terms.timing.fresh and view.arbiter is Arbiter.SILENT
-        self._alone_for = self._since.note("cut off", alone, now)
-        if self._alone_for > self._terms.timing.cut_off:
-            self._doubtful = True
-        if self.silent_for(now) > self._terms.timing.fresh + self._terms.timing.lagging and not view.follows:
-            # It may come back from a boot, and lack what clients gave up waiting for meanwhile. This window protects
+        isolated = self.silent_for(now) > self._settings.timing.message_max_age and snapshot.witness is Witness.SILENT
+        self._isolated_for = self._durations.track("cut off", isolated, now)
+        if self._isolated_for > self._settings.timing.isolation_timeout:
+            self._was_isolated = True
+        if (
+            self.silent_for(now) > self._settings.timing.message_max_age + self._settings.timing.streaming_timeout
+            and not snapshot.streaming
+        ):
+            # The standby may reboot and lack commits that clients cancelled meanwhile. This window protects
             # commits, so it does not grow with the failure tolerance.
-            self._take_back()
+            self._revoke_takeover()
 
-    def _note(self, decision: Decision, o: Observation) -> Decision:
-        """Have on disk what follows from a decision, and return what is to be done."""
+    def _persist(self, decision: Decision, o: Observation) -> Decision:
+        """Save the state record that results from a decision, and return the decision to execute."""
         try:
-            if self._resigned and decision.action is Action.START_PRIMARY:
+            if self._stopped_without_offer and decision.action is Action.START_PRIMARY:
                 self._write(self.record)
-            self._keep(after(self.record, decision, o))
+            self._save(after_decision(self.record, decision, o))
         except OSError:
             if decision.action is Action.STOP:
-                # Without a disk as well, and what it means holds at least as long as this agent.
-                self.record = after(self.record, decision, o)
+                # Stop even if nothing can be written. The new state then lasts as long as this process.
+                self.record = after_decision(self.record, decision, o)
                 return decision
-            if decision.action is not Action.OFFER or o.postgres is Postgres.STOPPED or o.wanted == SWITCHOVER:
+            if decision.action is not Action.OFFER or o.postgres is Postgres.STOPPED or o.requested == SWITCHOVER:
                 raise
-            # The other server takes over from one that is silent only when PostgreSQL there does not answer either.
-            self._resigned = True
-            return Decision(Action.STOP, "cannot_offer", f"{decision.text}, and the agent cannot write that it offers")
-        self._resigned = self._resigned and self.unkept
+            # The peer takes over from a silent node only if PostgreSQL there does not respond either.
+            self._stopped_without_offer = True
+            return Decision(Action.STOP, "cannot_offer", f"{decision.text}, and the state file cannot be written")
+        self._stopped_without_offer = self._stopped_without_offer and self.write_failed
         return decision
 
-    def _keep(self, record: Record) -> None:
+    def _save(self, record: StateRecord) -> None:
         if record != self.record:
             self._write(record)
 
-    def _write(self, record: Record) -> None:
-        self.unkept = True
+    def _write(self, record: StateRecord) -> None:
+        self.write_failed = True
         self._store(record)
-        self.record, self.unkept = record, False
+        self.record, self.write_failed = record, False
 
-    def _take_back(self) -> None:
-        if self._handing:
-            self._talk.withdrawn()
-        self._handing = False
+    def _revoke_takeover(self) -> None:
+        if self._takeover_granted:
+            self._session.mark_revoked()
+        self._takeover_granted = False
 
-    def _reaches_less(self, view: View) -> bool:
-        """Whether clients cannot reach this server, and may reach the other one.
+    def _less_reachable_than_peer(self, snapshot: Snapshot) -> bool:
+        """Return whether clients cannot reach this node but may reach the peer.
 
-        When the ping target itself was away, the two find it back one after the other.
+        After an outage of the ping target itself, the two nodes see it return at different times.
         """
-        return view.reach is False and (self.heard is None or self.heard.reach is not False)
+        return snapshot.clients_reachable is False and (
+            self.peer_state is None or self.peer_state.clients_reachable is not False
+        )
 
-    def _observe(self, view: View, now: float) -> Observation:
-        since = self._since
-        stopped = self.record.offered and view.postgres is Postgres.STOPPED
+    def _observe(self, snapshot: Snapshot, now: float) -> Observation:
+        durations = self._durations
+        stopped = self.record.offered and snapshot.postgres is Postgres.STOPPED
         return Observation(
-            strict=self._terms.strict,
-            fencing=self._terms.fencing,
-            off_means_no_power=self._terms.off_means_no_power,
-            timing=self._terms.timing,
+            strict=self._settings.strict,
+            fencing=self._settings.fencing,
+            off_means_no_power=self._settings.off_means_no_power,
+            timing=self._settings.timing,
             boot=self._boot,
             record=self.record,
-            postgres=view.postgres,
-            healthy=view.healthy,
-            unhealthy_for=since.note("unhealthy", not view.healthy, now),
-            slow=view.slow,
-            reach=view.reach,
-            unreached_for=since.note("unreached", self._reaches_less(view), now),
-            follows=view.follows,
-            unfollowed_for=since.note("unfollowed", not view.follows, now),
-            waiting=view.waiting,
-            caught_up=view.caught_up,
-            received=view.received,
-            clean=view.clean,
-            heard=self.heard,
+            postgres=snapshot.postgres,
+            healthy=snapshot.healthy,
+            unhealthy_for=durations.track("unhealthy", not snapshot.healthy, now),
+            slow=snapshot.slow,
+            clients_reachable=snapshot.clients_reachable,
+            unreachable_for=durations.track("unreached", self._less_reachable_than_peer(snapshot), now),
+            streaming=snapshot.streaming,
+            not_streaming_for=durations.track("unfollowed", not snapshot.streaming, now),
+            sync_active=snapshot.sync_active,
+            caught_up=snapshot.caught_up,
+            received=snapshot.received,
+            clean=snapshot.clean,
+            peer_state=self.peer_state,
             silent_for=self.silent_for(now),
-            alone_for=self._alone_for,
-            answers=view.answers,
-            arbiter=view.arbiter,
-            fenced=view.fenced if self._fence_asked else Fenced.NOT_ASKED,
-            offered_for=since.note("offered", stopped, now),
-            paused=view.paused,
-            wanted=view.wanted,
-            handing=self._handing,
-            doubtful=self._doubtful,
+            isolated_for=self._isolated_for,
+            answers=snapshot.answers,
+            witness=snapshot.witness,
+            fenced=snapshot.fenced if self._fence_requested else FenceStatus.NOT_REQUESTED,
+            offered_for=durations.track("offered", stopped, now),
+            paused=snapshot.paused,
+            requested=snapshot.requested,
+            takeover_granted=self._takeover_granted,
+            was_isolated=self._was_isolated,
         )

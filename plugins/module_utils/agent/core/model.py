@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the failover agent knows, sees, says and decides. Values only.
+"""The agent's data types: its state, observations, peer messages and decisions.
 
-Two servers, each with an agent. A *reign* is the time in which one server is primary; each has a number, and a server
-that takes over counts one up. The rules that these values carry are in ``docs/adr/failover-agent.md``.
+There are two nodes, each with an agent. A *term* is the period in which one node is primary. Terms are numbered, and a
+node that takes over increments the number. The rules are in ``docs/adr/failover-agent.md``.
+
+Enum values are stored and sent, so they never change. :mod:`.serialization` has the JSON key of each field.
 
 This module util is private to the collection.
 """
@@ -12,148 +14,151 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+
+from ...common.agent_timing import STANDARD_KEYS
 
 
 class Role(enum.StrEnum):
-    """What a server may be in the reign that it knows of. Lasting."""
+    """A node's role in the latest term that it knows. Persistent."""
 
     PRIMARY = "primary"
     STANDBY = "standby"
     OUT = "out"
-    """Its data is not proven to be a copy of the primary's: PostgreSQL is not started there."""
+    """Its data is not a verified copy of the primary, so PostgreSQL is not started."""
 
 
 class Postgres(enum.StrEnum):
-    """What PostgreSQL on a server is now."""
+    """The current state of PostgreSQL on a node."""
 
     PRIMARY = "primary"
     STANDBY = "standby"
     STARTING = "starting"
-    """It runs and takes no connection yet: recovery after a crash, or a slow start or stop."""
+    """Running but not accepting connections: crash recovery, or a slow start or shutdown."""
     STOPPED = "stopped"
-    """No process of it runs."""
+    """None of its processes is running."""
     UNKNOWN = "unknown"
-    """It runs and does not answer."""
+    """Running but not responding."""
 
 
-class Arbiter(enum.StrEnum):
-    """What the third party says of the other server: the vote host, or VRRP together with the ping targets."""
+class Witness(enum.StrEnum):
+    """What the witness reports about the peer. The witness is a separate host, or VRRP with the ping targets."""
 
     ALIVE = "alive"
     GONE = "gone"
-    """The third party answers, and the other server's PostgreSQL does not answer it."""
+    """The witness responds, and cannot reach PostgreSQL on the peer."""
     SILENT = "silent"
-    """The third party does not answer, so this server may be the one that is cut off (S3)."""
+    """The witness does not respond, so this node may be the isolated one (S3)."""
 
 
-class Fenced(enum.StrEnum):
-    """What came of the last request to power the other server off, in this silence of it."""
+class FenceStatus(enum.StrEnum):
+    """The result of the last fencing request since the peer's last heartbeat."""
 
-    NOT_ASKED = "not asked"
-    UNDER_WAY = "under way"
+    NOT_REQUESTED = "not asked"
+    IN_PROGRESS = "under way"
     ON = "on"
-    """The device was only asked, and does not say that the power is off."""
+    """The fence device was only queried, and did not report the power as off."""
     OFF = "off"
-    """The device says that the power is off, and nothing of the server answers any more."""
+    """The fence device reports the power as off, and the peer no longer responds on any address."""
     FAILED = "failed"
 
 
 class Action(enum.StrEnum):
-    """What an agent may do, one thing at a time."""
+    """What an agent can do, one action at a time."""
 
     NOTHING = "nothing"
     START_PRIMARY = "start as primary"
     START_STANDBY = "start as standby"
     STOP = "stop"
-    """PostgreSQL here must not go on; it is stopped at once."""
-    WAIT_FOR_PEER = "wait for the standby"
-    """Let every commit wait for the other server from now on, and prove it; then it may take over."""
-    ADMIT = "admit"
-    """Tell the other server that it has every commit and may take over."""
-    WITHDRAW = "withdraw"
-    """Take back the other server's leave to take over."""
-    GO_ON_ALONE = "go on alone"
-    """Let commits wait for nobody. Only when the other server cannot take over any more."""
+    """Stop the local PostgreSQL immediately."""
+    ENABLE_SYNC = "wait for the standby"
+    """Turn synchronous replication on and verify it: the precondition for a takeover."""
+    GRANT_TAKEOVER = "admit"
+    """Report to the standby that it has every commit and may take over."""
+    REVOKE_TAKEOVER = "withdraw"
+    """Revoke the standby's permission to take over."""
+    DISABLE_SYNC = "go on alone"
+    """Turn synchronous replication off. Allowed only when the standby can no longer take over."""
     OFFER = "offer"
-    """Stop PostgreSQL here and let the other server take over."""
-    RESUME = "resume"
-    """Take an offer back that nobody has taken up."""
+    """Stop the local PostgreSQL and offer the primary role to the peer."""
+    CANCEL_OFFER = "resume"
+    """Cancel an offer that the peer did not accept."""
     YIELD = "yield"
-    """Give the reign up for good."""
+    """Give up the primary role irrevocably."""
     CHECK_POWER = "check power"
     """Ask the fence device whether the silent peer is off. Switches nothing off."""
     FENCE = "fence"
     PROMOTE = "promote"
-    FOLLOW = "follow"
-    """Note a newer reign of the other server."""
+    ADOPT_TERM = "follow"
+    """Adopt the peer's newer term."""
 
 
 class Proof(enum.StrEnum):
-    """Why a server may become primary (S1)."""
+    """Why a node may become primary (S1)."""
 
     STOPPED = "stopped"
-    """The old primary has stopped and given its reign up for good, and has said so."""
+    """The old primary has reported that it is stopped and has irrevocably given up its role."""
     OFF = "off"
-    """The fence device says that the old primary has no power, and nothing of it answers."""
+    """The fence device reports the old primary as powered off, and it no longer responds."""
     CANNOT_ACKNOWLEDGE = "cannot acknowledge"
-    """Every commit of the old primary waits for this server, and only this server could release it from that."""
-    UNTOUCHED = "untouched"
-    """The reign is this server's own, and nobody else can have begun another one."""
+    """Every commit on the old primary waits for this node, and only this node could release it."""
+    OWN_TERM = "untouched"
+    """This node holds the term, and the peer cannot have started a newer one."""
     OPERATOR = "operator"
-    """An operator has asked for it by name, and taken what may be lost."""
+    """The operator has requested it explicitly and accepted the possible data loss."""
 
 
 @dataclass(frozen=True)
-class Record:
-    """What a server must not forget. On disk before anything is done or said that follows from it.
+class StateRecord:
+    """The content of the state file. It is durable before the agent acts on it or reports it.
 
-    :ivar reign: the newest reign that this server knows of.
-    :ivar boot: the kernel's boot in which this was written.
-    :ivar waits: primary: the other server may take over, or may still believe so, and every commit waits for it.
-    :ivar eligible: standby: the primary of this reign waits for this server. Only true in the boot in which it was
-        written: a server that was powered off has to be admitted anew.
-    :ivar offered: primary: stopped or stopping, and the other server may ask for the reign.
-    :ivar yielded: this reign was given to the other server for good, whether or not that one has begun it.
+    :ivar term: the latest term that this node knows.
+    :ivar boot: the boot in which the record was written.
+    :ivar sync_required: on a primary: the standby may take over, or may still believe so; commits must wait for it.
+    :ivar eligible: on a standby: the primary of this term waits for this node. Valid only in the boot in which it was
+        written: after a reboot the node needs a new grant.
+    :ivar offered: on a primary: PostgreSQL is stopped or stopping, and the peer may request the takeover.
+    :ivar yielded: this term was handed to the peer irrevocably, whether or not the peer has started it.
     """
 
-    reign: int = 0
+    term: int = 0
     role: Role = Role.OUT
     boot: str = ""
-    waits: bool = False
+    sync_required: bool = False
     eligible: bool = False
     offered: bool = False
     yielded: bool = False
 
 
 @dataclass(frozen=True)
-class Heard:
-    """The last message of the other agent, accepted as fresh when it came.
+class PeerState:
+    """The state that an agent sends in each heartbeat.
 
-    :ivar reign: the newest reign that it knows of.
-    :ivar taking: it asks for the reign that this server offers.
-    :ivar granting: it is primary, its commits wait for this server, and this server has all of them.
-    :ivar eligible: it is a standby that may take over; already false when the grant was from before its last boot.
-    :ivar knows_withdrawn: it has sent this after it had read a message of ours without a grant.
-    :ivar healthy: its PostgreSQL does what its role wants.
-    :ivar reach: it reaches the clients' network; None when nothing tells.
-    :ivar received: how far its log reaches, in bytes; of a stopped primary, where its last checkpoint begins.
-    :ivar clean: it is stopped, and stopped in order.
-    :ivar strict: it never goes on without the other server. A change of that comes to one server after the other.
+    :ivar term: the latest term that it knows.
+    :ivar wants_takeover: it requests the takeover that the receiver offers.
+    :ivar grants_takeover: it is primary, its commits wait for the receiver, and the receiver has all of them.
+    :ivar eligible: it is a standby that may take over; false if the grant predates its last boot.
+    :ivar revocation_acked: it sent this after reading a heartbeat of ours without a grant. Set by the receiver.
+    :ivar healthy: its PostgreSQL works as its role requires.
+    :ivar clients_reachable: it reaches the client network; None without ping targets.
+    :ivar received: its WAL position in bytes; for a stopped primary, the location of its last checkpoint.
+    :ivar clean: its PostgreSQL was shut down cleanly.
+    :ivar strict: it never commits without its standby. A mode change reaches the nodes one after the other.
     """
 
-    reign: int
+    term: int
     role: Role
     postgres: Postgres
-    waits: bool = False
+    sync_required: bool = False
     eligible: bool = False
     offered: bool = False
     yielded: bool = False
-    taking: bool = False
-    granting: bool = False
-    knows_withdrawn: bool = False
+    wants_takeover: bool = False
+    grants_takeover: bool = False
+    revocation_acked: bool = False
     healthy: bool = True
-    reach: bool | None = None
+    clients_reachable: bool | None = None
     paused: bool = False
     received: int = 0
     clean: bool = False
@@ -162,141 +167,173 @@ class Heard:
 
 @dataclass(frozen=True)
 class Timing:
-    """How long things may take, in seconds. The defaults are those of the default failure tolerance.
+    """Timeouts in seconds. The defaults are those of the default failure tolerance.
 
-    :ivar fresh: a message counts as the other server's state for this long.
-    :ivar lonely: the primary fences a standby that has said nothing for this long and does not follow.
-    :ivar silent: a standby counts its primary as lost after this long without a word. Longer than ``lonely``, so that
-        of two servers that lost sight of each other the primary acts first.
-    :ivar lagging: a standby that has not streamed for this long, though its agent answers, may no longer take over.
-    :ivar standby_drop: after this long, commits stop waiting for such a standby.
-    :ivar offer: an offer that nobody takes up is taken back after this long.
-    :ivar ailing: a primary whose writes fail with errors (a dead or full disk) is given up after this long.
-    :ivar slow: a primary whose writes or answers are only late is given up after this long.
-    :ivar unreachable: a primary that clients cannot reach is given up after this long.
-    :ivar cut_off: a server that has reached neither the other one nor the arbiter for this long does not trust a fence
+    :ivar message_max_age: a heartbeat counts as the peer's current state for this long.
+    :ivar standby_timeout: the primary fences a standby that is not streaming and has been silent for this long.
+    :ivar primary_timeout: a standby treats a silent primary as lost after this long. It exceeds ``standby_timeout``, so
+        that the primary acts first in a network partition.
+    :ivar streaming_timeout: a standby whose agent responds may no longer take over after not streaming for this long.
+    :ivar sync_standby_timeout: after this long, commits stop waiting for such a standby.
+    :ivar handover_timeout: an offer that the peer does not accept is cancelled after this long.
+    :ivar unhealthy_timeout: a primary whose writes fail (a dead or full disk) hands over after this long.
+    :ivar slow_write_timeout: a primary whose writes or responses are only late hands over after this long.
+    :ivar client_network_timeout: a primary that clients cannot reach hands over after this long.
+    :ivar isolation_timeout: a node that has reached neither peer nor witness for this long no longer trusts a fence
         device alone.
-    :ivar head_start: for this long more a standby only asks for the primary's power. Of two that lost sight of each
-        other one has to be left, and a management controller may take a second or two to do as the primary told it.
-    :ivar stuck: PostgreSQL that was to be stopped and lives on for this long cannot be killed: its disk hangs.
-    :ivar tail: a standby that takes over waits this long for the last bytes of a primary that stopped in order.
+    :ivar fence_delay: for this much longer a standby only queries the primary's power. One node must survive a
+        partition, and a BMC can take a second or two to execute the primary's request.
+    :ivar kill_timeout: PostgreSQL that survives a stop for this long cannot be killed, usually because its disk hangs.
+    :ivar final_wal_timeout: before taking over, a standby waits this long for the last WAL of a clean shutdown.
     """
 
-    fresh: float = 1.0
-    lonely: float = 6.0
-    silent: float = 6.5
-    lagging: float = 1.5
-    standby_drop: float = 5.5
-    offer: float = 5.0
-    ailing: float = 5.0
-    slow: float = 30.0
-    unreachable: float = 7.0
-    cut_off: float = 2.0
-    head_start: float = 3.0
-    stuck: float = 15.0
-    tail: float = 1.0
+    message_max_age: float = 1.0
+    standby_timeout: float = 6.0
+    primary_timeout: float = 6.5
+    streaming_timeout: float = 1.5
+    sync_standby_timeout: float = 5.5
+    handover_timeout: float = 5.0
+    unhealthy_timeout: float = 5.0
+    slow_write_timeout: float = 30.0
+    client_network_timeout: float = 7.0
+    isolation_timeout: float = 2.0
+    fence_delay: float = 3.0
+    kill_timeout: float = 15.0
+    final_wal_timeout: float = 1.0
+
+    @classmethod
+    def from_stored(cls, seconds: Mapping[str, float]) -> Timing:
+        """Build the timing from the keys that ``agent.json`` stores."""
+        return cls(**{STANDARD_KEYS[key]: value for key, value in seconds.items()})
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """The monitor's input to one tick. Each field means the same as in :class:`Observation`.
+
+    :ivar polled: the first poll of PostgreSQL has finished.
+    """
+
+    postgres: Postgres
+    healthy: bool = True
+    clients_reachable: bool | None = None
+    streaming: bool = False
+    sync_active: bool | None = None
+    caught_up: bool = False
+    received: int = 0
+    clean: bool = False
+    answers: bool = False
+    witness: Witness = Witness.SILENT
+    fenced: FenceStatus = FenceStatus.NOT_REQUESTED
+    paused: bool = False
+    requested: str = ""
+    polled: bool = True
+    slow: bool = False
 
 
 @dataclass(frozen=True)
 class Observation:
-    """All that a decision rests upon.
+    """Everything that a decision is based on. Durations are in seconds.
 
-    :ivar strict: the primary never goes on without the standby.
-    :ivar fencing: the other server has a fence device.
+    :ivar strict: the primary never commits without the standby.
+    :ivar fencing: the peer has a fence device.
     :ivar off_means_no_power: none of those devices reports a suspended machine as off.
-    :ivar boot: the kernel's boot now.
-    :ivar healthy: PostgreSQL here does what its role wants: a primary's test writes into every tablespace succeed.
-    :ivar unhealthy_for: for how long not, in seconds.
+    :ivar boot: the current boot.
+    :ivar healthy: PostgreSQL works as its role requires; on a primary, test writes to every tablespace succeed.
+    :ivar unhealthy_for: for how long it has not.
     :ivar slow: it is unhealthy because of a timeout, not because of an error.
-    :ivar reach: this server reaches the clients' network; None when nothing tells.
-    :ivar unreached_for: for how long not, while the other one may reach it, in seconds.
-    :ivar follows: primary: the other server streams from here; standby: streams, and something arrived lately.
-    :ivar unfollowed_for: for how long not, in seconds.
-    :ivar waiting: primary: commits wait for the other server, proven in force. None when nobody can tell now.
-    :ivar caught_up: primary: the other server has everything from before commits began to wait, and from before it
-        began to follow.
-    :ivar received: how far the log of this server reaches, in bytes; when it is stopped, where its last checkpoint
-        begins.
-    :ivar clean: PostgreSQL is stopped, and stopped in order.
-    :ivar heard: the other agent's last message; None when it has never said anything to this process.
-    :ivar silent_for: how long ago that was, in seconds; since the start of this process when it was never.
-    :ivar alone_for: for how long neither the other agent nor the arbiter has been reached, in seconds.
-    :ivar answers: the other server's PostgreSQL answers at one of its addresses, asked anew in this silence.
-    :ivar offered_for: how long ago PostgreSQL here was stopped to offer it, in seconds.
-    :ivar wanted: an operator's request: ``switchover`` (on the primary) or ``failover`` (on the server to promote).
-    :ivar handing: this process has admitted the other server and not withdrawn that since.
-    :ivar doubtful: since the other agent was last heard, this server was cut off from the arbiter, too, or asleep: what
-        the other one did then, only that one can say, for a fence device may lie.
+    :ivar clients_reachable: this node reaches the client network; None without ping targets.
+    :ivar unreachable_for: for how long it has not, while the peer may have.
+    :ivar streaming: on a primary: the peer streams from it; on a standby: it streams and has received data recently.
+    :ivar not_streaming_for: for how long that has been false.
+    :ivar sync_active: on a primary: synchronous replication is verified to be in effect; None if unknown.
+    :ivar caught_up: on a primary: the peer has all WAL from before synchronous replication took effect and from before
+        it started streaming.
+    :ivar received: this node's WAL position in bytes; if PostgreSQL is stopped, the location of its last checkpoint.
+    :ivar clean: PostgreSQL was shut down cleanly.
+    :ivar peer_state: the peer's last heartbeat; None if this process has not received one.
+    :ivar silent_for: the age of that heartbeat, or of this process if there was none.
+    :ivar isolated_for: for how long both the peer's agent and the witness have been unreachable.
+    :ivar answers: PostgreSQL on the peer has responded on one of its addresses since the last heartbeat.
+    :ivar offered_for: how long ago PostgreSQL was stopped for a handover.
+    :ivar requested: the operator's request: ``switchover`` (on the primary) or ``failover`` (on the node to promote).
+    :ivar takeover_granted: this process has granted the peer permission to take over and has not revoked it.
+    :ivar was_isolated: since the last heartbeat this node has lost the witness too, or was suspended. Only the peer can
+        report what it did meanwhile, because a fence device may misreport.
     """
 
     strict: bool
     fencing: bool
     boot: str
-    record: Record
+    record: StateRecord
     postgres: Postgres
     healthy: bool = True
     unhealthy_for: float = 0.0
     slow: bool = False
-    reach: bool | None = None
-    unreached_for: float = 0.0
-    follows: bool = False
-    unfollowed_for: float = 0.0
-    waiting: bool | None = None
+    clients_reachable: bool | None = None
+    unreachable_for: float = 0.0
+    streaming: bool = False
+    not_streaming_for: float = 0.0
+    sync_active: bool | None = None
     caught_up: bool = False
     received: int = 0
     clean: bool = False
-    heard: Heard | None = None
+    peer_state: PeerState | None = None
     silent_for: float = 0.0
-    alone_for: float = 0.0
+    isolated_for: float = 0.0
     answers: bool = False
-    arbiter: Arbiter = Arbiter.SILENT
-    fenced: Fenced = Fenced.NOT_ASKED
+    witness: Witness = Witness.SILENT
+    fenced: FenceStatus = FenceStatus.NOT_REQUESTED
     offered_for: float = 0.0
     paused: bool = False
-    wanted: str = ""
-    handing: bool = False
-    doubtful: bool = True
+    requested: str = ""
+    takeover_granted: bool = False
+    was_isolated: bool = True
     off_means_no_power: bool = False
     timing: Timing = field(default_factory=Timing)
 
     @property
     def fresh(self) -> bool:
-        """Whether the other agent's last message counts as its state now."""
-        return self.heard is not None and self.silent_for <= self.timing.fresh
+        """Whether the peer's last heartbeat is recent enough to count as its current state."""
+        return self.peer_state is not None and self.silent_for <= self.timing.message_max_age
 
     @property
     def may_take_over(self) -> bool:
-        """Whether the primary of this reign waits for this server, as far as this server knows."""
+        """Whether, as far as this node knows, the primary of this term waits for it."""
         return self.record.eligible and self.record.boot == self.boot
 
     @property
-    def gives_way(self) -> bool:
-        """Whether the primary may be about to power this server off. A strict one never does."""
-        early = self.silent_for <= self.timing.silent + self.timing.head_start and self.timing.head_start > 0
-        return early and self.record.role is Role.STANDBY and not self.strict and not self.wanted
+    def in_fence_delay(self) -> bool:
+        """Whether the primary may be about to fence this node. A primary in strict mode never does."""
+        early = self.silent_for <= self.timing.primary_timeout + self.timing.fence_delay and self.timing.fence_delay > 0
+        return early and self.record.role is Role.STANDBY and not self.strict and not self.requested
 
     @property
-    def taking(self) -> bool:
-        """Whether this server asks for the reign that the other one offers."""
-        heard, record = self.heard, self.record
-        if heard is None or not self.fresh or self.paused or not self.healthy or self.reach is False:
+    def wants_takeover(self) -> bool:
+        """Whether this node requests the takeover that the peer offers."""
+        peer_state, record = self.peer_state, self.record
+        if peer_state is None or not self.fresh or self.paused or not self.healthy or self.clients_reachable is False:
             return False
-        offered = heard.role is Role.PRIMARY and heard.offered and heard.postgres is Postgres.STOPPED
+        offered = peer_state.role is Role.PRIMARY and peer_state.offered and peer_state.postgres is Postgres.STOPPED
         able = record.role is Role.STANDBY and self.postgres is Postgres.STANDBY and self.may_take_over
-        if not offered or not able or heard.reign != record.reign:
+        if not offered or not able or peer_state.term != record.term:
             return False
-        # The last bytes are on their way: with them, the old primary can follow without being rebuilt.
-        return not heard.clean or self.received > heard.received or self.unfollowed_for > self.timing.tail
+        # Wait for the last WAL: once it is here, the old primary can become a standby without a rebuild.
+        return (
+            not peer_state.clean
+            or self.received > peer_state.received
+            or self.not_streaming_for > self.timing.final_wal_timeout
+        )
 
 
 @dataclass(frozen=True)
 class Decision:
     """What to do now, and why.
 
-    :ivar reason: a stable word for programs.
-    :ivar text: one sentence for a person.
-    :ivar proof: why this server may become primary; with :attr:`Action.PROMOTE` and :attr:`Action.START_PRIMARY`,
-        and where an operator lets a primary go on alone.
+    :ivar reason: a stable keyword for scripts.
+    :ivar text: one sentence for the operator.
+    :ivar proof: why this node may be primary; set with :attr:`Action.PROMOTE` and :attr:`Action.START_PRIMARY`, and
+        when the operator releases a primary from its synchronous standby.
     """
 
     action: Action

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent's body on a server: its eyes, its hands, and what shows clients the way.
+"""The state collector: combines the PostgreSQL monitor and the network probes into one snapshot.
 
 This module util is private to the collection.
 """
@@ -10,122 +10,80 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
-from ...common.runner import Runner, run
-from ..actions.executor import ServerHands
-from ..actions.postgres import Server
-from ..actions.sessions import connector, pid_file_of
-from ..actions.vips import Addresses, Announcer, TrackFiles
-from ..core.model import Observation
-from ..core.observation import View
-from .health_query import Waiting
-from .postgres_monitor import UNSEEN, Watch
+from ..core.model import Observation, Snapshot
+from .postgres_monitor import NOT_POLLED, PostgresMonitor
 from .probes import Probes
-from .processes import Processes
 
 
-class ServerEyes:
-    """Looks and asks in threads of their own; to be asked for a view costs nothing."""
+class StateCollector:
+    """Polls and probes in background threads, so that taking a snapshot never blocks."""
 
     def __init__(
         self,
-        watch: Callable[[Callable[[], None]], Watch],
+        monitor: Callable[[Callable[[], None]], PostgresMonitor],
         probes: Callable[[Callable[[], None], Callable[[], float]], Probes],
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
         self._wake: Callable[[], None] = lambda: None
-        self._clock, self._heard_at = clock, clock()
-        self.watch = watch(self.wake)
+        self._clock, self._last_heartbeat_at = clock, clock()
+        self.monitor = monitor(self.wake)
         self.probes = probes(self.wake, self.silent_for)
 
     def wake(self) -> None:
-        """Tell the loop that something has changed."""
+        """Wake the main loop because something has changed."""
         self._wake()
 
     def silent_for(self) -> float:
-        """Return how long the other agent has been silent."""
-        return self._clock() - self._heard_at
+        """Return the seconds since the peer's last heartbeat."""
+        return self._clock() - self._last_heartbeat_at
 
     def start(self, wake: Callable[[], None]) -> None:
-        """Begin to look; what is to be asked of others is asked at each look of the loop."""
+        """Start polling PostgreSQL. Network probes are started by each snapshot, when they are due."""
         self._wake = wake
-        self.watch.start()
+        self.monitor.start()
 
     def close(self) -> None:
-        """Look no more."""
-        self.watch.stop()
+        """Stop polling."""
+        self.monitor.stop()
         self.probes.stop()
 
-    def notice(self, instance: str, state: str) -> None:
-        """Take what VRRP says."""
+    def vrrp_changed(self, instance: str, state: str) -> None:
+        """Record a VRRP state change."""
         self.probes.note_vrrp(instance, state)
 
-    def look(self, last: Observation | None) -> View:
-        """Return what is so at this moment, apart from what only the loop knows.
+    def collect(self, last: Observation | None) -> Snapshot:
+        """Return the current state, without the fields that only the main loop knows.
 
-        :param last: what the last decision rested upon: for how long the other server is silent.
+        :param last: the previous observation, which has the age of the peer's last heartbeat.
         """
         if last is not None:
-            self._heard_at = self._clock() - last.silent_for
-            self.probes.missed_by_peer = last.heard is not None and last.heard.reach is False
+            self._last_heartbeat_at = self._clock() - last.silent_for
+            self.probes.missed_by_peer = last.peer_state is not None and last.peer_state.clients_reachable is False
         self.probes.turn()
-        local = self.watch.local
-        return View(
+        local = self.monitor.local
+        return Snapshot(
             postgres=local.postgres,
             healthy=local.healthy,
             slow=local.slow,
-            reach=self.probes.reach,
-            follows=local.follows,
-            waiting=local.waiting,
+            clients_reachable=self.probes.clients_reachable,
+            streaming=local.streaming,
+            sync_active=local.sync_active,
             caught_up=local.caught_up,
             received=local.received,
             clean=local.clean,
             answers=self.probes.answers,
-            arbiter=self.probes.arbiter,
-            looked=local is not UNSEEN,
+            witness=self.probes.witness,
+            polled=local is not NOT_POLLED,
         )
 
     def facts(self) -> dict[str, Any]:
-        """Return what else a person may want to know."""
-        local = self.watch.local
+        """Return further details for ``status``."""
+        local = self.monitor.local
         return {
             "behind_bytes": local.behind,
             "complaint": local.complaint,
             "vrrp": self.probes.vrrp,
             "fence_device": self.probes.fence_device,
         }
-
-
-def body(
-    config: Any, tell: Callable[[str], None] = lambda text: None, runner: Runner = run
-) -> tuple[ServerEyes, ServerHands, Announcer]:
-    """Put the body of one server's agent together.
-
-    :param config: the agent's configuration.
-    :param tell: called with what was done to addresses.
-    """
-    connect, waiting = connector(config), Waiting()
-    processes = Processes(pid_file_of(config), config.unit, config.data_directory)
-    eyes = ServerEyes(
-        lambda wake: Watch(
-            config,
-            (config.name, config.peer),
-            processes,
-            waiting,
-            runner=runner,
-            connect=connect,
-            wake=wake,
-            slow_seconds=config.timing.slow,
-        ),
-        lambda wake, silent_for: Probes(config, runner=runner, silent_for=silent_for, wake=wake),
-    )
-    server = Server(
-        config, processes, waiting, runner=runner, connect=connect, changed=eyes.watch.look_now,
-        start_request=Path(config.run_directory) / "start-request",
-    )  # fmt: skip
-    hands = ServerHands(server, eyes.probes.peer_is_there)
-    taking = config.stack == "vote"
-    addresses = Addresses(config.addresses, config.client_interface_address, runner) if taking else None
-    return eyes, hands, Announcer(TrackFiles(config.run_directory), addresses, tell)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What one look at PostgreSQL tells: an answer's row to values. Pure, but for what it remembers of the look before.
+"""The health query and the interpretation of its result. No I/O.
 
 This module util is private to the collection.
 """
@@ -16,9 +16,9 @@ from ..core.model import Postgres
 from .processes import Postmaster
 
 STALL_SECONDS = 2.0
-"""The heartbeat writes every second: a log of which nothing arrives for longer does not flow."""
+"""The write probe commits every second, so replication that transfers nothing for longer is stalled."""
 
-LOOK = """
+HEALTH_QUERY = """
 SELECT me.recovering,
        current_setting('synchronous_standby_names'),
        (CASE WHEN me.recovering THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
@@ -31,16 +31,16 @@ LEFT JOIN (SELECT state, sync_state, flush_lsn FROM pg_stat_replication WHERE ap
            ORDER BY state = 'streaming' DESC, flush_lsn DESC NULLS LAST LIMIT 1) AS peer ON true
 LEFT JOIN pg_stat_wal_receiver AS receiver ON true
 """
-"""A standby's received place is on its disk, and is unknown until it streams: then what it has replayed counts."""
+"""A standby's receive LSN is flushed, but is unknown until it streams; until then its replay LSN counts."""
 
 
 @dataclass(frozen=True)
 class Row:
-    """The answer to :data:`LOOK`. Places in the log are in bytes.
+    """The result of :data:`HEALTH_QUERY`. WAL positions are in bytes.
 
-    :ivar position: how far the log reaches here.
-    :ivar peer_flush: how far the other server has it on its disk.
-    :ivar arrived: when something last came from the primary, as this server's clock said; only ever compared.
+    :ivar position: the local WAL position.
+    :ivar peer_flush: the position that the peer has flushed.
+    :ivar arrived: the local time of the last message from the primary; only compared for equality.
     """
 
     recovering: bool
@@ -55,21 +55,21 @@ class Row:
 
 
 def row_of(values: Any) -> Row:
-    """Give the values their names."""
+    """Convert a result tuple to a row."""
     recovering, names, position, *rest = values
     return Row(bool(recovering), str(names), int(position or 0), *rest)
 
 
-def names_of(peer: str) -> str:
-    """Return the setting that lets every commit wait for the other server."""
+def standby_names(peer: str) -> str:
+    """Return the synchronous_standby_names that makes every commit wait for the peer."""
     return f'"{peer}"'
 
 
 @dataclass(frozen=True)
-class InForce:
-    """The proof that commits wait for the other server. It ends with the postmaster.
+class SyncProof:
+    """The proof that synchronous replication is in effect. It is valid for one postmaster.
 
-    :ivar position: a commit that was acknowledged without waiting stands before this place of the log.
+    :ivar position: every commit that was acknowledged without waiting lies before this WAL position.
     """
 
     postmaster: Postmaster
@@ -77,43 +77,43 @@ class InForce:
     position: int
 
 
-class Waiting:
-    """The proof, between the thread that found it and the one that looks."""
+class SyncProofHolder:
+    """Shares the proof between the action that establishes it and the monitor thread."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._proof: InForce | None = None
+        self._proof: SyncProof | None = None
 
     @property
-    def proof(self) -> InForce | None:
-        """What is proven now."""
+    def proof(self) -> SyncProof | None:
+        """The current proof."""
         with self._lock:
             return self._proof
 
-    def proven(self, proof: InForce, overtaken: threading.Event | None = None) -> None:
-        """Keep a proof, unless who brings it was overtaken: it would outlive the word that commits wait no more."""
+    def proven(self, proof: SyncProof, preempted: threading.Event | None = None) -> None:
+        """Store a proof, unless its action was preempted: synchronous replication may have been turned off since."""
         with self._lock:
-            if overtaken is None or not overtaken.is_set():
+            if preempted is None or not preempted.is_set():
                 self._proof = proof
 
     def forget(self) -> None:
-        """Nothing is proven any more; before anything changes that would make it untrue."""
+        """Discard the proof. Call this before any change that would invalidate it."""
         with self._lock:
             self._proof = None
 
 
 @dataclass(frozen=True)
-class Local:
-    """What is so on this server. The meaning of each value is that of the same name in :class:`.model.Observation`.
+class LocalState:
+    """The state of the local PostgreSQL. Each field means the same as in :class:`..core.model.Observation`.
 
-    :ivar behind: how far the standby is behind in bytes, as this server knows; None when it does not.
-    :ivar complaint: what hinders a clear view, for people.
+    :ivar behind: the standby's lag in bytes as this node sees it; None if unknown.
+    :ivar complaint: why the state is unhealthy or unknown, for the operator.
     """
 
     postgres: Postgres
     healthy: bool = True
-    follows: bool = False
-    waiting: bool | None = None
+    streaming: bool = False
+    sync_active: bool | None = None
     caught_up: bool = False
     received: int = 0
     clean: bool = False
@@ -122,8 +122,8 @@ class Local:
     slow: bool = False
 
 
-class Moving:
-    """Remembers when something last moved."""
+class Progress:
+    """Tracks the progress of replication between polls."""
 
     def __init__(self) -> None:
         self._value: object = None
@@ -131,22 +131,22 @@ class Moving:
         self._began: int | None = None
 
     def moves(self, value: object, now: float) -> bool:
-        """Tell whether it has moved within the last moment."""
+        """Return whether the value has changed recently."""
         if value != self._value:
             self._value, self._at = value, now
         return now - self._at <= STALL_SECONDS
 
-    def began(self, follows: bool, position: int) -> int:
-        """Return how far the log was when the standby began to follow.
+    def began(self, streaming: bool, position: int) -> int:
+        """Return the WAL position at which the standby started streaming.
 
-        A commit that was cancelled while it waited for a standby that was away is done here, and stands before it.
+        A commit that was cancelled while it waited for an absent standby is durable here, before that position.
         """
-        self._began = (position if self._began is None else self._began) if follows else None
+        self._began = (position if self._began is None else self._began) if streaming else None
         return position if self._began is None else self._began
 
 
-def waiting(row: Row, postmaster: Postmaster, proof: InForce | None) -> bool | None:
-    """Tell whether commits wait for the other server; None while that is not proven either way."""
+def sync_active(row: Row, postmaster: Postmaster, proof: SyncProof | None) -> bool | None:
+    """Return whether synchronous replication is in effect; None while neither is proven."""
     if not row.names:
         return False
     if proof is not None and proof.postmaster == postmaster and proof.names == row.names:
@@ -154,31 +154,31 @@ def waiting(row: Row, postmaster: Postmaster, proof: InForce | None) -> bool | N
     return None
 
 
-def of_primary(row: Row, postmaster: Postmaster, proof: InForce | None, moving: Moving, now: float) -> Local:
-    """Judge a look at a primary, apart from its health."""
+def of_primary(row: Row, postmaster: Postmaster, proof: SyncProof | None, progress: Progress, now: float) -> LocalState:
+    """Interpret a primary's row. Its health comes from the write probe."""
     streams = row.peer_state == "streaming"
     flushed = row.peer_flush if row.peer_flush is not None else 0
-    # Its connection outlives a standby that froze, for as long as wal_sender_timeout; its log does not move then.
-    moves = moving.moves(row.peer_flush, now) or flushed >= row.position
-    force = waiting(row, postmaster, proof)
-    began = moving.began(streams and moves, row.position)
-    has_older = force is True and proof is not None and flushed >= max(proof.position, began)
-    return Local(
+    # A frozen standby stays connected until wal_sender_timeout, but its flush position stops advancing.
+    moves = progress.moves(row.peer_flush, now) or flushed >= row.position
+    active = sync_active(row, postmaster, proof)
+    began = progress.began(streams and moves, row.position)
+    has_older = active is True and proof is not None and flushed >= max(proof.position, began)
+    return LocalState(
         Postgres.PRIMARY,
-        follows=streams and moves,
-        waiting=force,
+        streaming=streams and moves,
+        sync_active=active,
         caught_up=streams and has_older and row.peer_sync in ("sync", "quorum"),
         received=row.position,
         behind=max(row.position - flushed, 0) if row.peer_flush is not None else None,
     )
 
 
-def of_standby(row: Row, moving: Moving, now: float) -> Local:
-    """Judge a look at a standby."""
-    arrives = moving.moves((row.position, row.arrived), now)
-    return Local(
+def of_standby(row: Row, progress: Progress, now: float) -> LocalState:
+    """Interpret a standby's row."""
+    arrives = progress.moves((row.position, row.arrived), now)
+    return LocalState(
         Postgres.STANDBY,
-        follows=row.receiver == "streaming" and arrives,
+        streaming=row.receiver == "streaming" and arrives,
         received=row.position,
         behind=max(row.position - row.replayed, 0) if row.replayed is not None else None,
     )

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Looks at the local PostgreSQL more than twice a second, and at once when its postmaster ends.
+"""Polls the local PostgreSQL more than twice a second, and immediately when its postmaster exits.
 
 This module util is private to the collection.
 """
@@ -18,159 +18,164 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
-from ...postgres.switchover import Asks
-from ..actions.sessions import HAND, HAND_SECONDS, PATIENCE, ROLE, Connect, Place, socket_of
+from ...postgres.switchover import SqlSession
 from ..core.model import Postgres, Timing
-from .health_query import LOOK, Local, Moving, Waiting, of_primary, of_standby, row_of
-from .postgres_ping import Greeting, greet
-from .processes import Deathwatch, Postmaster, Processes
-from .write_probe import Heart
+from .health_query import HEALTH_QUERY, LocalState, Progress, SyncProofHolder, of_primary, of_standby, row_of
+from .postgres_ping import StartupResponse, ping_socket
+from .processes import ExitWatcher, Postmaster, Processes
+from .sessions import HELPER, HELPER_SECONDS, QUERY_SECONDS, ROLE, Connect, Instance, socket_of
+from .write_probe import WriteProbe
 
 PERIOD_SECONDS = 0.4
 ENDING_SECONDS = 0.02
-"""Between two looks at a server that is about to be gone: somebody waits to take over."""
-UNSURE_SECONDS = 1.0
-"""Between two questions to the hand when it could not say."""
+"""The poll interval while the last processes exit, because the peer is waiting to take over."""
+RETRY_SECONDS = 1.0
+"""The poll interval after the privileged helper gave no clear result."""
 STALE_SECONDS = 5.0
-"""An older look counts for nothing: whoever looks hangs. Longer than a look and a reconnection may take."""
-AGAIN_SECONDS = 30.0
-"""A stopped server's control data are read again after this long: a rebuild changes them."""
-# As of a server that is starting, nothing follows from it. Seen: an agent that had just begun stopped what did not run.
-UNSEEN = Local(Postgres.STARTING, complaint="nobody has looked at PostgreSQL yet")
+"""An older result means that the poll hangs. Longer than a poll and a reconnect can take."""
+CONTROL_DATA_SECONDS = 30.0
+"""The control data of a stopped PostgreSQL is read again after this long, because a rebuild changes it."""
+# STARTING triggers no action. UNKNOWN would make a freshly started agent stop a PostgreSQL that is not running.
+NOT_POLLED = LocalState(Postgres.STARTING, complaint="PostgreSQL has not been polled yet")
 
 
-def of_control(text: str) -> Local:
-    """Judge what the hand says of a server of which no process is seen.
+def of_control(text: str) -> LocalState:
+    """Interpret the privileged helper's report on a PostgreSQL without visible processes.
 
-    It may look where this user may not: only when it sees none either, nothing runs.
+    The helper can see more than the agent's user. PostgreSQL counts as stopped only if it finds no process either.
     """
     found = json.loads(text)
     if found["running"]:
-        return Local(Postgres.UNKNOWN, healthy=False, complaint="a process of PostgreSQL works in the data directory")
-    return Local(Postgres.STOPPED, received=int(found["checkpoint"]), clean=bool(found["clean"]))
+        return LocalState(
+            Postgres.UNKNOWN, healthy=False, complaint="a PostgreSQL process still uses the data directory"
+        )
+    return LocalState(Postgres.STOPPED, received=int(found["checkpoint"]), clean=bool(found["clean"]))
 
 
-def of_greeting(greeting: Greeting, said: str) -> Local:
-    """Judge a server that runs, and with which no session can be opened."""
-    if greeting in (Greeting.STARTING, Greeting.ABSENT):
-        return Local(Postgres.STARTING)
-    return Local(Postgres.UNKNOWN, healthy=False, complaint=said, slow=True)
+def of_startup_response(response: StartupResponse, message: str) -> LocalState:
+    """Interpret the state of a running PostgreSQL to which no session can be opened."""
+    if response in (StartupResponse.STARTING, StartupResponse.ABSENT):
+        return LocalState(Postgres.STARTING)
+    return LocalState(Postgres.UNKNOWN, healthy=False, complaint=message, slow=True)
 
 
-class Watch:
-    """Keeps a look at this server that is never older than a moment.
+class PostgresMonitor:
+    """Keeps the state of the local PostgreSQL up to date.
 
-    :param name: this server's name.
-    :param peer: the other server's name, by which it is known to replicate.
-    :param wake: called when something is no longer as it was.
+    :param names: the names of this node and of the peer, which is also the peer's application_name.
+    :param wake: called when the state has changed.
     :param slow_seconds: for how long a primary may be slow.
     """
 
     def __init__(
         self,
-        place: Place,
+        instance: Instance,
         names: tuple[str, str],
         processes: Processes,
-        waiting: Waiting,
+        sync_proof: SyncProofHolder,
         *,
         runner: Runner,
         connect: Connect,
         wake: Callable[[], None],
         clock: Callable[[], float] = time.monotonic,
-        slow_seconds: float = Timing.slow,
+        slow_seconds: float = Timing.slow_write_timeout,
     ) -> None:
-        self._place, self._peer, self._processes, self._waiting = place, names[1], processes, waiting
+        self._instance, self._peer, self._processes, self._sync_proof = instance, names[1], processes, sync_proof
         self._runner, self._connect, self._wake, self._clock = runner, connect, wake, clock
-        self._heart = Heart(names[0], connect, self._is_primary, self.look_now, slow_seconds=slow_seconds, clock=clock)
-        self._moving, self._death = Moving(), Deathwatch()
-        self._session: Asks | None = None
-        self._stopped: tuple[float, Local] | None = None
-        self._seen: tuple[float, Local] = (clock(), UNSEEN)
-        self._over = threading.Event()
+        self._write_probe = WriteProbe(
+            names[0], connect, self._is_primary, self.poll_now, slow_seconds=slow_seconds, clock=clock
+        )
+        self._progress, self._exit_watcher = Progress(), ExitWatcher()
+        self._session: SqlSession | None = None
+        self._stopped: tuple[float, LocalState] | None = None
+        self._latest: tuple[float, LocalState] = (clock(), NOT_POLLED)
+        self._stopped_event = threading.Event()
         self._thread = threading.Thread(target=self._run, name="watch", daemon=True)
 
     def start(self) -> None:
-        """Begin to look."""
+        """Start polling."""
         self._thread.start()
-        self._heart.start()
+        self._write_probe.start()
 
     def stop(self) -> None:
-        """End."""
-        self._over.set()
-        self._heart.stop()
-        self._death.wake()
+        """Stop polling."""
+        self._stopped_event.set()
+        self._write_probe.stop()
+        self._exit_watcher.wake()
 
-    def look_now(self) -> None:
-        """Look now: something has been done to PostgreSQL."""
-        self._death.wake()
+    def poll_now(self) -> None:
+        """Poll immediately, because an action has changed PostgreSQL."""
+        self._exit_watcher.wake()
 
     @property
-    def local(self) -> Local:
-        """What is so here."""
-        at, local = self._seen
+    def local(self) -> LocalState:
+        """The current state."""
+        at, local = self._latest
         if self._clock() - at > STALE_SECONDS:
-            return Local(Postgres.UNKNOWN, healthy=False, complaint="no look at PostgreSQL comes to its end", slow=True)
-        if local.waiting and self._waiting.proof is None:
-            # The look was before commits were told to wait for nobody.
-            return replace(local, waiting=None, caught_up=False)
+            return LocalState(Postgres.UNKNOWN, healthy=False, complaint="the poll of PostgreSQL hangs", slow=True)
+        if local.sync_active and self._sync_proof.proof is None:
+            # The poll predates turning synchronous replication off.
+            return replace(local, sync_active=None, caught_up=False)
         return local
 
     def _is_primary(self) -> bool:
-        return self._seen[1].postgres is Postgres.PRIMARY
+        return self._latest[1].postgres is Postgres.PRIMARY
 
     def _run(self) -> None:
-        while not self._over.is_set():
-            self._death.wait(self.turn())
+        while not self._stopped_event.is_set():
+            self._exit_watcher.wait(self.turn())
 
     def turn(self) -> float:
-        """Look once; return how long to wait until the next time."""
+        """Poll once, and return the seconds until the next poll."""
         postmaster, pause = self._postmaster(), PERIOD_SECONDS
         try:
-            local, pause = (self._running(postmaster), PERIOD_SECONDS) if postmaster else self._gone()
-        except (PghaError, OSError, ValueError, KeyError, TypeError) as wrong:
-            said = str(getattr(wrong, "said", None) or wrong).strip()
-            local, pause = Local(Postgres.UNKNOWN, healthy=False, complaint=said), UNSURE_SECONDS
-        before, self._seen = self._seen[1], (self._clock(), local)
-        if _told(before) != _told(local):
+            local, pause = (self._running(postmaster), PERIOD_SECONDS) if postmaster else self._not_running()
+        except (PghaError, OSError, ValueError, KeyError, TypeError) as error:
+            message = str(getattr(error, "said", None) or error).strip()
+            local, pause = LocalState(Postgres.UNKNOWN, healthy=False, complaint=message), RETRY_SECONDS
+        before, self._latest = self._latest[1], (self._clock(), local)
+        if _significant(before) != _significant(local):
             self._wake()
         return pause
 
     def _postmaster(self) -> Postmaster | None:
-        """Return the postmaster. As long as the one that is watched has not ended, there can be no other one."""
-        living = self._death.living
+        """Return the postmaster. While the watched one is alive, there cannot be another."""
+        living = self._exit_watcher.living
         if living is not None:
             return living
         found = self._processes.postmaster()
-        self._death.follow(found)
+        self._exit_watcher.follow(found)
         if found is not None and self._processes.postmaster() != found:
-            # It has ended meanwhile, and what is watched may be another process that was given its number.
-            self._death.follow(None)
+            # It exited meanwhile, and the watched process may be another one that reused its PID.
+            self._exit_watcher.follow(None)
         return found
 
-    def _running(self, postmaster: Postmaster) -> Local:
+    def _running(self, postmaster: Postmaster) -> LocalState:
         self._stopped = None
         try:
             values = self._ask()
         except PghaError as silent:
-            said = silent.said or silent.message
-            return of_greeting(greet(socket_of(self._place), ROLE, "postgres", PATIENCE / 2), said)
+            message = silent.said or silent.message
+            return of_startup_response(
+                ping_socket(socket_of(self._instance), ROLE, "postgres", QUERY_SECONDS / 2), message
+            )
         row, now = row_of(values), self._clock()
         if row.recovering:
-            return of_standby(row, self._moving, now)
-        beat = self._heart.last
-        local = of_primary(row, postmaster, self._waiting.proof, self._moving, now)
-        return replace(local, healthy=beat.works, complaint=beat.said, slow=beat.slow)
+            return of_standby(row, self._progress, now)
+        result = self._write_probe.last
+        local = of_primary(row, postmaster, self._sync_proof.proof, self._progress, now)
+        return replace(local, healthy=result.works, complaint=result.said, slow=result.slow)
 
     def _ask(self) -> Any:
-        """Ask over the open session; one that has ended since is opened anew, and asked once more."""
+        """Run the health query. If the session was closed, reconnect and retry once."""
         fresh = self._session is None
         try:
             if self._session is None:
                 self._session = self._connect()
-            return self._session.ask(LOOK, (self._peer,), seconds=PATIENCE)[0]
+            return self._session.ask(HEALTH_QUERY, (self._peer,), seconds=QUERY_SECONDS)[0]
         except PghaError as failed:
             self._drop()
-            # Without a cause in the driver it was the time limit: a server that hangs is not asked twice.
+            # An error without a driver cause is a timeout, and a server that hangs is not queried twice.
             if fresh or failed.__cause__ is None:
                 raise
         return self._ask()
@@ -181,24 +186,26 @@ class Watch:
                 self._session.close()
         self._session = None
 
-    def _gone(self) -> tuple[Local, float]:
+    def _not_running(self) -> tuple[LocalState, float]:
         self._drop()
         if self._processes.running():
             self._stopped = None
-            left = Local(Postgres.UNKNOWN, healthy=False, complaint="the postmaster is gone, and others still run")
+            left = LocalState(
+                Postgres.UNKNOWN, healthy=False, complaint="the postmaster has exited, its children have not"
+            )
             return left, ENDING_SECONDS
-        if self._stopped is not None and self._clock() - self._stopped[0] < AGAIN_SECONDS:
+        if self._stopped is not None and self._clock() - self._stopped[0] < CONTROL_DATA_SECONDS:
             return self._stopped[1], PERIOD_SECONDS
-        done = self._runner([*HAND, "control"], timeout=HAND_SECONDS)
+        done = self._runner([*HELPER, "control"], timeout=HELPER_SECONDS)
         if done.rc != 0:
             raise PghaError("The control data cannot be read.", said=done.stderr or done.stdout)
         local = of_control(done.stdout)
         if local.postgres is not Postgres.STOPPED:
-            return local, UNSURE_SECONDS
+            return local, RETRY_SECONDS
         self._stopped = (self._clock(), local)
         return local, PERIOD_SECONDS
 
 
-def _told(local: Local) -> tuple[object, ...]:
-    """Return what the loop wants to know at once; the rest it sees with its next look."""
-    return (local.postgres, local.healthy, local.follows, local.waiting, local.caught_up, local.clean)
+def _significant(local: LocalState) -> tuple[object, ...]:
+    """Return the fields whose change wakes the main loop. It sees the others on its next tick."""
+    return (local.postgres, local.healthy, local.streaming, local.sync_active, local.caught_up, local.clean)

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""PostgreSQL's first words on a connection: enough to tell who is there, and nothing that a relay could say by itself.
+"""Pings PostgreSQL at the protocol level, with an exchange that a TCP relay cannot fake.
 
-A relay takes a connection before it knows whether anybody is behind it. PostgreSQL answers a request for TLS with one
-byte, and a startup packet with a message; only that counts as an answer.
+A relay accepts a connection before it knows whether a server is behind it. PostgreSQL answers an SSLRequest with one
+byte and a startup packet with a message, and only that counts as a response.
 
 This module util is private to the collection.
 """
@@ -20,56 +20,56 @@ STARTING_CODE, FULL_CODE = "57P03", "53300"
 
 
 class Answer(enum.Enum):
-    """What came of a connection to a port."""
+    """The result of a TCP ping."""
 
     POSTGRES = "postgres"
-    """PostgreSQL itself has answered."""
+    """PostgreSQL itself responded."""
     CLOSED = "closed"
-    """Somebody took the connection and ended it without PostgreSQL's answer."""
+    """The connection was accepted, then closed without a response from PostgreSQL."""
     TAKEN = "taken"
-    """The connection is there, and nothing came of it: a machine that hangs takes connections, too."""
+    """The connection was accepted and nothing followed. A machine that hangs still accepts connections."""
     REFUSED = "refused"
-    """The machine is there, and nobody listens."""
+    """The machine is up, and nothing listens on the port."""
     NONE = "none"
     """No sign of life."""
 
 
-class Greeting(enum.Enum):
-    """What a server says to a client that wants to begin a session."""
+class StartupResponse(enum.Enum):
+    """The server's response to a startup packet."""
 
     READY = "ready"
     STARTING = "starting"
-    """It runs, and takes no connection yet or no further one."""
+    """It is running, but is still starting or has no free connection slot."""
     ABSENT = "absent"
-    """Nobody listens."""
+    """Nothing listens on the socket."""
     REFUSED = "refused"
-    """It answers, and does not let this client in."""
+    """It responds, and rejects this client."""
     SILENT = "silent"
 
 
 def startup(user: str, database: str) -> bytes:
-    """Return the packet that begins a session (protocol 3.0)."""
-    words = b"".join(word.encode() + b"\0" for word in ("user", user, "database", database)) + b"\0"
-    return struct.pack("!II", len(words) + 8, 196608) + words
+    """Return a startup packet (protocol 3.0)."""
+    parameters = b"".join(word.encode() + b"\0" for word in ("user", user, "database", database)) + b"\0"
+    return struct.pack("!II", len(parameters) + 8, 196608) + parameters
 
 
 def code_of(message: bytes) -> str:
-    """Return the SQLSTATE of an error message, which no language changes; nothing when it is no such message."""
+    """Return the SQLSTATE of an ErrorResponse, which is locale-independent; an empty string for other messages."""
     if message[:1] != b"E":
         return ""
     fields = (field.decode("ascii", "replace") for field in message[5:].split(b"\0") if field)
     return next((field[1:] for field in fields if field[0] == "C"), "")
 
 
-def greeting_of(message: bytes) -> Greeting:
-    """Judge the first message of a server."""
+def response_of(message: bytes) -> StartupResponse:
+    """Interpret the server's first message."""
     if message[:1] == b"E":
-        return Greeting.STARTING if code_of(message) in (STARTING_CODE, FULL_CODE) else Greeting.REFUSED
-    return Greeting.READY if message[:1] == b"R" else Greeting.SILENT
+        return StartupResponse.STARTING if code_of(message) in (STARTING_CODE, FULL_CODE) else StartupResponse.REFUSED
+    return StartupResponse.READY if message[:1] == b"R" else StartupResponse.SILENT
 
 
 def _message(opened: socket.socket) -> bytes:
-    """Read one message: a letter, its length, its fields."""
+    """Read one message: type byte, length and fields."""
     found = b""
     while len(found) < 5 or len(found) < 1 + struct.unpack("!I", found[1:5])[0]:
         part = opened.recv(4096)
@@ -79,16 +79,16 @@ def _message(opened: socket.socket) -> bytes:
     return found
 
 
-def first_message(place: str, user: str, database: str, seconds: float) -> bytes | None:
-    """Ask a server on a socket of the file system for a session; None when nobody listens, empty when it is silent."""
+def first_message(path: str, user: str, database: str, seconds: float) -> bytes | None:
+    """Send a startup packet to a Unix socket. Return the response: None if nothing listens, empty on a timeout."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as opened:
         opened.settimeout(seconds)
         try:
-            opened.connect(place)
+            opened.connect(path)
         except (FileNotFoundError, ConnectionRefusedError):
             return None
         except OSError:
-            # A queue of connections that nobody takes.
+            # The listen backlog is full.
             return b""
         try:
             opened.sendall(startup(user, database))
@@ -97,14 +97,14 @@ def first_message(place: str, user: str, database: str, seconds: float) -> bytes
             return b""
 
 
-def greet(place: str, user: str, database: str, seconds: float) -> Greeting:
-    """Tell what a server on a socket of the file system says to this client."""
-    message = first_message(place, user, database, seconds)
-    return Greeting.ABSENT if message is None else greeting_of(message)
+def ping_socket(path: str, user: str, database: str, seconds: float) -> StartupResponse:
+    """Ping PostgreSQL on a Unix socket."""
+    message = first_message(path, user, database, seconds)
+    return StartupResponse.ABSENT if message is None else response_of(message)
 
 
-def knock(host: str, port: int, seconds: float) -> Answer:
-    """Tell whether PostgreSQL answers at an address; each of the two halves may take that long."""
+def ping_tcp(host: str, port: int, seconds: float) -> Answer:
+    """Ping PostgreSQL over TCP. The timeout applies separately to connecting and to the response."""
     try:
         opened = socket.create_connection((host, port), timeout=seconds)
     except ConnectionRefusedError:
@@ -120,7 +120,7 @@ def knock(host: str, port: int, seconds: float) -> Answer:
             return Answer.CLOSED
         except OSError:
             return Answer.TAKEN
-    # S and N are its answers; E is that of a server that is out of something.
+    # S and N are the regular responses; E comes from a server that is out of resources.
     if said in (b"S", b"N", b"E"):
         return Answer.POSTGRES
     return Answer.TAKEN if said else Answer.CLOSED

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the agent asks of others: the other server, its fence devices, the arbiter, the clients' network.
+"""Network probes of the peer, its fence devices, the witness and the client network.
 
-No answer is never a good one (S3), and neither is one from before the present silence of the other server.
+A missing response never permits an action (S3), and neither does a response from before the peer's last heartbeat.
 
 This module util is private to the collection.
 """
@@ -18,41 +18,41 @@ from typing import Protocol
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
-from ..actions.sessions import HAND
-from ..core.model import Arbiter
-from .postgres_ping import Answer, knock
+from ..core.model import Witness
+from .postgres_ping import Answer, ping_tcp
+from .sessions import HELPER
 
 Endpoint = tuple[str, int]
 
-KNOCK_SECONDS = 0.5
+TCP_PING_SECONDS = 0.5
 RELAY_SECONDS = 1.5
-"""Longer than the relay takes for its no (role vote_relay: 1.2 s)."""
-RELAY_CALM_SECONDS = 30.0
-"""Between two questions through a vote host while all is well: PostgreSQL notes each one in its log."""
+"""Longer than the relay needs to close a connection to a lost primary (role vote_relay: 1.2 s)."""
+RELAY_ROUTINE_SECONDS = 30.0
+"""The interval of routine probes through the witness. PostgreSQL logs each one."""
 PING_WAIT_SECONDS = 0.5
 PING_SECONDS = 3.0
-"""Until a ping that has its own, shorter limit is given up."""
-AGAIN_SECONDS = 0.5
-"""Between two rounds of questions while the other server is silent."""
-UNUSUAL_SECONDS = 0.7
-"""Longer than between two of the other agent's messages, one of which was lost."""
-CALM_SECONDS = 4.0
-"""Between two looks at the clients' network while it is there: each costs a process."""
-RUNS_SECONDS = 2.0
-"""Between two looks at whether keepalived runs, while the other agent speaks."""
-DEVICES_CALM_SECONDS = 60.0
-"""Between two questions to the other server's fence devices, as pacemaker's own monitor asks them."""
+"""The timeout of the ping command, which has its own shorter one."""
+SILENT_PEER_SECONDS = 0.5
+"""The probe interval while the peer is silent."""
+MISSED_HEARTBEAT_SECONDS = 0.7
+"""Longer than the gap that one lost heartbeat leaves."""
+ROUTINE_SECONDS = 4.0
+"""The interval of routine pings of the client network. Each one costs a process."""
+KEEPALIVED_CHECK_SECONDS = 2.0
+"""The interval of routine checks that keepalived is running."""
+DEVICES_ROUTINE_SECONDS = 60.0
+"""The interval of routine fence device checks, as with Pacemaker's monitor operation."""
 DEVICES_SECONDS = 300.0
-"""Until they are given up: each has its own, shorter limit."""
+"""The timeout of the whole check. Each device has its own shorter one."""
 WATCH_INSTANCE = "watch"
 KEEPALIVED = Path("/run/keepalived.pid")
 
 
-class Terms(Protocol):
-    """What has to be known of the configuration."""
+class Settings(Protocol):
+    """The part of the configuration that the probes need."""
 
     @property
-    def stack(self) -> str: ...
+    def uses_vrrp(self) -> bool: ...
     @property
     def fencing(self) -> bool: ...
     @property
@@ -65,46 +65,46 @@ class Terms(Protocol):
     def relay(self) -> Endpoint | None: ...
 
 
-def reach_of(pings: Sequence[bool | None]) -> bool | None:
-    """Judge whether the clients' network is reached; None when there is nobody to ask."""
+def reachability(pings: Sequence[bool | None]) -> bool | None:
+    """Return whether the client network is reachable; None without ping targets."""
     if any(pings):
         return True
     return False if pings else None
 
 
-def arbiter_of_relay(answer: Answer) -> Arbiter:
-    """Judge what came of a connection through the vote host, which takes one even when no primary is behind it.
+def witness_of_relay(answer: Answer) -> Witness:
+    """Interpret a ping through the witness, which accepts a connection even if no primary is behind it.
 
-    Its no is that it closes the connection, sooner than anybody stops waiting. One on which nothing comes is the
-    silence of a vote host that hangs.
+    The witness reports a lost primary by closing the connection before the ping times out. A connection that stays
+    open without a response means that the witness hangs.
     """
-    return {Answer.POSTGRES: Arbiter.ALIVE, Answer.CLOSED: Arbiter.GONE}.get(answer, Arbiter.SILENT)
+    return {Answer.POSTGRES: Witness.ALIVE, Answer.CLOSED: Witness.GONE}.get(answer, Witness.SILENT)
 
 
-def arbiter_of_vrrp(state: str, keepalived: bool, reach: bool | None) -> Arbiter:
-    """Judge by VRRP and the ping targets.
+def witness_of_vrrp(state: str, keepalived: bool, clients_reachable: bool | None) -> Witness:
+    """Derive the witness's report from VRRP and the ping targets.
 
-    :param state: the last notice of the instance that both servers send and only watch.
-    :param keepalived: it runs: a state that nobody keeps up to date says nothing.
+    :param state: the last state of the VRRP instance that the nodes use only to watch each other.
+    :param keepalived: keepalived is running; otherwise the state is stale.
     """
     if not keepalived or state not in ("BACKUP", "MASTER"):
-        return Arbiter.SILENT
+        return Witness.SILENT
     if state == "BACKUP":
-        return Arbiter.ALIVE
-    # Nothing of the other server is heard: it is gone, or this one is cut off. The ping targets tell which.
-    return Arbiter.GONE if reach else Arbiter.SILENT
+        return Witness.ALIVE
+    # No advertisements from the peer: either it is down or this node is isolated. The ping targets decide which.
+    return Witness.GONE if clients_reachable else Witness.SILENT
 
 
 def answered(pings: Sequence[bool | None]) -> bool | None:
-    """Judge whether anything of a server answers; None when no question could even be sent."""
+    """Return whether a node answered any ping; None if none could be sent."""
     if any(pings):
         return True
     return False if any(one is False for one in pings) else None
 
 
-def ping(host: str, runner: Runner, questions: int = 1) -> bool | None:
-    """Ask one address whether it is there; None when no question could be sent."""
-    argv = ["ping", "-n", "-q", "-c", str(questions), "-i", "0.2", "-W", f"{PING_WAIT_SECONDS:g}", host]
+def ping(host: str, runner: Runner, count: int = 1) -> bool | None:
+    """Ping one address; None if the ping could not be sent."""
+    argv = ["ping", "-n", "-q", "-c", str(count), "-i", "0.2", "-W", f"{PING_WAIT_SECONDS:g}", host]
     try:
         done = runner(argv, timeout=PING_SECONDS)
     except PghaError:
@@ -113,7 +113,7 @@ def ping(host: str, runner: Runner, questions: int = 1) -> bool | None:
 
 
 def runs(pid_file: Path, name: str, proc: Path = Path("/proc")) -> bool:
-    """Tell whether the process of a pid file runs and is what it is taken for."""
+    """Return whether the process of a PID file is running and has this name."""
     try:
         pid = int(pid_file.read_text(encoding="ascii"))
         return (proc / str(pid) / "comm").read_text(encoding="utf-8").strip() == name
@@ -122,178 +122,178 @@ def runs(pid_file: Path, name: str, proc: Path = Path("/proc")) -> bool:
 
 
 class Probes:
-    """Asks in threads, so that nobody waits for an answer.
+    """Runs the probes in a thread pool, so that the main loop never waits for one.
 
-    :param silent_for: how long the other agent has been silent, in seconds.
-    :param wake: called when an answer has changed.
-    :ivar vrrp: the last notice of the instance that both servers watch; empty before the first.
-    :ivar missed_by_peer: the other server reaches no ping target. Whether this one does has to be known now.
-    :ivar fence_device: whether the other server's fence devices answer: ``ok``, ``failed``, or ``unknown``.
+    :param silent_for: returns the seconds since the peer's last heartbeat.
+    :param wake: called when a result has changed.
+    :ivar vrrp: the last state of the VRRP instance ``watch``; empty before the first.
+    :ivar missed_by_peer: the peer reaches no ping target, so this node's own connectivity must be checked now.
+    :ivar fence_device: whether the peer's fence devices respond: ``ok``, ``failed`` or ``unknown``.
     """
 
     def __init__(
         self,
-        terms: Terms,
+        settings: Settings,
         *,
         runner: Runner,
         silent_for: Callable[[], float],
         wake: Callable[[], None],
         clock: Callable[[], float] = time.monotonic,
-        knocker: Callable[[str, int, float], Answer] = knock,
+        tcp_ping: Callable[[str, int, float], Answer] = ping_tcp,
         keepalived: Callable[[], bool] = lambda: runs(KEEPALIVED, "keepalived"),
     ) -> None:
-        self._terms, self._runner, self._silent_for, self._wake = terms, runner, silent_for, wake
-        self._clock, self._knock, self._keepalived = clock, knocker, keepalived
+        self._settings, self._runner, self._silent_for, self._wake = settings, runner, silent_for, wake
+        self._clock, self._tcp_ping, self._keepalived = clock, tcp_ping, keepalived
         self._pool = ThreadPoolExecutor(max_workers=16, thread_name_prefix="probe")
         self._keepalived_seen = (float("-inf"), False)
-        self._asking: dict[str, Future[None]] = {}
+        self._futures: dict[str, Future[None]] = {}
         self.vrrp, self.fence_device = "", "unknown"
         self.missed_by_peer = False
         self._devices_asked_at = float("-inf")
-        # Each with the time at which it was asked.
-        self._relay: tuple[float, Arbiter] = (float("-inf"), Arbiter.SILENT)
-        self._calm_relay: tuple[float, Arbiter] = (float("-inf"), Arbiter.SILENT)
+        # Each result is stored with the time at which its probe started.
+        self._relay: tuple[float, Witness] = (float("-inf"), Witness.SILENT)
+        self._routine_relay: tuple[float, Witness] = (float("-inf"), Witness.SILENT)
         self._pings: tuple[float, tuple[bool | None, ...]] = (float("-inf"), ())
         self._answers: tuple[float, bool] = (float("-inf"), True)
 
     def turn(self) -> None:
-        """Let be asked what is due. Called at each turn of the loop; waits for nothing."""
+        """Start the probes that are due, without blocking. Called on every tick."""
         for name, due, ask in (
-            ("reach", self._reach_due, self.turn_reach),
-            ("peer", self._peer_due, self.turn_peer),
-            ("relay", self._relay_due, self.turn_relay),
-            ("devices", self._devices_due, self.turn_devices),
+            ("reach", self._reach_due, self.probe_client_network),
+            ("peer", self._peer_due, self.probe_peer),
+            ("relay", self._relay_due, self.probe_witness),
+            ("devices", self._devices_due, self.probe_fence_devices),
         ):
-            asking = self._asking.get(name)
-            if due() and (asking is None or asking.done()):
-                self._asking[name] = self._pool.submit(self._ask, ask)
+            future = self._futures.get(name)
+            if due() and (future is None or future.done()):
+                self._futures[name] = self._pool.submit(self._ask, ask)
 
     def stop(self) -> None:
-        """End."""
+        """Stop probing."""
         self._pool.shutdown(wait=False)
 
     def _ask(self, ask: Callable[[], None]) -> None:
-        before = self._told()
+        before = self._significant()
         ask()
-        if before != self._told():
+        if before != self._significant():
             self._wake()
 
-    def _told(self) -> tuple[object, ...]:
-        return (self.reach, self._relay[1], self._answers[1])
+    def _significant(self) -> tuple[object, ...]:
+        return (self.clients_reachable, self._relay[1], self._answers[1])
 
     def note_vrrp(self, instance: str, state: str) -> None:
-        """Take a notice of keepalived's."""
+        """Record a VRRP state change."""
         if instance == WATCH_INSTANCE:
             self.vrrp = state
             self._wake()
 
     @property
     def silent(self) -> bool:
-        """Whether the other agent, which speaks some three times a second, has missed a word."""
-        return self._silent_for() > UNUSUAL_SECONDS
+        """Whether a heartbeat is missing. The peer sends about three a second."""
+        return self._silent_for() > MISSED_HEARTBEAT_SECONDS
 
-    def _in_this_silence(self, asked_at: float) -> bool:
-        return asked_at >= self._clock() - self._silent_for()
-
-    @property
-    def reach(self) -> bool | None:
-        """Whether this server reaches the clients' network; None when nothing tells."""
-        return reach_of(self._pings[1])
+    def _since_last_heartbeat(self, probed_at: float) -> bool:
+        return probed_at >= self._clock() - self._silent_for()
 
     @property
-    def arbiter(self) -> Arbiter:
-        """What the third party says of the other server; in a silence only what was asked in this one."""
-        if self._terms.stack == "vote":
+    def clients_reachable(self) -> bool | None:
+        """Whether this node reaches the client network; None without ping targets."""
+        return reachability(self._pings[1])
+
+    @property
+    def witness(self) -> Witness:
+        """The witness's report on the peer. While the peer is silent, only probes since its last heartbeat count."""
+        if not self._settings.uses_vrrp:
             if not self.silent:
-                return self._calm_relay[1]
-            asked_at, arbiter = self._relay
-            return arbiter if self._in_this_silence(asked_at) else Arbiter.SILENT
-        reach = self.reach if self._in_this_silence(self._pings[0]) else None
-        return arbiter_of_vrrp(self.vrrp, self._keepalived_runs(), reach)
+                return self._routine_relay[1]
+            probed_at, witness = self._relay
+            return witness if self._since_last_heartbeat(probed_at) else Witness.SILENT
+        clients_reachable = self.clients_reachable if self._since_last_heartbeat(self._pings[0]) else None
+        return witness_of_vrrp(self.vrrp, self._keepalived_runs(), clients_reachable)
 
     def _keepalived_runs(self) -> bool:
-        """Look whether it does; in a silence each time, and else now and then."""
-        looked_at, now = self._keepalived_seen[0], self._clock()
-        if self.silent or now - looked_at >= RUNS_SECONDS:
+        """Return whether keepalived is running. The result is cached unless the peer is silent."""
+        checked_at, now = self._keepalived_seen[0], self._clock()
+        if self.silent or now - checked_at >= KEEPALIVED_CHECK_SECONDS:
             self._keepalived_seen = (now, self._keepalived())
         return self._keepalived_seen[1]
 
     @property
     def answers(self) -> bool:
-        """Whether the other server's PostgreSQL answers; what was not asked in this silence counts as a yes."""
-        asked_at, answers = self._answers
-        return answers or not self._in_this_silence(asked_at)
+        """Whether PostgreSQL on the peer responds. Assumed true until it was probed after the last heartbeat."""
+        probed_at, answers = self._answers
+        return answers or not self._since_last_heartbeat(probed_at)
 
-    def peer_is_there(self) -> bool | None:
-        """Ask now whether anything of the other server answers; None when that cannot be told."""
-        knocks = self._pool.map(self._knocked, self._terms.peers)
-        pings = list(self._pool.map(lambda peer: ping(peer[0], self._runner, 2), self._terms.peers))
-        # Not every network lets a ping through; a machine that refuses a connection is there as well.
-        return True if any(one is not Answer.NONE for one in knocks) else answered(pings)
+    def peer_responds(self) -> bool | None:
+        """Probe now whether the peer responds on any address; None if that cannot be determined."""
+        results = self._pool.map(self._ping_peer, self._settings.peers)
+        pings = list(self._pool.map(lambda peer: ping(peer[0], self._runner, 2), self._settings.peers))
+        # Some networks block ICMP, and a machine that refuses a connection is up as well.
+        return True if any(one is not Answer.NONE for one in results) else answered(pings)
 
-    def _knocked(self, peer: Endpoint) -> Answer:
-        return self._knock(peer[0], self._terms.port, KNOCK_SECONDS)
+    def _ping_peer(self, peer: Endpoint) -> Answer:
+        return self._tcp_ping(peer[0], self._settings.port, TCP_PING_SECONDS)
 
-    def turn_reach(self) -> None:
-        """Ask the ping targets when it is time; one that answers is enough, and is asked alone as long as it does."""
+    def probe_client_network(self) -> None:
+        """Ping the targets if due. While the first one responds, it is the only one pinged."""
         if not self._reach_due():
             return
-        targets, now = self._terms.ping_targets, self._clock()
-        found: tuple[bool | None, ...] = (ping(targets[0], self._runner),) if self._calm else ()
+        targets, now = self._settings.ping_targets, self._clock()
+        found: tuple[bool | None, ...] = (ping(targets[0], self._runner),) if self._routine else ()
         if not any(found):
             found = tuple(self._pool.map(lambda target: ping(target, self._runner), targets))
         self._pings = (now, found)
 
-    def turn_peer(self) -> None:
-        """Ask the other server's PostgreSQL, and the arbiter, while its agent is silent."""
+    def probe_peer(self) -> None:
+        """Probe the peer's PostgreSQL and the witness while the peer is silent."""
         if not self._peer_due():
             return
-        relay, now = self._terms.relay, self._clock()
-        through = self._pool.submit(self._knock, *relay, RELAY_SECONDS) if relay else None
-        answers = [one is Answer.POSTGRES for one in self._pool.map(self._knocked, self._terms.peers)]
+        relay, now = self._settings.relay, self._clock()
+        through = self._pool.submit(self._tcp_ping, *relay, RELAY_SECONDS) if relay else None
+        answers = [one is Answer.POSTGRES for one in self._pool.map(self._ping_peer, self._settings.peers)]
         self._answers = (now, any(answers))
         if through is not None:
-            self._relay = (now, arbiter_of_relay(through.result()))
+            self._relay = (now, witness_of_relay(through.result()))
 
-    def turn_relay(self) -> None:
-        """Ask the vote host while all is well: that it is away has to be known before it is needed."""
-        relay, now = self._terms.relay, self._clock()
+    def probe_witness(self) -> None:
+        """Probe the witness routinely, so that its failure is known before it is needed."""
+        relay, now = self._settings.relay, self._clock()
         if relay is not None and self._relay_due():
-            self._calm_relay = (now, arbiter_of_relay(self._knock(*relay, RELAY_SECONDS)))
+            self._routine_relay = (now, witness_of_relay(self._tcp_ping(*relay, RELAY_SECONDS)))
 
-    def turn_devices(self) -> None:
-        """Ask the other server's fence devices while all is well: in a silence they have something else to do."""
+    def probe_fence_devices(self) -> None:
+        """Check the peer's fence devices routinely, but not while it is silent and they may be needed."""
         if not self._devices_due():
             return
         self._devices_asked_at = self._clock()
         try:
-            answer = self._runner([*HAND, "fence", "ask"], timeout=DEVICES_SECONDS).rc == 0
+            answer = self._runner([*HELPER, "fence", "ask"], timeout=DEVICES_SECONDS).rc == 0
         except (PghaError, OSError):
-            # Nor can root's helper be ended by who has called it.
+            # OSError: after a timeout, the unprivileged agent cannot kill the helper.
             answer = False
         self.fence_device = "ok" if answer else "failed"
 
     @property
-    def _calm(self) -> bool:
-        """Whether the first ping target answers, here and there, and the other agent speaks."""
+    def _routine(self) -> bool:
+        """Whether both nodes reach their ping targets and heartbeats arrive."""
         return any(self._pings[1][:1]) and not self.silent and not self.missed_by_peer
 
     def _reach_due(self) -> bool:
-        asked_at = self._pings[0]
-        anew = self.silent and not self._in_this_silence(asked_at)
-        old = self._clock() - asked_at >= (CALM_SECONDS if self._calm else AGAIN_SECONDS)
-        return bool(self._terms.ping_targets) and (old or anew)
+        probed_at = self._pings[0]
+        outdated = self.silent and not self._since_last_heartbeat(probed_at)
+        old = self._clock() - probed_at >= (ROUTINE_SECONDS if self._routine else SILENT_PEER_SECONDS)
+        return bool(self._settings.ping_targets) and (old or outdated)
 
     def _peer_due(self) -> bool:
-        asked_at = self._answers[0]
-        old = self._clock() - asked_at >= AGAIN_SECONDS
-        return self.silent and (old or not self._in_this_silence(asked_at))
+        probed_at = self._answers[0]
+        old = self._clock() - probed_at >= SILENT_PEER_SECONDS
+        return self.silent and (old or not self._since_last_heartbeat(probed_at))
 
     def _relay_due(self) -> bool:
-        asked_at, arbiter = self._calm_relay
-        pause = RELAY_CALM_SECONDS if arbiter is Arbiter.ALIVE else CALM_SECONDS
-        return self._terms.relay is not None and not self.silent and self._clock() - asked_at >= pause
+        probed_at, witness = self._routine_relay
+        pause = RELAY_ROUTINE_SECONDS if witness is Witness.ALIVE else ROUTINE_SECONDS
+        return self._settings.relay is not None and not self.silent and self._clock() - probed_at >= pause
 
     def _devices_due(self) -> bool:
-        old = self._clock() - self._devices_asked_at >= DEVICES_CALM_SECONDS
-        return self._terms.fencing and not self.silent and old
+        old = self._clock() - self._devices_asked_at >= DEVICES_ROUTINE_SECONDS
+        return self._settings.fencing and not self.silent and old

@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The heartbeat: a primary proves every second that it can write, in each of its tablespaces.
+"""The write probe: every second a primary proves that it can write to each tablespace.
 
-The proof is the work of a function of the database ``pgha`` (``roles/failover_agent/files/pgha.sql``): it makes a new
-file in every tablespace and writes into it. Its commits wait for the local disk and for no standby, so that a standby
-that is gone does not look like a disk that is dead.
+A function in the ``pgha`` database (``roles/failover_agent/files/pgha.sql``) creates a file in every tablespace and
+writes to it. Its commit waits only for the local disk, so that a lost standby is not mistaken for a dead disk.
 
 This module util is private to the collection.
 """
@@ -19,18 +18,18 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from ...common.errors import PghaError
-from ...postgres.switchover import Asks
-from ..actions.sessions import DATABASE, Connect, code_of
+from ...postgres.switchover import SqlSession
 from ..core.model import Timing
+from .sessions import DATABASE, Connect, code_of
 
-BEAT = "SELECT tablespace, code, said FROM pgha.beat(%s)"
-BEAT_SECONDS = 1.0
-SLOWEST_SECONDS = 30.0
-RENEW_BEATS = 5
+PROBE_QUERY = "SELECT tablespace, code, said FROM pgha.beat(%s)"
+INTERVAL_SECONDS = 1.0
+MAX_INTERVAL_SECONDS = 30.0
+RECONNECT_EVERY = 5
 STATEMENT_MILLISECONDS = 2000
 LOCK_MILLISECONDS = 1000
 LATE_SECONDS = 2.5
-"""Longer than the statement's own limit: a process that waits for a dead disk cannot even be cancelled."""
+"""Longer than the statement timeout, because a backend that waits for a dead disk cannot be cancelled."""
 OPTIONS = " ".join(
     f"-c {setting}"
     for setting in (
@@ -44,13 +43,13 @@ LOCKED, CANCELLED = "55P03", "57014"
 
 
 @dataclass(frozen=True)
-class Beat:
-    """What came of one heartbeat.
+class WriteResult:
+    """The result of one write probe.
 
-    :ivar works: whether the server can write.
-    :ivar said: what hinders it, or what hinders the heartbeat alone.
-    :ivar answered: a process of the server was not left behind with it.
-    :ivar slow: it ran into a timeout, and got no error from a disk.
+    :ivar works: whether PostgreSQL can write.
+    :ivar said: the error, which may concern only the probe itself.
+    :ivar answered: the backend responded, so none was left hanging.
+    :ivar slow: it ran into a timeout rather than a disk error.
     """
 
     works: bool
@@ -59,41 +58,41 @@ class Beat:
     slow: bool = False
 
 
-def of_rows(rows: list[tuple[str, str, str]]) -> Beat:
-    """Judge what the function complains of, tablespace by tablespace."""
-    ailing = [f"tablespace {name}: {said}" for name, code, said in rows if code != LOCKED]
-    harmless = [f"tablespace {name}: {said}" for name, code, said in rows if code == LOCKED]
-    return Beat(not ailing, "; ".join(ailing or harmless))
+def of_rows(rows: list[tuple[str, str, str]]) -> WriteResult:
+    """Interpret the errors that the function returns per tablespace."""
+    failures = [f"tablespace {name}: {message}" for name, code, message in rows if code != LOCKED]
+    harmless = [f"tablespace {name}: {message}" for name, code, message in rows if code == LOCKED]
+    return WriteResult(not failures, "; ".join(failures or harmless))
 
 
-def of_error(error: PghaError, before: Beat) -> Beat:
-    """Judge a heartbeat that failed as a whole.
+def of_error(error: PghaError, before: WriteResult) -> WriteResult:
+    """Interpret a probe that failed entirely.
 
-    Only what a disk can do makes the server ill. A missing database or a missing right is a mistake in the set-up, and
-    another server as primary would have it too: such an error says nothing new.
+    Only disk and resource errors make PostgreSQL unhealthy. A missing database or privilege is a setup error that a new
+    primary would have too, so it leaves the health unchanged.
     """
-    code, said = code_of(error), error.said or error.message
+    code, message = code_of(error), error.said or error.message
     if error.__cause__ is None:
-        return Beat(False, said, answered=False, slow=True)
+        return WriteResult(False, message, answered=False, slow=True)
     if code == CANCELLED:
-        return Beat(False, said, slow=True)
+        return WriteResult(False, message, slow=True)
     if code in ("53100", "53200") or code[:2] in ("58", "XX"):
-        return Beat(False, said)
-    return Beat(before.works, said, slow=before.slow)
+        return WriteResult(False, message)
+    return WriteResult(before.works, message, slow=before.slow)
 
 
-def pause_after(before: float, beat: Beat) -> float:
-    """Return how long to wait: each heartbeat that hangs leaves a process behind, and they must not become many."""
-    return BEAT_SECONDS if beat.answered else min(max(before, BEAT_SECONDS) * 2, SLOWEST_SECONDS)
+def pause_after(before: float, result: WriteResult) -> float:
+    """Return the delay before the next probe. Each one that hangs leaves a backend behind, so back off."""
+    return INTERVAL_SECONDS if result.answered else min(max(before, INTERVAL_SECONDS) * 2, MAX_INTERVAL_SECONDS)
 
 
-class Heart:
-    """Beats while this server is primary.
+class WriteProbe:
+    """Runs the write probe while this node is primary.
 
-    :param name: this server's name, kept with the heartbeat.
-    :param is_primary: whether to beat now.
-    :param changed: called when the server falls ill or gets well.
-    :param slow_seconds: for how long a primary may be slow. Until then the end of a stall has to be seen at once.
+    :param name: this node's name, stored in ``pgha.heartbeat``.
+    :param is_primary: returns whether to probe now.
+    :param changed: called when the health changes.
+    :param slow_seconds: for how long a primary may be slow. Until then the end of a stall must be noticed immediately.
     """
 
     def __init__(
@@ -103,70 +102,70 @@ class Heart:
         is_primary: Callable[[], bool],
         changed: Callable[[], None],
         *,
-        slow_seconds: float = Timing.slow,
+        slow_seconds: float = Timing.slow_write_timeout,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
         self._slow_seconds, self._clock = slow_seconds, clock
         self._asked_at: float | None = None
         self._name, self._connect, self._is_primary, self._changed = name, connect, is_primary, changed
-        self._session: Asks | None = None
-        self._beats = 0
-        self._over = threading.Event()
+        self._session: SqlSession | None = None
+        self._count = 0
+        self._stopped_event = threading.Event()
         self._thread = threading.Thread(target=self._run, name="heartbeat", daemon=True)
-        self._last = Beat(True)
+        self._last = WriteResult(True)
 
     @property
-    def last(self) -> Beat:
-        """The result of the last heartbeat, or that the present one is late."""
+    def last(self) -> WriteResult:
+        """The result of the last probe, or a failure if the current one is late."""
         asked_at, last = self._asked_at, self._last
         if last.works and asked_at is not None and self._clock() - asked_at > LATE_SECONDS:
-            return Beat(False, f"a test write has not returned within {LATE_SECONDS:g} seconds", slow=True)
+            return WriteResult(False, f"a test write has not returned within {LATE_SECONDS:g} seconds", slow=True)
         return last
 
     def start(self) -> None:
-        """Begin."""
+        """Start probing."""
         self._thread.start()
 
     def stop(self) -> None:
-        """End."""
-        self._over.set()
+        """Stop probing."""
+        self._stopped_event.set()
 
     def _run(self) -> None:
-        pause, answered_at = BEAT_SECONDS, self._clock()
-        while not self._over.wait(pause):
-            beat = self.turn()
-            if beat.answered:
+        pause, answered_at = INTERVAL_SECONDS, self._clock()
+        while not self._stopped_event.wait(pause):
+            result = self.turn()
+            if result.answered:
                 answered_at = self._clock()
             tolerated = self._clock() - answered_at <= self._slow_seconds + 2 * LATE_SECONDS
-            pause = BEAT_SECONDS if tolerated else pause_after(pause, beat)
+            pause = INTERVAL_SECONDS if tolerated else pause_after(pause, result)
 
-    def turn(self) -> Beat:
-        """Beat once, if this server is primary."""
-        beat = self._beat() if self._is_primary() else Beat(True)
-        before, self._last, self._asked_at = self.last, beat, None
-        if before.works != beat.works:
+    def turn(self) -> WriteResult:
+        """Probe once, if this node is primary."""
+        result = self._probe() if self._is_primary() else WriteResult(True)
+        before, self._last, self._asked_at = self.last, result, None
+        if before.works != result.works:
             self._changed()
-        return beat
+        return result
 
-    def _beat(self) -> Beat:
+    def _probe(self) -> WriteResult:
         before, self._asked_at = self._last, self._clock()
         try:
-            # One backend waits out the stall. A second one would only wait for its locks, and call that harmless.
+            # One backend waits out the stall. A second one would only hit its locks, which counts as harmless.
             seconds = self._slow_seconds + 2 * LATE_SECONDS
-            return of_rows(self._renewed().ask(BEAT, (self._name,), seconds=seconds))
+            return of_rows(self._renewed().ask(PROBE_QUERY, (self._name,), seconds=seconds))
         except PghaError as error:
             self._drop()
             return of_error(error, before)
 
-    def _renewed(self) -> Asks:
-        """Return the session, now and then a new one: a postmaster that hangs takes none, and the old ones go on."""
-        self._beats += 1
-        if self._session is not None and self._beats % RENEW_BEATS:
+    def _renewed(self) -> SqlSession:
+        """Return the session, reconnecting periodically: existing sessions keep working while the postmaster hangs."""
+        self._count += 1
+        if self._session is not None and self._count % RECONNECT_EVERY:
             return self._session
         try:
             fresh = self._connect(DATABASE, OPTIONS)
         except PghaError as refused:
-            # Refused in words, such as those of a server with no connection to spare: the old session still serves.
+            # The server refused the connection, for example for lack of slots. The old session still works.
             if self._session is None or refused.__cause__ is None:
                 raise
             return self._session

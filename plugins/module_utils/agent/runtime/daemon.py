@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Putting the agent together on a server, and running it.
+"""Assembles the agent from its components and runs it.
 
 This module util is private to the collection.
 """
@@ -13,43 +13,84 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from ..actions.effects import Hands
+from ...common.runner import Runner
+from ...common.runner import run as run_command
+from .. import state_files
+from ..actions.executor import ActionExecutor
 from ..actions.hooks import Alerts
-from ..core import state as record
+from ..actions.postgres import Server
+from ..actions.scheduler import Executor
+from ..actions.vips import InterfaceVips, TrackFiles, VipManager
+from ..config import Config, load
 from ..core.engine import Engine
-from ..core.events import INFO, WARNING, Journal, Printer, line_of
-from ..core.model import Record
-from ..monitor.processes import must_see
-from . import config as settings
-from . import state_files
-from .config import Config
-from .loop import Eyes, Places, Service
-from .sd_notify import Supervisor
+from ..core.model import StateRecord
+from ..monitor.collector import StateCollector
+from ..monitor.health_query import SyncProofHolder
+from ..monitor.postgres_monitor import PostgresMonitor
+from ..monitor.probes import Probes
+from ..monitor.processes import Processes, require_visible_processes
+from ..monitor.sessions import connector, pid_file_of
+from .events import INFO, WARNING, EventLog, JournalWriter, format_line
+from .loop import Collector, Service, VipPlacement
+from .sd_notify import SystemdNotifier
 
 STACK_BYTES = 512 * 1024
+
+
+def node_components(
+    config: Config, log_vip_change: Callable[[str], None] = lambda text: None, runner: Runner = run_command
+) -> tuple[StateCollector, ActionExecutor, VipManager]:
+    """Return the components that work on a real node: state collector, action executor and VIP manager."""
+    connect, sync_proof = connector(config), SyncProofHolder()
+    processes = Processes(pid_file_of(config), config.unit, config.data_directory)
+    collector = StateCollector(
+        lambda wake: PostgresMonitor(
+            config,
+            (config.name, config.peer),
+            processes,
+            sync_proof,
+            runner=runner,
+            connect=connect,
+            wake=wake,
+            slow_seconds=config.timing.slow_write_timeout,
+        ),
+        lambda wake, silent_for: Probes(config, runner=runner, silent_for=silent_for, wake=wake),
+    )
+    server = Server(
+        config,
+        processes,
+        sync_proof,
+        runner=runner,
+        connect=connect,
+        changed=collector.monitor.poll_now,
+        start_request=Path(config.run_directory) / "start-request",
+    )
+    executor = ActionExecutor(server, collector.probes.peer_responds)
+    addresses = None if config.uses_vrrp else InterfaceVips(config.addresses, config.client_interface_address, runner)
+    return collector, executor, VipManager(TrackFiles(config.run_directory), addresses, log_vip_change)
 
 
 def build(
     config: Config,
     *,
-    eyes: Eyes,
-    hands: Hands,
-    places: Places,
-    say: Callable[[int, str], None] | None = None,
-    supervisor: Supervisor | None = None,
+    collector: Collector,
+    executor: Executor,
+    vips: VipPlacement,
+    write_line: Callable[[int, str], None] | None = None,
+    notifier: SystemdNotifier | None = None,
 ) -> Service:
-    """Return the agent of one server, ready to run."""
-    state, printer = Path(config.state_directory), say or Printer()
-    place = state / "record.json"
+    """Return one node's agent, ready to run."""
+    state, writer = Path(config.state_directory), write_line or JournalWriter()
+    path = state / "record.json"
     session = state_files.next_session(state)
-    boot = state_files.boot_name(Path(config.run_directory))
+    boot = state_files.boot_id(Path(config.run_directory))
 
-    def store(changed: Record) -> None:
-        record.store(place, changed)
+    def store(changed: StateRecord) -> None:
+        state_files.store_record(path, changed)
 
-    alerts = Alerts(config.hooks, config.name, lambda text: printer(WARNING, line_of("hook", text, {})))
-    journal = Journal(printer, alerts)
-    known = record.load(place)
+    alerts = Alerts(config.hooks, config.name, lambda text: writer(WARNING, format_line("hook", text, {})))
+    event_log = EventLog(writer, alerts)
+    known = state_files.load_record(path)
     engine = Engine(
         config,
         known,
@@ -59,20 +100,22 @@ def build(
         store=store,
         now=time.monotonic(),
     )
-    journal.tell("started", "the agent begins", session=session, role=known.role.value, reign=known.reign)
-    return Service(config, engine, eyes=eyes, hands=hands, places=places, journal=journal, supervisor=supervisor)
+    event_log.log("started", "pgha-agent started", session=session, role=known.role.value, reign=known.term)
+    return Service(
+        config, engine, collector=collector, executor=executor, vips=vips, event_log=event_log, notifier=notifier
+    )
 
 
 def run(path: str) -> None:
-    """Run the agent until it is told to end."""
-    config = settings.load(path)
-    must_see()
-    from ..monitor.collector import body  # noqa: PLC0415  # psycopg2
-
-    # The default reserves 8 MB for each thread; none here goes deep.
+    """Run the agent until it is stopped."""
+    config = load(path)
+    require_visible_processes()
+    # The default reserves 8 MB per thread, and no thread here needs a deep stack.
     threading.stack_size(STACK_BYTES)
-    printer = Printer()
-    eyes, hands, places = body(config, lambda text: printer(INFO, line_of("addresses", text, {})))
-    service = build(config, eyes=eyes, hands=hands, places=places, say=printer, supervisor=Supervisor())
+    writer = JournalWriter()
+    collector, executor, vips = node_components(config, lambda text: writer(INFO, format_line("addresses", text, {})))
+    service = build(
+        config, collector=collector, executor=executor, vips=vips, write_line=writer, notifier=SystemdNotifier()
+    )
     service.handle_signals()
     service.run()

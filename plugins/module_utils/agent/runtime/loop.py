@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent's daemon: one loop around the engine, which never waits for anything but its next event.
+"""The daemon's main loop around the engine. It blocks only while waiting for the next event.
 
-Eyes look and hands work in threads of their own; a byte through a pipe wakes the loop when one of them has news. The
-end of the daemon changes nothing: PostgreSQL, the addresses and the record stay as they are, and the next start goes on
-from there. So an upgrade of the agent moves nothing.
+Monitoring and actions run in their own threads and wake the loop through a pipe. Stopping the daemon changes nothing:
+PostgreSQL, the VIPs and the state file stay as they are, and the next start resumes from there. So an upgrade of the
+agent causes no failover.
 
 This module util is private to the collection.
 """
@@ -23,148 +23,162 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Protocol
 
-from ..actions.effects import Effects, Hands
-from ..control.handlers import Desk
-from ..control.server import Control
+from .. import state_files
+from ..actions.scheduler import Executor, Scheduler
+from ..config import Config
 from ..core.engine import Engine
-from ..core.events import ERROR, Journal
-from ..core.model import Action, Decision, Heard, Observation
-from ..core.observation import View
-from ..monitor.vrrp_fifo import Notices
-from ..peer.transport import Wire
-from . import state_files
-from .config import Config
-from .sd_notify import Supervisor
+from ..core.model import Action, Decision, Observation, PeerState, Snapshot
+from ..monitor.vrrp_fifo import VrrpFifo
+from ..peer.transport import Transport
+from .control_socket import ControlSocket
+from .events import ERROR, EventLog
+from .handlers import Handlers
+from .sd_notify import SystemdNotifier
 
 TICK_SECONDS = 0.3
-"""Between two ticks while nothing happens; each costs processor time, for ever."""
-BREATH_SECONDS = 0.01
-"""Between two ticks, however many events come in: they cannot keep the server busy."""
+"""The interval between ticks when idle. A shorter one would cost CPU time permanently."""
+MIN_TICK_SECONDS = 0.01
+"""The minimum interval between ticks, so that a burst of events cannot load the node."""
 ALIVE_SECONDS = 0.5
-SEEN_SECONDS = 0.7
-HANDING_SECONDS = 3.0
-"""Shorter than systemd waits for this service to end."""
+STOP_DETECTION_SECONDS = 0.7
+HANDOVER_SECONDS = 3.0
+"""Shorter than the unit's TimeoutStopSec."""
+FILES = {
+    "record": "its state file",
+    "record heard": "its state file",
+    "notices": "its VRRP state files",
+    "address files": "the VIP track files",
+}
+"""The ``what`` of a ``failed`` event, and its name in the message."""
 
 
-class Eyes(Protocol):
-    """What looks at the servers. Looking happens in threads; nothing here waits for it."""
+class Collector(Protocol):
+    """Collects the state of both nodes in background threads. No method blocks."""
 
     def start(self, wake: Callable[[], None]) -> None:
-        """Begin to look; ``wake`` may be called from any thread when something has changed."""
+        """Start polling. ``wake`` may be called from any thread when something has changed."""
 
-    def look(self, last: Observation | None) -> View:
-        """Return what was found last. ``fenced``, ``paused`` and ``wanted`` are filled in by the service.
+    def collect(self, last: Observation | None) -> Snapshot:
+        """Return the latest results. The service fills in ``fenced``, ``paused`` and ``requested``.
 
-        :param last: what the last decision rested upon: in a silence of the other server there is more to ask.
+        :param last: the previous observation; more probes are needed while the peer is silent.
         """
 
-    def notice(self, instance: str, state: str) -> None:
-        """Take what VRRP says."""
+    def vrrp_changed(self, instance: str, state: str) -> None:
+        """Record a VRRP state change."""
 
     def facts(self) -> dict[str, Any]:
-        """Return what else ``status`` shows, such as ``fence_device``; plain data."""
+        """Return further plain data for ``status``, such as ``fence_device``."""
 
     def close(self) -> None:
-        """Look no more."""
+        """Stop polling."""
 
 
-class Places(Protocol):
-    """Where clients find the primary and the standby: files that keepalived reads, or the addresses themselves."""
+class VipPlacement(Protocol):
+    """Places the VIPs, either directly or through keepalived's track files."""
 
     def settle(self, o: Observation) -> None:
-        """Let them be where they belong. Waits for nothing."""
+        """Move the VIPs to where they belong, without blocking."""
 
     def stop(self) -> None:
-        """End; the addresses stay where they are."""
+        """Stop, and leave the VIPs where they are."""
 
 
 class Service:
-    """The loop and what it holds together."""
+    """The main loop and its components."""
 
     def __init__(
         self,
         config: Config,
         engine: Engine,
         *,
-        eyes: Eyes,
-        hands: Hands,
-        places: Places,
-        journal: Journal,
-        supervisor: Supervisor | None = None,
+        collector: Collector,
+        executor: Executor,
+        vips: VipPlacement,
+        event_log: EventLog,
+        notifier: SystemdNotifier | None = None,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._engine, self._eyes, self._places, self._journal, self._clock = engine, eyes, places, journal, clock
-        self._supervisor = supervisor or Supervisor({})
-        self._wire = Wire(config.listen, config.peers)
+        self._engine, self._collector, self._vips, self._event_log, self._clock = (
+            engine,
+            collector,
+            vips,
+            event_log,
+            clock,
+        )
+        self._notifier = notifier or SystemdNotifier({})
+        self._transport = Transport(config.listen, config.peers)
         self._pipe = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
         state = Path(config.state_directory)
-        self._effects = Effects(hands, self.wake, clock, state_files.Note(state, "power_owed"))
-        self._pause = state_files.Note(state, "paused")
-        self.desk = Desk(
+        self._scheduler = Scheduler(executor, self.wake, clock, state_files.Flag(state, "power_owed"))
+        self._pause = state_files.Flag(state, "paused")
+        self.handlers = Handlers(
             config,
             engine,
             pause=self._pause,
-            effects=self._effects,
-            journal=journal,
-            eyes=eyes,
-            wire=self._wire,
+            scheduler=self._scheduler,
+            event_log=event_log,
+            collector=collector,
+            transport=self._transport,
             clock=clock,
         )
         run_directory = Path(config.run_directory)
-        self._notices = Notices(run_directory) if config.stack == "keepalived" else None
-        self._control = Control(run_directory, self.desk.looks(), self.desk.changes())
+        self._vrrp_fifo = VrrpFifo(run_directory) if config.uses_vrrp else None
+        self._control = ControlSocket(run_directory, self.handlers.read_verbs(), self.handlers.write_verbs())
         self._selector = selectors.DefaultSelector()
-        self._soon = self._stopping = self._looked = self._mute = False
+        self._soon = self._stopping = self._polled = self._heartbeats_stopped = False
         self._errors: dict[str, str] = {}
         self._ticked_at = self._alive_at = float("-inf")
-        self._told_to_stop_at = float("inf")
+        self._stop_requested_at = float("inf")
 
     def wake(self) -> None:
-        """Let the loop look at once. May be called from any thread and from a signal handler."""
+        """Request an immediate tick. Safe to call from any thread and from a signal handler."""
         with contextlib.suppress(OSError):
-            # A full pipe wakes it, too; after the end of the loop nobody listens any more.
+            # A full pipe wakes the loop too, and after the loop has ended the pipe has no reader.
             os.write(self._pipe[1], b".")
 
     def stop(self, *_signal: Any) -> None:
-        """End the loop after what it does now."""
+        """End the loop after the current iteration."""
         self._stopping = True
         self.wake()
 
     def handle_signals(self) -> None:
-        """End in order when systemd or a person says so."""
+        """Shut down cleanly on SIGTERM and SIGINT."""
         for number in (signal.SIGTERM, signal.SIGINT):
             signal.signal(number, self.stop)
 
     def run(self) -> None:
-        """Turn until :meth:`stop`."""
+        """Loop until :meth:`stop`."""
         self._selector.register(self._pipe[0], selectors.EVENT_READ, self._woken)
         self._selector.register(self._control.listener, selectors.EVENT_READ, self._accept)
         try:
-            # Before the eyes are open: whoever has started the agent may ask it at once.
-            self._eyes.start(self.wake)
-            if self._notices is not None:
-                self._selector.register(self._notices.pipe, selectors.EVENT_READ, self._noticed)
-                for instance, state in self._notices.last():
-                    self._eyes.notice(instance, state)
-            self._supervisor.ready()
+            # The control socket is registered first, because a client may connect right after the start.
+            self._collector.start(self.wake)
+            if self._vrrp_fifo is not None:
+                self._selector.register(self._vrrp_fifo.pipe, selectors.EVENT_READ, self._read_vrrp_fifo)
+                for instance, state in self._vrrp_fifo.last():
+                    self._collector.vrrp_changed(instance, state)
+            self._notifier.ready()
             while not self._may_end():
-                self._turn()
+                self._iterate()
         finally:
-            self._supervisor.stopping()
-            self._journal.tell("stopped", "the agent ends; PostgreSQL and the addresses stay as they are")
+            self._notifier.stopping()
+            self._event_log.log("stopped", "pgha-agent stopped; PostgreSQL and the VIPs are unchanged")
             self._close()
 
     def _may_end(self) -> bool:
-        """A server that shuts down stops PostgreSQL first, and has a moment to give its reign up in order."""
+        """At system shutdown PostgreSQL stops first, and the agent gets a moment to hand over cleanly."""
         if not self._stopping:
             return False
-        self._effects.ending, self._told_to_stop_at = True, min(self._told_to_stop_at, self._clock())
-        # That PostgreSQL has stopped is seen a moment later.
-        return self._clock() - self._told_to_stop_at > (HANDING_SECONDS if self._engine.leaves else SEEN_SECONDS)
+        self._scheduler.ending, self._stop_requested_at = True, min(self._stop_requested_at, self._clock())
+        # The monitor needs a moment to notice that PostgreSQL has stopped.
+        return self._clock() - self._stop_requested_at > (
+            HANDOVER_SECONDS if self._engine.handover_pending else STOP_DETECTION_SECONDS
+        )
 
-    def _turn(self) -> None:
+    def _iterate(self) -> None:
         now = self._clock()
-        for fresh in self._wire.bind(now):
+        for fresh in self._transport.bind(now):
             self._selector.register(fresh, selectors.EVENT_READ, self._receive)
         for key, _mask in self._selector.select(max(self._due() - now, 0)):
             key.data(key.fileobj)
@@ -175,11 +189,11 @@ class Service:
             self._tick(now)
         if now - self._alive_at >= ALIVE_SECONDS:
             self._alive_at = now
-            self._supervisor.alive()
+            self._notifier.alive()
 
     def _due(self) -> float:
-        pause = BREATH_SECONDS if self._soon else TICK_SECONDS
-        return self._ticked_at + (min(pause, SEEN_SECONDS) if self._stopping else pause)
+        pause = MIN_TICK_SECONDS if self._soon else TICK_SECONDS
+        return self._ticked_at + (min(pause, STOP_DETECTION_SECONDS) if self._stopping else pause)
 
     def _woken(self, _pipe: Any) -> None:
         with contextlib.suppress(BlockingIOError):
@@ -187,34 +201,34 @@ class Service:
                 pass
         self._soon = True
 
-    def _noticed(self, _pipe: Any) -> None:
-        if self._notices is not None:
-            found = self._notices.read()
+    def _read_vrrp_fifo(self, _pipe: Any) -> None:
+        if self._vrrp_fifo is not None:
+            found = self._vrrp_fifo.read()
             for instance, state in found:
                 text = f"VRRP instance {instance} is {state or 'unknown'}"
-                self._journal.tell("notice", text, instance=instance, state=state)
-                self._eyes.notice(instance, state)
-            with self._told("notices"):
-                self._notices.keep(found)
+                self._event_log.log("notice", text, instance=instance, state=state)
+                self._collector.vrrp_changed(instance, state)
+            with self._reporting_errors("notices"):
+                self._vrrp_fifo.keep(found)
         self._soon = True
 
     def _receive(self, source: socket.socket) -> None:
-        for datagram in self._wire.receive(source):
-            before = self._engine.heard
-            with self._told("record heard"):
-                if self._engine.hear(datagram, self._clock()):
-                    self._effects.heard()
-            if self._engine.heard is not before:
-                self._soon = self._soon or _weight(self._engine.heard) != _weight(before)
+        for datagram in self._transport.receive(source):
+            before = self._engine.peer_state
+            with self._reporting_errors("record heard"):
+                if self._engine.receive(datagram, self._clock()):
+                    self._scheduler.peer_responded()
+            if self._engine.peer_state is not before:
+                self._soon = self._soon or _significant(self._engine.peer_state) != _significant(before)
 
     def _accept(self, _listener: Any) -> None:
         for opened in self._control.accept(self._clock()):
             self._selector.register(opened, selectors.EVENT_READ, self._serve)
 
     def _serve(self, opened: socket.socket) -> None:
-        number = self.desk.changed
+        number = self.handlers.changed
         waits_for = self._control.serve(opened)
-        self._soon = self._soon or self.desk.changed != number
+        self._soon = self._soon or self.handlers.changed != number
         if waits_for:
             self._selector.modify(opened, waits_for, self._serve)
         else:
@@ -226,74 +240,77 @@ class Service:
 
     def _tick(self, now: float) -> None:
         self._ticked_at, self._soon = now, False
-        for end in self._effects.ended():
-            self.desk.effect_ended(end)
-        with self._told("record"):
-            decision = self._engine.tick(self._view(now), now)
-            self._journal.decided(decision, self._engine.observation)
-            self._follow(decision)
+        for end in self._scheduler.ended():
+            self.handlers.action_finished(end)
+        with self._reporting_errors("record"):
+            decision = self._engine.tick(self._snapshot(now), now)
+            self._event_log.decided(decision, self._engine.observation)
+            self._start_action(decision)
             if decision.action is not Action.FENCE and not self._pause.on:
-                self._effects.settle()
-            self.desk.looked(now)
-            # Only now: the record is on disk. Who cannot write it says nothing, and still stops what must not go on.
-            self._speak(now)
-        with self._told("address files"):
-            self._settle()
-        self._supervisor.status(self.desk.headline())
+                self._scheduler.settle()
+            self.handlers.ticked(now)
+            # Send only now that the state is durable. An agent that cannot write it sends no heartbeat, but still
+            # executes a stop.
+            self._send_heartbeat(now)
+        with self._reporting_errors("address files"):
+            self._place_vips()
+        self._notifier.status(self.handlers.headline())
 
-    def _speak(self, now: float) -> None:
-        before, self._mute = self._mute, self._engine.stuck
-        if not self._mute:
-            self._wire.send(self._engine.message(now))
+    def _send_heartbeat(self, now: float) -> None:
+        before, self._heartbeats_stopped = self._heartbeats_stopped, self._engine.stuck
+        if not self._heartbeats_stopped:
+            self._transport.send(self._engine.message(now))
         elif not before:
-            text = "PostgreSQL cannot be stopped: the agent is silent, so that the other server powers this one off"
-            self._journal.tell("stuck", text, level=ERROR, alert=True)
+            text = "PostgreSQL cannot be stopped: pgha-agent sends no heartbeats, so that the peer fences this node"
+            self._event_log.log("stuck", text, level=ERROR, alert=True)
 
-    def _view(self, now: float) -> View:
-        self.desk.settle(now)
-        seen = self._effects.correct(self._eyes.look(self._engine.observation))
-        self._looked = seen.looked
-        return replace(seen, fenced=self._effects.fenced, paused=self._pause.on, wanted=self.desk.order)
+    def _snapshot(self, now: float) -> Snapshot:
+        self.handlers.settle(now)
+        snapshot = self._scheduler.correct(self._collector.collect(self._engine.observation))
+        self._polled = snapshot.polled
+        return replace(
+            snapshot, fenced=self._scheduler.fenced, paused=self._pause.on, requested=self.handlers.due_request
+        )
 
-    def _follow(self, decision: Decision) -> None:
+    def _start_action(self, decision: Decision) -> None:
         o = self._engine.observation
-        if o is not None and self._effects.begin(decision, o):
-            self._journal.tell("begun", f"{decision.action.value}: {decision.text}", action=decision.action.value)
+        if o is not None and self._scheduler.begin(decision, o):
+            self._event_log.log("begun", f"{decision.action.value}: {decision.text}", action=decision.action.value)
 
-    def _settle(self) -> None:
-        """The addresses go by the record as it is now: an offer gives the write address up at once.
+    def _place_vips(self) -> None:
+        """Place the VIPs by the current state record, so that an offer releases the write VIP immediately.
 
-        Before the first look they stay: an agent that is started anew would take them from a primary for a moment.
+        They stay until the first poll has finished, or a restarted agent would briefly remove them from a primary.
         """
         o = self._engine.observation
-        if o is not None and self._looked:
-            self._places.settle(replace(o, record=self._engine.record))
+        if o is not None and self._polled:
+            self._vips.settle(replace(o, record=self._engine.record))
 
     @contextlib.contextmanager
-    def _told(self, what: str) -> Iterator[None]:
-        """What cannot be written is told once, and nothing follows from it: no message, no effect. The loop goes on."""
+    def _reporting_errors(self, what: str) -> Iterator[None]:
+        """Log a write error once and skip the rest of the block (no heartbeat, no action). The loop continues."""
         try:
             yield
         except OSError as error:
-            text = f"the agent cannot write its {what}: {error}"
+            text = f"pgha-agent cannot write {FILES[what]}: {error}"
             if self._errors.get(what) != text:
-                self._journal.tell("failed", text, level=ERROR, alert=True, what=what)
+                self._event_log.log("failed", text, level=ERROR, alert=True, what=what)
             self._errors[what] = text
         else:
             self._errors.pop(what, None)
-        self.desk.error = next(iter(self._errors.values()), "")
+        self.handlers.error = next(iter(self._errors.values()), "")
 
     def _close(self) -> None:
-        self._eyes.close()
-        self._places.stop()
+        self._collector.close()
+        self._vips.stop()
         self._control.close()
-        if self._notices is not None:
-            self._notices.close()
-        self._wire.close()
-        self._supervisor.close()
+        if self._vrrp_fifo is not None:
+            self._vrrp_fifo.close()
+        self._transport.close()
+        self._notifier.close()
         self._selector.close()
 
 
-def _weight(heard: Heard | None) -> dict[str, Any] | None:
-    """Return a message without what changes all the time: how far the log is. It alone is no reason to look at once."""
-    return {**heard.__dict__, "received": 0} if heard is not None else None
+def _significant(peer_state: PeerState | None) -> dict[str, Any] | None:
+    """Return a heartbeat without the WAL position, which changes constantly and is no reason for an immediate tick."""
+    return {**peer_state.__dict__, "received": 0} if peer_state is not None else None

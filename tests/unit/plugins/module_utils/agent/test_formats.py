@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.state import load, store
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import load_record, store_record
 from ansible_collections.pgha.cluster.tests.support.agent_formats import FIXTURE, KINDS, record_formats
 
 RELEASED = json.loads(FIXTURE.read_text(encoding="utf-8"))
@@ -24,5 +24,5 @@ def test_a_released_state_file_is_read_and_written_back_unchanged(tmp_path):
     path = tmp_path / "record.json"
     for content in RELEASED["state_files"]:
         path.write_text(content, encoding="utf-8")
-        store(path, load(path))
+        store_record(path, load_record(path))
         assert path.read_text(encoding="utf-8") == content

@@ -11,8 +11,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import facts, report
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import config
+from ansible_collections.pgha.cluster.plugins.module_utils.agent import config
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import facts
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import report
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds

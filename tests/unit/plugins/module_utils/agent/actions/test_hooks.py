@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Alert hooks: they get the event, and whatever they do holds nobody up."""
+"""Alert hooks receive the event and never block the agent."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import hooks
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.hooks import Alerts, mail_of
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.config import Hooks
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import Hooks
 from ansible_collections.pgha.cluster.tests.support.agents import wait_until
 
 EVENT: dict[str, Any] = {"number": 1, "time": 1700000000.0, "kind": "decided", "action": "fence", "text": "it is lost"}
@@ -28,7 +28,7 @@ def program(path: Path, body: str) -> str:
     return str(path)
 
 
-def test_a_program_gets_the_event_on_its_input(tmp_path: Path) -> None:
+def test_a_command_receives_the_event_on_stdin(tmp_path: Path) -> None:
     out = tmp_path / "out"
     failed: list[str] = []
     command = program(tmp_path / "hook", f'echo "$1" > {out}.argument; cat > {out}.new; mv {out}.new {out}\n')
@@ -72,12 +72,12 @@ def test_a_mail_goes_to_the_local_mta(tmp_path: Path) -> None:
     assert (tmp_path / "out.arguments").read_text() == "-t -i\n"
 
 
-def test_no_text_of_an_event_becomes_a_header() -> None:
+def test_an_event_cannot_inject_a_mail_header() -> None:
     mail = message_from_string(mail_of("dba@example.org", {**EVENT, "server": "n1", "action": "x\nBcc: a@b.c"}))
     assert mail["Bcc"] is None
 
 
-def test_one_that_fails_is_told_and_the_next_event_goes_on(tmp_path: Path) -> None:
+def test_a_failed_hook_is_reported_and_the_next_event_is_delivered(tmp_path: Path) -> None:
     failed: list[str] = []
     command = program(tmp_path / "hook", "echo no use >&2; exit 3\n")
     alerts = Alerts(Hooks(command=command, webhook="http://127.0.0.1:1/"), "n1", failed.append)
@@ -88,7 +88,7 @@ def test_one_that_fails_is_told_and_the_next_event_goes_on(tmp_path: Path) -> No
     assert failed[1].startswith("the alert hook webhook failed: ")
 
 
-def test_one_that_hangs_holds_nobody_up(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hanging_hook_does_not_block(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(hooks, "COMMAND_SECONDS", 0.5)
     failed: list[str] = []
     hangs, ended = tmp_path / "hangs", tmp_path / "ended"
@@ -99,16 +99,16 @@ def test_one_that_hangs_holds_nobody_up(tmp_path: Path, monkeypatch: pytest.Monk
     wait_until(hangs.exists, "the first one hangs")
     for _number in range(hooks.WAITING + 10):
         alerts(EVENT)
-    # A call that waits for room would drop nothing.
+    # A blocking call would drop nothing.
     dropped = sum("dropped" in text for text in failed)
     assert dropped
-    wait_until(lambda: any("timed out" in text for text in failed), "the program was ended")
-    # To the last one: a thread that still ends programs would do so in the tests that follow.
+    wait_until(lambda: any("timed out" in text for text in failed), "the program was killed")
+    # Drain the queue, or the thread would still run programs during later tests.
     handed_on = hooks.WAITING + 10 - dropped
-    wait_until(lambda: len(ended.read_text().splitlines()) == handed_on, "those that waited had their turn")
+    wait_until(lambda: len(ended.read_text().splitlines()) == handed_on, "the queued events were delivered")
 
 
-def test_nobody_is_told_when_nobody_wants_to_know() -> None:
+def test_no_thread_is_started_without_hooks() -> None:
     before = threading.active_count()
     Alerts(Hooks(), "n1", pytest.fail)(EVENT)
     assert threading.active_count() == before

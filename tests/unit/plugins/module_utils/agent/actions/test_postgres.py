@@ -1,12 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is done to the local PostgreSQL, in which order, and where it ends."""
+"""The steps of each action on the local PostgreSQL, their order, and their failures."""
 
 from __future__ import annotations
 
+import contextlib
 import threading
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -17,42 +19,54 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.postgre
     RECOVERING,
     RELOAD,
     RESET,
-    Effect,
+    PostgresAction,
     Server,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import InForce, Waiting, names_of
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
+    SyncProof,
+    SyncProofHolder,
+    standby_names,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import SLOT
 
-from tests.support.fake_server import FakeProcesses, FakeRunner, FakeSession, Terms, observed, play_time, refusal
+from tests.support.fake_server import (
+    FakeProcesses,
+    FakeRunner,
+    FakeSession,
+    Settings,
+    observed,
+    refusal,
+    use_fake_clock,
+)
 
 HERE, ANOTHER = Postmaster(100, 5000), Postmaster(200, 6000)
-SYSTEMCTL, HAND, UNIT = "sudo -n /usr/bin/systemctl", "sudo -n /usr/lib/pgha/pgha-agent-hand", Terms().unit
+SYSTEMCTL, HELPER, UNIT = "sudo -n /usr/bin/systemctl", "sudo -n /usr/lib/pgha/pgha-agent-hand", Settings().unit
 SET = "ALTER SYSTEM SET synchronous_standby_names = %s"
 
 
-class Played:
-    """A server that answers as PostgreSQL would: settings count after a reload, and a promotion is done when asked."""
+class Harness:
+    """A fake PostgreSQL: settings take effect after a reload, and a promotion succeeds when requested."""
 
     def __init__(self, *postmasters: Postmaster | None, left: Any = ([],), strict: bool = False) -> None:
         self.file = self.shown = ""
-        self.recovering, self.deaf_promotions, self.blocked = False, 0, False
+        self.recovering, self.ignored_promotions, self.blocked = False, 0, False
         self.said: list[str] = []
         self.refused: dict[str, PghaError] = {}
         self.during_checkpoint: Callable[[], None] = lambda: None
-        self.runner, self.waiting, self.overtaken = FakeRunner(), Waiting(), threading.Event()
+        self.runner, self.sync_proof, self.preempted = FakeRunner(), SyncProofHolder(), threading.Event()
         self.processes = FakeProcesses(*postmasters, left=left)
         self.server = Server(
-            Terms(strict=strict),
+            Settings(strict=strict),
             self.processes,  # type: ignore[arg-type]
-            self.waiting,
+            self.sync_proof,
             runner=self.runner,
             connect=lambda: FakeSession(self.answer),
         )
-        self.effect = Effect(self.server, self.overtaken)
+        self.effect = PostgresAction(self.server, self.preempted)
 
     def answer(self, statement: str, values: tuple[Any, ...]) -> Any:
         if statement in self.refused:
@@ -68,221 +82,239 @@ class Played:
         if statement == RELOAD:
             self.shown = self.file
         if statement == PROMOTE:
-            self.deaf_promotions -= 1
-            self.recovering = self.deaf_promotions >= 0
+            self.ignored_promotions -= 1
+            self.recovering = self.ignored_promotions >= 0
         promoted = [(True, self.blocked)]
-        told = {NAMES: [(self.shown,)], RECOVERING: [(self.recovering,)], POSITION: [(1234,)], PROMOTE: promoted}
-        return told.get(statement, [])
+        results = {NAMES: [(self.shown,)], RECOVERING: [(self.recovering,)], POSITION: [(1234,)], PROMOTE: promoted}
+        return results.get(statement, [])
 
 
 @pytest.fixture(autouse=True)
 def _time(monkeypatch: pytest.MonkeyPatch) -> None:
-    play_time(monkeypatch)
+    use_fake_clock(monkeypatch)
 
 
-def test_to_start_is_to_ask_systemd_and_to_see_it_begin() -> None:
-    played = Played(None, None, HERE)
-    played.effect.start()
-    assert played.runner.ran == [f"{SYSTEMCTL} start --no-block {UNIT}"]
+@pytest.mark.parametrize("rc", [0, 1])
+def test_the_start_request_exists_only_during_the_start(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, rc: int
+) -> None:
+    harness, request, seen = Harness(HERE), tmp_path / "start-request", []
+    harness.server.start_request = request
+
+    def systemctl(*_words: str) -> Completed:
+        seen.append(request.exists())
+        return Completed(rc, "", "")
+
+    monkeypatch.setattr(harness.server, "systemctl", systemctl)
+    with pytest.raises(PghaError) if rc else contextlib.nullcontext():
+        harness.effect.start()
+    assert seen == [True]
+    assert not request.exists()
+
+
+def test_start_calls_systemd_and_waits_for_the_postmaster() -> None:
+    harness = Harness(None, None, HERE)
+    harness.effect.start()
+    assert harness.runner.ran == [f"{SYSTEMCTL} start --no-block {UNIT}"]
 
 
 def test_a_start_without_a_process_has_failed() -> None:
-    with pytest.raises(PghaError, match="first process"):
-        Played(None).effect.start()
+    with pytest.raises(PghaError, match="the postmaster is running"):
+        Harness(None).effect.start()
 
 
-def test_a_standby_is_made_to_follow_before_it_is_started() -> None:
-    played = Played(HERE)
-    played.waiting.proven(InForce(HERE, names_of("n2"), 1))
-    played.effect.start_standby()
-    assert played.runner.ran == [f"{HAND} follow", f"{SYSTEMCTL} start --no-block {UNIT}"]
-    assert played.waiting.proof is None
+def test_a_standby_is_configured_before_it_is_started() -> None:
+    harness = Harness(HERE)
+    harness.sync_proof.proven(SyncProof(HERE, standby_names("n2"), 1))
+    harness.effect.start_standby()
+    assert harness.runner.ran == [f"{HELPER} follow", f"{SYSTEMCTL} start --no-block {UNIT}"]
+    assert harness.sync_proof.proof is None
 
 
-def test_a_standby_that_cannot_be_made_to_follow_is_not_started() -> None:
-    played = Played(HERE)
-    played.runner.answers = {"follow": Completed(1, "", "PostgreSQL runs")}
+def test_a_standby_that_cannot_be_configured_is_not_started() -> None:
+    harness = Harness(HERE)
+    harness.runner.answers = {"follow": Completed(1, "", "PostgreSQL runs")}
     with pytest.raises(PghaError):
-        played.effect.start_standby()
-    assert played.runner.ran == [f"{HAND} follow"]
+        harness.effect.start_standby()
+    assert harness.runner.ran == [f"{HELPER} follow"]
 
 
-def test_to_stop_what_does_not_run_does_nothing() -> None:
-    played = Played(None)
-    played.effect.stop()
-    assert played.runner.ran == []
+def test_stop_does_nothing_if_postgresql_is_down() -> None:
+    harness = Harness(None)
+    harness.effect.stop()
+    assert harness.runner.ran == []
 
 
-def test_to_stop_ends_with_the_last_process() -> None:
-    played = Played(HERE, HERE, None, left=[[101], []])
-    played.effect.stop()
-    assert played.runner.ran == [f"{SYSTEMCTL} kill -s SIGQUIT {UNIT}"]
+def test_stop_waits_for_the_last_process() -> None:
+    harness = Harness(HERE, HERE, None, left=[[101], []])
+    harness.effect.stop()
+    assert harness.runner.ran == [f"{SYSTEMCTL} kill -s SIGQUIT {UNIT}"]
 
 
-def test_what_does_not_end_when_asked_is_killed_and_what_is_not_the_unit_s_too() -> None:
-    played = Played(HERE)
-    with pytest.raises(PghaError, match="no process"):
-        played.effect.stop()
+def test_stop_escalates_to_sigkill_and_to_processes_outside_the_unit() -> None:
+    harness = Harness(HERE)
+    with pytest.raises(PghaError, match="processes have exited"):
+        harness.effect.stop()
     kills = [f"{SYSTEMCTL} kill -s {number} {UNIT}" for number in ("SIGQUIT", "SIGKILL")]
-    assert played.runner.ran == [*kills, f"{HAND} kill"]
+    assert harness.runner.ran == [*kills, f"{HELPER} kill"]
 
 
-@pytest.mark.parametrize("wanted", ["switchover", ""])
-def test_a_healthy_server_that_is_given_up_stops_in_order_at_once(wanted: str) -> None:
-    played = Played(HERE, None)
-    played.effect.offer(observed(wanted=wanted))
-    assert played.said == []
-    assert played.runner.ran == [f"{SYSTEMCTL} kill -s SIGINT --kill-who main {UNIT}"]
+@pytest.mark.parametrize("requested", ["switchover", ""])
+def test_an_offer_shuts_a_healthy_primary_down_cleanly(requested: str) -> None:
+    harness = Harness(HERE, None)
+    harness.effect.offer(observed(requested=requested))
+    assert harness.said == []
+    assert harness.runner.ran == [f"{SYSTEMCTL} kill -s SIGINT --kill-who main {UNIT}"]
 
 
-def test_a_checkpoint_that_is_refused_hinders_nothing() -> None:
-    played = Played(HERE)
-    played.server.checkpoint()
-    assert played.said == ["CHECKPOINT"]
-    played.refused["CHECKPOINT"] = refusal("42501")
-    played.server.checkpoint()
+def test_a_failed_checkpoint_is_ignored() -> None:
+    harness = Harness(HERE)
+    harness.server.checkpoint()
+    assert harness.said == ["CHECKPOINT"]
+    harness.refused["CHECKPOINT"] = refusal("42501")
+    harness.server.checkpoint()
 
 
-def test_a_stop_in_order_that_takes_too_long_is_made_short() -> None:
-    played = Played(HERE)
+def test_a_slow_clean_shutdown_becomes_an_immediate_one() -> None:
+    harness = Harness(HERE)
 
     def end(command: str) -> None:
         if "SIGQUIT" in command:
-            played.processes.postmasters = [None]
+            harness.processes.postmasters = [None]
 
-    played.runner.then = end
-    played.effect.offer(observed())
-    assert [command.split()[5] for command in played.runner.ran] == ["SIGINT", "SIGQUIT"]
+    harness.runner.then = end
+    harness.effect.offer(observed())
+    assert [command.split()[5] for command in harness.runner.ran] == ["SIGINT", "SIGQUIT"]
 
 
 @pytest.mark.parametrize("changes", [{"healthy": False}, {"postgres": Postgres.UNKNOWN}])
-def test_a_server_that_does_not_work_is_stopped_at_once(changes: dict[str, Any]) -> None:
-    played = Played(HERE, None)
-    played.effect.offer(observed(wanted="switchover", **changes))
-    assert played.said == []
-    assert played.runner.ran == [f"{SYSTEMCTL} kill -s SIGQUIT {UNIT}"]
+def test_an_offer_stops_an_unhealthy_primary_immediately(changes: dict[str, Any]) -> None:
+    harness = Harness(HERE, None)
+    harness.effect.offer(observed(requested="switchover", **changes))
+    assert harness.said == []
+    assert harness.runner.ran == [f"{SYSTEMCTL} kill -s SIGQUIT {UNIT}"]
 
 
-def test_commits_wait_after_a_checkpoint_proven_by_a_new_session_and_two_more_on_it() -> None:
-    played = Played(HERE)
-    played.effect.wait_for_peer()
-    assert played.said == ["CHECKPOINT", SET, RELOAD, "CHECKPOINT", "CHECKPOINT", POSITION]
-    assert played.waiting.proof == InForce(HERE, '"n2"', 1234)
+def test_synchronous_replication_is_proven_by_a_reload_and_two_checkpoints() -> None:
+    harness = Harness(HERE)
+    harness.effect.enable_sync()
+    assert harness.said == ["CHECKPOINT", SET, RELOAD, "CHECKPOINT", "CHECKPOINT", POSITION]
+    assert harness.sync_proof.proof == SyncProof(HERE, '"n2"', 1234)
 
 
-def test_a_setting_that_is_not_taken_up_proves_nothing() -> None:
-    played = Played(HERE)
-    played.refused[RELOAD] = refusal("42501")
+def test_a_setting_that_was_not_applied_proves_nothing() -> None:
+    harness = Harness(HERE)
+    harness.refused[RELOAD] = refusal("42501")
     with pytest.raises(PghaError):
-        played.effect.wait_for_peer()
-    assert played.waiting.proof is None
-    played.refused = {}
-    played.file = played.shown = ""
-    played.refused[SET] = refusal("42501")
+        harness.effect.enable_sync()
+    assert harness.sync_proof.proof is None
+    harness.refused = {}
+    harness.file = harness.shown = ""
+    harness.refused[SET] = refusal("42501")
     with pytest.raises(PghaError):
-        played.effect.wait_for_peer()
-    assert played.waiting.proof is None
+        harness.effect.enable_sync()
+    assert harness.sync_proof.proof is None
 
 
 @pytest.mark.parametrize("postmasters", [(HERE, ANOTHER), (HERE, None), (None,)])
-def test_a_postmaster_that_ended_meanwhile_proves_nothing(postmasters: tuple[Postmaster | None, ...]) -> None:
-    played = Played(*postmasters)
+def test_a_postmaster_that_exited_meanwhile_proves_nothing(postmasters: tuple[Postmaster | None, ...]) -> None:
+    harness = Harness(*postmasters)
     with pytest.raises(PghaError):
-        played.effect.wait_for_peer()
-    assert played.waiting.proof is None
+        harness.effect.enable_sync()
+    assert harness.sync_proof.proof is None
 
 
-@pytest.mark.parametrize(("number", "said"), [(1, ["CHECKPOINT"]), (2, ["CHECKPOINT", SET, RELOAD, "CHECKPOINT"])])
-def test_who_is_overtaken_in_a_checkpoint_makes_no_other_and_proves_nothing(number: int, said: list[str]) -> None:
-    played = Played(HERE)
-    played.during_checkpoint = lambda: played.overtaken.set() if played.said.count("CHECKPOINT") == number else None
-    with pytest.raises(PghaError, match="taken this one's place"):
-        played.effect.wait_for_peer()
-    assert (played.said, played.waiting.proof) == (said, None)
+@pytest.mark.parametrize(("number", "message"), [(1, ["CHECKPOINT"]), (2, ["CHECKPOINT", SET, RELOAD, "CHECKPOINT"])])
+def test_preemption_during_a_checkpoint_ends_the_action_without_a_proof(number: int, message: list[str]) -> None:
+    harness = Harness(HERE)
+    harness.during_checkpoint = lambda: harness.preempted.set() if harness.said.count("CHECKPOINT") == number else None
+    with pytest.raises(PghaError, match="was preempted"):
+        harness.effect.enable_sync()
+    assert (harness.said, harness.sync_proof.proof) == (message, None)
 
 
-def test_a_standby_lets_nobody_wait() -> None:
-    played = Played(HERE)
-    played.recovering = True
+def test_synchronous_replication_is_not_enabled_on_a_standby() -> None:
+    harness = Harness(HERE)
+    harness.recovering = True
     with pytest.raises(PghaError, match="standby"):
-        played.effect.wait_for_peer()
-    assert played.said == []
+        harness.effect.enable_sync()
+    assert harness.said == []
 
 
 def test_a_failed_checkpoint_proves_nothing() -> None:
-    played = Played(HERE)
-    played.refused["CHECKPOINT"] = refusal("58030")
+    harness = Harness(HERE)
+    harness.refused["CHECKPOINT"] = refusal("58030")
     with pytest.raises(PghaError):
-        played.effect.wait_for_peer()
-    assert played.waiting.proof is None
+        harness.effect.enable_sync()
+    assert harness.sync_proof.proof is None
 
 
-def test_the_proof_is_gone_before_commits_wait_no_more() -> None:
-    played = Played(HERE)
-    played.file = played.shown = names_of("n2")
-    played.waiting.proven(InForce(HERE, names_of("n2"), 1))
-    played.refused[RESET] = refusal("57014")
+def test_the_proof_is_discarded_before_synchronous_replication_is_disabled() -> None:
+    harness = Harness(HERE)
+    harness.file = harness.shown = standby_names("n2")
+    harness.sync_proof.proven(SyncProof(HERE, standby_names("n2"), 1))
+    harness.refused[RESET] = refusal("57014")
     with pytest.raises(PghaError):
-        played.effect.go_on_alone()
-    assert played.waiting.proof is None
-    played.refused = {}
-    played.effect.go_on_alone()
-    assert (played.said, played.shown) == ([RESET, RELOAD], "")
+        harness.effect.disable_sync()
+    assert harness.sync_proof.proof is None
+    harness.refused = {}
+    harness.effect.disable_sync()
+    assert (harness.said, harness.shown) == ([RESET, RELOAD], "")
 
 
-def test_a_promotion_is_asked_for_until_it_is_done_and_wal_is_kept_before() -> None:
-    played = Played(HERE)
-    played.recovering, played.deaf_promotions = True, 2
-    played.effect.promote()
-    assert played.said == [SLOT] + [PROMOTE] * 3 + [SLOT]
+def test_the_slot_is_created_first_and_the_promotion_is_repeated() -> None:
+    harness = Harness(HERE)
+    harness.recovering, harness.ignored_promotions = True, 2
+    harness.effect.promote()
+    assert harness.said == [SLOT] + [PROMOTE] * 3 + [SLOT]
 
 
-def test_readers_that_hold_a_promotion_up_are_ended() -> None:
-    """Not by the agent's own role: that may end no superuser's."""
-    played = Played(HERE)
-    played.recovering, played.deaf_promotions, played.blocked = True, 1, True
-    played.effect.promote()
-    assert played.runner.ran == [f"{HAND} way"] * 2
+def test_queries_that_block_a_promotion_are_terminated() -> None:
+    """By the privileged helper, because the agent's role may not terminate a superuser's."""
+    harness = Harness(HERE)
+    harness.recovering, harness.ignored_promotions, harness.blocked = True, 1, True
+    harness.effect.promote()
+    assert harness.runner.ran == [f"{HELPER} way"] * 2
 
 
-def test_a_new_primary_waits_for_nobody() -> None:
-    played = Played(HERE)
-    played.recovering, played.file, played.shown = True, names_of("n2"), names_of("n2")
-    played.effect.promote()
-    assert played.said[:3] == [SLOT, RESET, RELOAD]
+def test_a_new_primary_starts_without_synchronous_replication() -> None:
+    harness = Harness(HERE)
+    harness.recovering, harness.file, harness.shown = True, standby_names("n2"), standby_names("n2")
+    harness.effect.promote()
+    assert harness.said[:3] == [SLOT, RESET, RELOAD]
 
 
-def test_a_new_primary_waits_before_it_is_promoted_where_it_must_not_go_on_alone() -> None:
-    played = Played(HERE, strict=True)
-    played.recovering = True
-    played.effect.promote()
-    assert played.said == [SLOT, SET, RELOAD, "CHECKPOINT", "CHECKPOINT", PROMOTE, SLOT]
-    assert played.shown == names_of("n2")
+def test_strict_mode_enables_synchronous_replication_before_the_promotion() -> None:
+    harness = Harness(HERE, strict=True)
+    harness.recovering = True
+    harness.effect.promote()
+    assert harness.said == [SLOT, SET, RELOAD, "CHECKPOINT", "CHECKPOINT", PROMOTE, SLOT]
+    assert harness.shown == standby_names("n2")
 
 
 def test_with_alter_system_disabled_the_helper_writes_the_file() -> None:
-    played = Played(HERE)
-    played.file = played.shown = names_of("n2")
-    played.refused = {RESET: refusal("0A000")}
-    played.runner.then = lambda _command: setattr(played, "file", "")
-    played.effect.go_on_alone()
-    assert played.runner.ran == [f"{HAND} sync off"]
-    assert not played.shown
+    harness = Harness(HERE)
+    harness.file = harness.shown = standby_names("n2")
+    harness.refused = {RESET: refusal("0A000")}
+    harness.runner.then = lambda _command: setattr(harness, "file", "")
+    harness.effect.disable_sync()
+    assert harness.runner.ran == [f"{HELPER} sync off"]
+    assert not harness.shown
 
 
-def test_what_is_a_primary_already_keeps_its_setting() -> None:
-    played = Played(HERE)
-    played.file = played.shown = names_of("n2")
-    played.effect.promote()
-    assert played.said == [SLOT, SLOT]
+def test_promoting_a_primary_keeps_its_setting() -> None:
+    harness = Harness(HERE)
+    harness.file = harness.shown = standby_names("n2")
+    harness.effect.promote()
+    assert harness.said == [SLOT, SLOT]
 
 
 def test_a_stopped_standby_is_started_to_be_promoted() -> None:
-    played = Played(None, HERE)
-    played.recovering = True
-    played.effect.promote()
-    assert played.runner.ran[0] == f"{HAND} follow"
-    assert played.said == [SLOT, PROMOTE, SLOT]
+    harness = Harness(None, HERE)
+    harness.recovering = True
+    harness.effect.promote()
+    assert harness.runner.ran[0] == f"{HELPER} follow"
+    assert harness.said == [SLOT, PROMOTE, SLOT]
 
 
 @pytest.mark.parametrize(
@@ -291,14 +323,14 @@ def test_a_stopped_standby_is_started_to_be_promoted() -> None:
         lambda effect: effect.start(),
         lambda effect: effect.start_standby(),
         lambda effect: effect.promote(),
-        lambda effect: effect.wait_for_peer(),
-        lambda effect: effect.go_on_alone(),
+        lambda effect: effect.enable_sync(),
+        lambda effect: effect.disable_sync(),
     ],
 )
-def test_an_effect_that_was_overtaken_changes_nothing_more(begin: Callable[[Effect], None]) -> None:
-    played = Played(HERE)
-    played.recovering = False
-    played.overtaken.set()
-    with pytest.raises(PghaError, match="taken this one's place"):
-        begin(played.effect)
-    assert (played.runner.ran, played.said) == ([], [])
+def test_a_preempted_action_changes_nothing(begin: Callable[[PostgresAction], None]) -> None:
+    harness = Harness(HERE)
+    harness.recovering = False
+    harness.preempted.set()
+    with pytest.raises(PghaError, match="was preempted"):
+        begin(harness.effect)
+    assert (harness.runner.ran, harness.said) == ([], [])

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hand: what it does as root for an agent that may not."""
+"""The verbs of the privileged helper."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.privile
     fence,
     follow,
     kill,
-    must_answer,
-    must_be_off,
-    plugs_of,
-    work,
+    levels_of,
+    run_verb,
+    verify_off,
+    verify_responsive,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
@@ -50,7 +50,7 @@ def config(tmp_path: Path) -> dict[str, Any]:
     }
 
 
-def test_a_stopped_server_is_made_to_follow(config: dict[str, Any]) -> None:
+def test_follow_configures_a_stopped_server_as_a_standby(config: dict[str, Any]) -> None:
     data = Path(config["data_directory"])
     (data / "recovery.signal").touch()
     follow(config)
@@ -73,15 +73,15 @@ def test_a_standby_keeps_no_wal_for_the_primary(config: dict[str, Any]) -> None:
         assert [slot.name for slot in slots.iterdir()] == ["warehouse"]
 
 
-def test_a_server_that_runs_is_not_changed(config: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pgdata, "served", lambda _data: True)
-    with pytest.raises(PghaError, match="runs"):
+def test_follow_refuses_a_running_server(config: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(pgdata, "in_use", lambda _data: True)
+    with pytest.raises(PghaError, match="is running"):
         follow(config)
     assert not (Path(config["data_directory"]) / "standby.signal").exists()
 
 
 @pytest.mark.parametrize("state", ["empty", "half rewound"])
-def test_what_is_no_whole_data_directory_is_not_started(config: dict[str, Any], state: str) -> None:
+def test_follow_refuses_an_incomplete_data_directory(config: dict[str, Any], state: str) -> None:
     data = Path(config["data_directory"])
     if state == "empty":
         (data / "global/pg_control").unlink()
@@ -96,25 +96,27 @@ def test_what_is_no_whole_data_directory_is_not_started(config: dict[str, Any], 
 @pytest.mark.parametrize(
     ("name", "clean"), [("stopped-primary", True), ("crashed-primary", False), ("crashed-standby", False)]
 )
-def test_what_a_stopped_server_is(config: dict[str, Any], version: str, name: str, clean: bool) -> None:
+def test_control_reports_a_stopped_server(config: dict[str, Any], version: str, name: str, clean: bool) -> None:
     (Path(config["bin_directory"]) / "pg_controldata").touch()
     printed = (FIXTURES / version / f"controldata-{name}.txt").read_text()
-    told = control(config, FakeRunner({config["data_directory"]: Completed(0, printed, "")}))
-    assert (told["running"], told["clean"]) == (False, clean)
-    assert told["checkpoint"] > 0
+    result = control(config, FakeRunner({config["data_directory"]: Completed(0, printed, "")}))
+    assert (result["running"], result["clean"]) == (False, clean)
+    assert result["checkpoint"] > 0
 
 
-def test_without_control_data_a_server_is_not_stopped_in_order(config: dict[str, Any]) -> None:
+def test_missing_control_data_is_not_a_clean_shutdown(config: dict[str, Any]) -> None:
     assert control(config) == {"running": False, "state": "", "clean": False, "timeline": 0, "checkpoint": 0}
 
 
-def test_of_a_server_that_runs_nothing_else_is_told(config: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pgdata, "served", lambda _data: True)
+def test_control_reports_only_that_a_running_server_runs(
+    config: dict[str, Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(pgdata, "in_use", lambda _data: True)
     assert control(config)["running"] is True
     assert control(config)["clean"] is False
 
 
-def test_what_works_in_the_directory_is_ended(config: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_kill_ends_the_processes_in_the_data_directory(config: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
     with subprocess.Popen(["sleep", "60"]) as sleeper:
         monkeypatch.setattr(pgdata, "processes", lambda _data: [] if sleeper.poll() else [sleeper.pid])
         kill(config)
@@ -129,7 +131,7 @@ DEVICES = [
 
 
 class Power:
-    """Fence agents that answer by name and action, one answer after the other; the last one stays."""
+    """Fake fence agents with a list of results per name and action; the last result repeats."""
 
     def __init__(self, **answers: list[Completed]) -> None:
         self.answers, self.asked, self.words = answers, list[str](), list[str]()
@@ -145,7 +147,7 @@ class Power:
 
 
 def pause(seconds: float) -> None:
-    """Wait for nothing."""
+    """Do not sleep."""
 
 
 @pytest.fixture(autouse=True)
@@ -153,15 +155,15 @@ def brief(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(subject, "OFF_SECONDS", 0.05)
 
 
-def test_devices_are_those_of_the_other_server_in_the_order_of_their_levels() -> None:
-    levels = plugs_of(DEVICES, "n2")
-    assert [[plug.name for plug in level] for level in levels] == [["bmc"], ["spare"]]
+def test_the_devices_of_the_peer_are_ordered_by_level() -> None:
+    levels = levels_of(DEVICES, "n2")
+    assert [[device.name for device in level] for level in levels] == [["bmc"], ["spare"]]
     assert levels[0][0].params["plug"] == "2"
 
 
-def test_off_is_off_when_the_device_says_so_itself() -> None:
+def test_a_power_off_is_verified_by_a_status_query() -> None:
     power = Power(fence_a_off=[DONE], fence_a_status=[ON, SILENT, OFF])
-    fence(plugs_of(DEVICES, "n2"), "off", power, pause)
+    fence(levels_of(DEVICES, "n2"), "off", power, pause)
     assert power.asked == ["fence_a_off", "fence_a_status", "fence_a_status", "fence_a_status"]
 
 
@@ -173,70 +175,70 @@ def test_off_is_off_when_the_device_says_so_itself() -> None:
         {"fence_a_off": [DONE], "fence_a_status": [SILENT]},
     ],
 )
-def test_a_level_that_fails_or_lies_is_followed_by_the_next(first: dict[str, list[Completed]]) -> None:
+def test_the_next_level_is_tried_after_a_failure_or_a_false_success(first: dict[str, list[Completed]]) -> None:
     power = Power(**first, fence_b_off=[DONE], fence_b_status=[OFF])
-    fence(plugs_of(DEVICES, "n2"), "off", power, pause)
+    fence(levels_of(DEVICES, "n2"), "off", power, pause)
     assert power.asked[-2:] == ["fence_b_off", "fence_b_status"]
-    assert all("pcmk" not in words for words in power.words)
+    assert all("pcmk" not in arguments for arguments in power.words)
 
 
 def test_a_level_needs_each_of_its_devices() -> None:
     both = [{**DEVICES[0], "level": 1}, DEVICES[1]]
     power = Power(fence_a_off=[DONE], fence_a_status=[OFF], fence_b_off=[DONE], fence_b_status=[ON])
     with pytest.raises(PghaError) as failed:
-        fence(plugs_of(both, "n2"), "off", power, pause)
+        fence(levels_of(both, "n2"), "off", power, pause)
     assert failed.value.said == "spare: the power is on"
 
 
-def test_without_a_device_nothing_is_off() -> None:
+def test_fencing_fails_without_a_device() -> None:
     with pytest.raises(PghaError):
-        fence(plugs_of(DEVICES, "n3"), "off", Power(), pause)
+        fence(levels_of(DEVICES, "n3"), "off", Power(), pause)
 
 
 @pytest.mark.parametrize(
     ("answers", "is_off"),
     [
         ({"fence_a_status": [OFF]}, True),
-        # The spare device may ask about another server's outlet, or about one of two.
+        # The fallback device may report another machine's outlet, or one of two.
         ({"fence_a_status": [ON], "fence_b_status": [OFF]}, False),
         ({"fence_a_status": [SILENT], "fence_b_status": [OFF]}, True),
         ({"fence_a_status": [SILENT], "fence_b_status": [ON]}, False),
         ({"fence_a_status": [SILENT], "fence_b_status": [SILENT]}, False),
     ],
 )
-def test_the_first_level_that_knows_tells_whether_a_server_has_power(
+def test_the_first_level_that_responds_decides_the_power_state(
     answers: dict[str, list[Completed]], is_off: bool
 ) -> None:
     with contextlib.nullcontext() if is_off else pytest.raises(PghaError):
-        must_be_off(plugs_of(DEVICES, "n2"), Power(**answers))
+        verify_off(levels_of(DEVICES, "n2"), Power(**answers))
 
 
-def test_of_two_power_supplies_one_that_is_off_says_little() -> None:
+def test_both_power_supplies_must_be_off() -> None:
     both = [{**DEVICES[0], "level": 1}, DEVICES[1]]
     for other in (ON, SILENT):
         with pytest.raises(PghaError):
-            must_be_off(plugs_of(both, "n2"), Power(fence_a_status=[OFF], fence_b_status=[other]))
+            verify_off(levels_of(both, "n2"), Power(fence_a_status=[OFF], fence_b_status=[other]))
 
 
 @pytest.mark.parametrize(
     ("first", "spare", "silent"),
     [(ON, ON, ""), (OFF, ON, ""), (SILENT, ON, "bmc"), (ON, SILENT, "spare"), (SILENT, SILENT, "bmc, spare")],
 )
-def test_a_device_that_is_dead_is_named_before_it_is_needed(first: Completed, spare: Completed, silent: str) -> None:
+def test_the_routine_check_names_an_unresponsive_device(first: Completed, spare: Completed, silent: str) -> None:
     power = Power(fence_a_status=[first], fence_b_status=[spare])
-    with pytest.raises(PghaError, match=f"No answer from {silent}.$") if silent else contextlib.nullcontext():
-        must_answer(plugs_of(DEVICES, "n2"), power, pause)
+    with pytest.raises(PghaError, match=f"No response from {silent}.$") if silent else contextlib.nullcontext():
+        verify_responsive(levels_of(DEVICES, "n2"), power, pause)
 
 
-def test_a_device_that_was_busy_with_another_caller_is_not_dead() -> None:
+def test_a_busy_device_is_queried_again() -> None:
     power = Power(fence_a_status=[SILENT, ON], fence_b_status=[ON])
-    must_answer(plugs_of(DEVICES, "n2"), power, pause)
+    verify_responsive(levels_of(DEVICES, "n2"), power, pause)
     assert power.asked == ["fence_a_status", "fence_b_status", "fence_a_status"]
 
 
-def test_power_on_is_not_asked_for_proof() -> None:
+def test_a_power_on_is_not_verified() -> None:
     power = Power(fence_a_on=[DONE])
-    fence(plugs_of(DEVICES, "n2"), "on", power, pause)
+    fence(levels_of(DEVICES, "n2"), "on", power, pause)
     assert power.asked == ["fence_a_on"]
 
 
@@ -250,19 +252,19 @@ def placed(config: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPat
     return became
 
 
-def test_what_concerns_postgresql_is_done_as_its_user(placed: list[str]) -> None:
-    assert json.loads(work(["control"]))["running"] is False
-    assert work(["follow"]) == ""
-    assert work(["kill"]) == ""
+def test_postgresql_verbs_run_as_its_user(placed: list[str]) -> None:
+    assert json.loads(run_verb(["control"]))["running"] is False
+    assert run_verb(["follow"]) == ""
+    assert run_verb(["kill"]) == ""
     assert placed == ["postgres"] * 3
 
 
 @pytest.mark.parametrize(
-    "words", [[], ["shell"], ["control", "/etc"], ["fence"], ["fence", "reboot"], ["fence", "off", "n1"]]
+    "arguments", [[], ["shell"], ["control", "/etc"], ["fence"], ["fence", "reboot"], ["fence", "off", "n1"]]
 )
-def test_no_other_word_does_anything(placed: list[str], words: list[str]) -> None:
-    with pytest.raises(PghaError, match="does not know"):
-        work(words)
+def test_an_unknown_verb_is_refused(placed: list[str], arguments: list[str]) -> None:
+    with pytest.raises(PghaError, match="Unknown verb"):
+        run_verb(arguments)
     assert placed == []
 
 
@@ -271,6 +273,6 @@ def test_a_failure_is_an_exit_status(
 ) -> None:
     monkeypatch.setattr(sys, "argv", ["hand", "fence", "off"])
     assert subject.main() == 1
-    assert "there is no device" in capsys.readouterr().err
+    assert "no fence device is configured" in capsys.readouterr().err
     monkeypatch.setattr(sys, "argv", ["hand", "control"])
     assert subject.main() == 0

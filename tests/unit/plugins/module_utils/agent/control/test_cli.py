@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command line, against agents that run."""
+"""The command line, against running agents."""
 
 from __future__ import annotations
 
@@ -29,31 +29,29 @@ SLOW_TO_LOAD = {"psycopg2", "urllib.request", "dataclasses", "subprocess", "emai
 def pair(tmp_path: Path) -> Iterator[list[RunningAgent]]:
     with agents(tmp_path) as running:
         for agent in running:
-            wait_until(partial(looks, agent), "it has looked")
+            wait_until(partial(has_peer, agent), "it has polled")
         yield running
 
 
-def looks(agent: RunningAgent) -> bool:
+def has_peer(agent: RunningAgent) -> bool:
     try:
         return bool(agent.status()["peer_state"]["fresh"])
     except RefusedError:
         return False
 
 
-def call(agent: RunningAgent, *words: str) -> int:
-    return cli.main([*words, "--run-directory", agent.run_directory])
+def call(agent: RunningAgent, *arguments: str) -> int:
+    return cli.main([*arguments, "--run-directory", agent.run_directory])
 
 
-def test_status_in_words_and_in_json(pair: list[RunningAgent], capsys: pytest.CaptureFixture[str]) -> None:
+def test_status_as_text_and_as_json(pair: list[RunningAgent], capsys: pytest.CaptureFixture[str]) -> None:
     assert call(pair[0], "status") == 0
-    assert "n1: out in reign 0, PostgreSQL stopped" in capsys.readouterr().out
+    assert "n1: out in term 0, PostgreSQL stopped" in capsys.readouterr().out
     assert call(pair[0], "status", "--json") == 0
     assert json.loads(capsys.readouterr().out)["name"] == "n1"
 
 
-def test_a_cluster_is_begun_and_handed_over_by_commands(
-    pair: list[RunningAgent], capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_init_join_and_switchover(pair: list[RunningAgent], capsys: pytest.CaptureFixture[str]) -> None:
     one, two = pair
     assert call(one, "init") == 0
     wait_until(lambda: one.status()["write"], "n1 is primary")
@@ -64,12 +62,12 @@ def test_a_cluster_is_begun_and_handed_over_by_commands(
     assert call(one, "check", "redundancy") == 0
     capsys.readouterr()
     assert call(one, "switchover", "--timeout", "10") == 0
-    assert " ms  n2 is primary and takes writes" in capsys.readouterr().out
+    assert " ms  n2 is primary and accepts writes" in capsys.readouterr().out
     assert call(one, "switchover", "--timeout", "10") == 1
-    assert "This server is not the primary" in capsys.readouterr().err
+    assert "This node is not the primary" in capsys.readouterr().err
     assert call(two, "leave") == 1
     assert call(two, "pause", "--standby") == 1
-    wait_until(lambda: one.status()["redundant"], "n1 follows")
+    wait_until(lambda: one.status()["redundant"], "n1 is a standby")
     assert call(two, "switchover", "--timeout", "10", "--json") == 0
     assert json.loads(capsys.readouterr().out)["primary"] == "n1"
 
@@ -79,15 +77,15 @@ def test_pause_resume_and_why(pair: list[RunningAgent], capsys: pytest.CaptureFi
     assert capsys.readouterr().out == "paused: True\n"
     wait_until(lambda: pair[0].status()["decision"]["reason"] == "paused", "it is paused")
     assert call(pair[0], "why") == 0
-    said = capsys.readouterr().out
-    assert said.startswith("nothing: the agent is paused")
-    assert "What was seen" in said
+    message = capsys.readouterr().out
+    assert message.startswith("nothing: pgha-agent is paused")
+    assert "Observation at that decision" in message
     assert call(pair[0], "check", "agent") == 1
     assert call(pair[0], "resume", "--json") == 0
     assert call(pair[0], "why", "--json") == 0
 
 
-def test_only_the_primary_may_hold_the_write_address(
+def test_only_the_primary_may_hold_the_write_vip(
     pair: list[RunningAgent], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(client, "RUN_DIRECTORY", pair[0].run_directory)
@@ -99,7 +97,7 @@ def test_only_the_primary_may_hold_the_write_address(
 
 
 @pytest.mark.parametrize("options", [[], ["--run-directory", "HERE"]])
-def test_an_agent_that_answers_is_alive_whatever_it_is(
+def test_an_agent_that_responds_is_alive_in_any_role(
     pair: list[RunningAgent],
     monkeypatch: pytest.MonkeyPatch,
     capsys: pytest.CaptureFixture[str],
@@ -117,37 +115,34 @@ def test_without_an_agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsy
     assert cli.main(["check", "alive"]) == 2
     there = ["--run-directory", str(tmp_path)]
     assert cli.main(["check", *there]) == 2
-    assert "CRITICAL - the agent does not answer" in capsys.readouterr().out
-    assert cli.main(["status", *there]) == cli.AWAY
-    assert cli.main(["pause", *there]) == cli.AWAY
+    assert "CRITICAL - pgha-agent does not respond" in capsys.readouterr().out
+    assert cli.main(["status", *there]) == cli.NO_RESPONSE
+    assert cli.main(["pause", *there]) == cli.NO_RESPONSE
 
 
-def test_a_configuration_of_no_use_ends_the_daemon_with_the_mistakes(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_the_daemon_exits_on_an_unusable_configuration(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert cli.main(["run", "--config", str(tmp_path / "none.json")]) == 1
     assert "none.json" in capsys.readouterr().err
 
 
-def test_a_configuration_is_tried_before_it_replaces_the_one_in_use(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    """Both agents would end by it, and no server would have the write address."""
+@pytest.mark.parametrize("option", ["--check-config", "--only-read-it"])
+def test_a_configuration_can_be_validated(tmp_path: Path, capsys: pytest.CaptureFixture[str], option: str) -> None:
+    """An invalid one would stop both agents, and no node would have the write VIP."""
     path = tmp_path / "agent.json"
     path.write_text(json.dumps(settings()), "utf-8")
-    assert cli.main(["run", "--only-read-it", "--config", str(path)]) == 0
+    assert cli.main(["run", option, "--config", str(path)]) == 0
     path.write_text(json.dumps(settings(timing={"lonely": 30, "silent": 20})), "utf-8")
-    assert cli.main(["run", "--only-read-it", "--config", str(path)]) == 1
-    assert "lonely < silent" in capsys.readouterr().err
+    assert cli.main(["run", option, "--config", str(path)]) == 1
+    assert "standby_timeout < primary_timeout" in capsys.readouterr().err
 
 
-def test_what_is_no_command_is_refused() -> None:
+def test_an_unknown_verb_is_a_usage_error() -> None:
     with pytest.raises(SystemExit) as ended:
         cli.main(["dance"])
     assert ended.value.code == 2
 
 
-def test_what_keepalived_calls_all_the_time_loads_little(tmp_path: Path) -> None:
+def test_check_alive_imports_no_slow_module(tmp_path: Path) -> None:
     code = (
         "import sys; sys.path.insert(0, sys.argv.pop(1));"
         "from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import cli, client;"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking the agent: nobody there, a broken answer."""
+"""The control socket client: no agent, an incomplete response, a refusal."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import client
 
 
-def test_nobody_is_there(tmp_path: Path) -> None:
-    with pytest.raises(client.SilentError, match="does not answer"):
+def test_no_agent(tmp_path: Path) -> None:
+    with pytest.raises(client.NoResponseError, match="does not respond"):
         client.ask(str(tmp_path), "status")
 
 
 def answered(directory: Path, answer: bytes) -> None:
-    """Play an agent that answers one request like this."""
+    """Serve one request with this response."""
     listener = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
     listener.bind(str(directory / "control"))
     listener.listen(1)
@@ -33,9 +33,9 @@ def answered(directory: Path, answer: bytes) -> None:
 
 
 @pytest.mark.parametrize("answer", [b"", b'{"half": '])
-def test_an_answer_that_breaks_off_is_none(tmp_path: Path, answer: bytes) -> None:
+def test_an_incomplete_response_counts_as_none(tmp_path: Path, answer: bytes) -> None:
     answered(tmp_path, answer)
-    with pytest.raises(client.SilentError, match="broken its answer off"):
+    with pytest.raises(client.NoResponseError, match="is incomplete"):
         client.ask(str(tmp_path), "status")
 
 
@@ -49,10 +49,10 @@ def test_a_refusal_is_raised(tmp_path: Path, answer: bytes, error: type[Exceptio
         client.ask(str(tmp_path), "pause")
 
 
-def test_an_agent_that_hangs_is_given_up(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hanging_agent_times_out(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(client, "SECONDS", 0.1)
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
         listener.bind(str(tmp_path / "control"))
         listener.listen(1)
-        with pytest.raises(client.SilentError, match="timed out"):
+        with pytest.raises(client.NoResponseError, match="timed out"):
             client.ask(str(tmp_path), "status")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict for a monitoring, against the plugin conventions of Nagios."""
+"""``pgha-agent check`` and the Nagios plugin conventions."""
 
 from __future__ import annotations
 
@@ -17,41 +17,41 @@ LINE = re.compile(r"PGHA \w+ (OK|WARNING|CRITICAL|UNKNOWN) - [^|\n]+ \| lag=(U|\
 
 
 @pytest.mark.parametrize("subject", SUBJECTS)
-def test_all_is_well(subject: str) -> None:
+def test_a_healthy_cluster_is_ok(subject: str) -> None:
     level, line = check(some_status(), subject)
     assert level == 0
     assert LINE.match(line), line
 
 
 @pytest.mark.parametrize("subject", SUBJECTS)
-def test_no_answer_is_critical(subject: str) -> None:
+def test_no_response_is_critical(subject: str) -> None:
     level, line = check(None, subject)
-    assert (level, line) == (2, f"PGHA {subject} CRITICAL - the agent does not answer")
+    assert (level, line) == (2, f"PGHA {subject} CRITICAL - pgha-agent does not respond")
 
 
 @pytest.mark.parametrize(
     ("subject", "changes", "level", "text"),
     [
-        ("agent", {"looked_ago": 30.0}, 2, "hangs since 30 s"),
-        ("agent", {"error": "the agent cannot keep its record"}, 2, "cannot keep its record"),
+        ("agent", {"looked_ago": 30.0}, 2, "hanging for 30 s"),
+        ("agent", {"error": "pgha-agent cannot write its state file"}, 2, "cannot write its state file"),
         ("agent", {"paused": True}, 1, "paused"),
-        ("agent", {"missing_addresses": ["10.0.0.11"]}, 1, "does not listen on 10.0.0.11"),
-        ("agent", {"peer_state": SILENT}, 1, "the agent of n2 says nothing since 9 s"),
-        ("lag", {"lag_bytes": None}, 3, "nobody knows"),
+        ("agent", {"missing_addresses": ["10.0.0.11"]}, 1, "is not listening on 10.0.0.11"),
+        ("agent", {"peer_state": SILENT}, 1, "no heartbeat from n2 for 9 s"),
+        ("lag", {"lag_bytes": None}, 3, "lag is unknown"),
         ("lag", {"lag_bytes": 999}, 0, "999 bytes"),
         ("lag", {"lag_bytes": 1000}, 1, "1000 bytes"),
         ("lag", {"lag_bytes": 4000}, 2, "4000 bytes"),
-        ("redundancy", {"reach": False}, 1, "no ping target answers"),
-        ("redundancy", {"stack": "vote", "arbiter": "silent"}, 1, "the vote host does not answer"),
+        ("redundancy", {"reach": False}, 1, "no ping target responds"),
+        ("redundancy", {"stack": "vote", "arbiter": "silent"}, 1, "the witness does not respond"),
         ("redundancy", {"redundant": False}, 1, "no standby could take over: all is well"),
-        ("redundancy", {"redundant": False, "write": False}, 2, "takes no writes"),
+        ("redundancy", {"redundant": False, "write": False}, 2, "does not accept writes"),
         ("redundancy", {"redundant": False, "write": False, "role": "standby"}, 1, "this standby could not"),
         ("redundancy", {"redundant": False, "write": False, "role": "out"}, 2, "rebuild_standby.yml"),
         ("fencing", {"fencing": False}, 0, "no fence device"),
         ("fencing", {"fenced": "failed"}, 2, "n2 could not be powered off"),
-        ("fencing", {"fence_device": "failed"}, 1, "does not answer"),
-        ("fencing", {"fence_device": "unknown"}, 3, "have not been asked"),
-        ("write", {"write": False}, 2, "must not hold the write address"),
+        ("fencing", {"fence_device": "failed"}, 1, "does not respond"),
+        ("fencing", {"fence_device": "unknown"}, 3, "have not been checked"),
+        ("write", {"write": False}, 2, "must not hold the write VIP"),
         ("write", {"looked_ago": 30.0}, 2, "must not hold"),
     ],
 )
@@ -62,7 +62,7 @@ def test_a_fault_is_named(subject: str, changes: dict[str, Any], level: int, tex
     assert LINE.match(line), line
 
 
-def test_all_is_as_bad_as_the_worst_and_says_only_that() -> None:
+def test_all_reports_only_the_worst_findings() -> None:
     level, line = check(some_status(paused=True, lag_bytes=5000, fenced="failed"))
     assert level == 2
     assert "5000 bytes behind; n2 could not" in line
@@ -71,7 +71,7 @@ def test_all_is_as_bad_as_the_worst_and_says_only_that() -> None:
     assert level == 3
 
 
-def test_a_standby_may_be_away_from_the_write_address_and_well() -> None:
+def test_a_standby_without_the_write_vip_is_ok() -> None:
     level, _line = check(some_status(role="standby", write=False, postgres="standby"))
     assert level == 0
 

@@ -1,99 +1,99 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The engine: what it remembers between two looks, and that the disk knows everything first."""
+"""The engine: what it remembers between ticks, and that state is durable before it is reported."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Engine, Since
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Durations, Engine
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
-    Arbiter,
-    Fenced,
+    FenceStatus,
     Postgres,
-    Record,
     Role,
+    Snapshot,
+    StateRecord,
+    Witness,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.observation import View
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.tests.support.simulated import Terms
+from ansible_collections.pgha.cluster.tests.support.simulation import Settings
 
-REIGNS = View(Postgres.PRIMARY, follows=True, waiting=True, caught_up=True, arbiter=Arbiter.GONE)
-FOLLOWS = View(Postgres.STANDBY, follows=True, arbiter=Arbiter.GONE)
+ON_PRIMARY = Snapshot(Postgres.PRIMARY, streaming=True, sync_active=True, caught_up=True, witness=Witness.GONE)
+ON_STANDBY = Snapshot(Postgres.STANDBY, streaming=True, witness=Witness.GONE)
 
 
 @dataclass
 class Pair:
-    """Two engines, and what each has on disk."""
+    """Two engines and their state files."""
 
     now: float = 0.0
-    disk: dict[str, Record] = field(default_factory=dict)
+    disk: dict[str, StateRecord] = field(default_factory=dict)
     engines: dict[str, Engine] = field(default_factory=dict)
 
-    def start(self, name: str, record: Record, session: int = 1) -> Engine:
+    def start(self, name: str, record: StateRecord, session: int = 1) -> Engine:
         """Start an agent."""
 
-        def store(changed: Record) -> None:
+        def store(changed: StateRecord) -> None:
             self.disk[name] = changed
 
-        terms = Terms(name, "n2" if name == "n1" else "n1", strict=False, fencing=True)
-        engine = Engine(terms, record, boot="b", session=session, secret=b"s", store=store, now=self.now)
+        settings = Settings(name, "n2" if name == "n1" else "n1", strict=False, fencing=True)
+        engine = Engine(settings, record, boot="b", session=session, secret=b"s", store=store, now=self.now)
         self.engines[name] = engine
         return engine
 
-    def turn(self, views: dict[str, View], seconds: float = 0.25) -> None:
-        """Let both look and speak once."""
+    def turn(self, views: dict[str, Snapshot], seconds: float = 0.25) -> None:
+        """Run one tick and one heartbeat on each."""
         self.now += seconds
-        for name, view in views.items():
-            self.engines[name].tick(view, self.now)
+        for name, snapshot in views.items():
+            self.engines[name].tick(snapshot, self.now)
             datagram = self.engines[name].message(self.now)
             for other, engine in self.engines.items():
                 if other != name:
-                    engine.hear(datagram, self.now)
+                    engine.receive(datagram, self.now)
 
 
 @pytest.fixture
 def pair() -> Pair:
-    """A primary and the standby that it has admitted."""
+    """A primary and a standby that may take over."""
     made = Pair()
-    made.start("n1", Record(3, Role.PRIMARY, "b", waits=True))
-    made.start("n2", Record(3, Role.STANDBY, "b"))
+    made.start("n1", StateRecord(3, Role.PRIMARY, "b", sync_required=True))
+    made.start("n2", StateRecord(3, Role.STANDBY, "b"))
     for _turn in range(4):
-        made.turn({"n1": REIGNS, "n2": FOLLOWS})
+        made.turn({"n1": ON_PRIMARY, "n2": ON_STANDBY})
     return made
 
 
-def test_a_standby_that_is_admitted_has_that_on_disk(pair: Pair) -> None:
-    assert pair.disk["n2"] == Record(3, Role.STANDBY, "b", eligible=True)
+def test_the_takeover_grant_is_saved(pair: Pair) -> None:
+    assert pair.disk["n2"] == StateRecord(3, Role.STANDBY, "b", eligible=True)
 
 
-def test_an_agent_that_starts_anew_has_admitted_nobody_and_the_standby_hears_it(pair: Pair) -> None:
-    pair.start("n1", Record(3, Role.PRIMARY, "b", waits=True), session=2)
-    pair.turn({"n1": replace(REIGNS, caught_up=False), "n2": FOLLOWS})
-    pair.turn({"n1": replace(REIGNS, caught_up=False), "n2": FOLLOWS})
+def test_a_restarted_primary_revokes_the_grant(pair: Pair) -> None:
+    pair.start("n1", StateRecord(3, Role.PRIMARY, "b", sync_required=True), session=2)
+    pair.turn({"n1": replace(ON_PRIMARY, caught_up=False), "n2": ON_STANDBY})
+    pair.turn({"n1": replace(ON_PRIMARY, caught_up=False), "n2": ON_STANDBY})
     assert not pair.disk["n2"].eligible
 
 
-def test_a_server_whose_postgresql_cannot_be_killed_is_silent_until_it_ends(pair: Pair) -> None:
-    hangs, engine = replace(REIGNS, postgres=Postgres.UNKNOWN, healthy=False), pair.engines["n1"]
-    seconds = engine._terms.timing.ailing + engine._terms.timing.stuck
+def test_a_node_is_stuck_while_postgresql_cannot_be_killed(pair: Pair) -> None:
+    hangs, engine = replace(ON_PRIMARY, postgres=Postgres.UNKNOWN, healthy=False), pair.engines["n1"]
+    seconds = engine._settings.timing.unhealthy_timeout + engine._settings.timing.kill_timeout
     while pair.now < seconds:
-        pair.turn({"n1": hangs, "n2": FOLLOWS})
+        pair.turn({"n1": hangs, "n2": ON_STANDBY})
         assert not engine.stuck
     for _turn in range(8):
-        pair.turn({"n1": hangs, "n2": FOLLOWS})
+        pair.turn({"n1": hangs, "n2": ON_STANDBY})
     assert engine.stuck
     assert pair.disk["n1"].offered
-    pair.turn({"n1": replace(hangs, postgres=Postgres.STOPPED), "n2": FOLLOWS})
+    pair.turn({"n1": replace(hangs, postgres=Postgres.STOPPED), "n2": ON_STANDBY})
     assert not engine.stuck
 
 
-def test_a_fence_result_of_an_earlier_silence_does_not_count(pair: Pair) -> None:
+def test_a_fence_result_from_before_the_last_heartbeat_is_ignored(pair: Pair) -> None:
     engine = pair.engines["n2"]
-    off = replace(FOLLOWS, follows=False, fenced=Fenced.OFF)
+    off = replace(ON_STANDBY, streaming=False, fenced=FenceStatus.OFF)
     for _turn in range(20):
         pair.now += 0.25
         decision = engine.tick(off, pair.now)
@@ -103,79 +103,79 @@ def test_a_fence_result_of_an_earlier_silence_does_not_count(pair: Pair) -> None
     assert engine.tick(off, pair.now + 0.25).reason == "primary_off"
 
 
-def test_an_agent_that_slept_gives_the_other_one_time_to_speak_and_doubts(pair: Pair) -> None:
+def test_a_suspended_agent_restarts_its_timeout_and_counts_as_isolated(pair: Pair) -> None:
     engine = pair.engines["n2"]
-    decision = engine.tick(replace(FOLLOWS, follows=False), pair.now + 60)
+    decision = engine.tick(replace(ON_STANDBY, streaming=False), pair.now + 60)
     assert decision.action is Action.NOTHING
     assert engine.observation is not None
-    assert engine.observation.doubtful
+    assert engine.observation.was_isolated
     assert engine.silent_for(pair.now + 60) == 0
 
 
-def test_who_was_cut_off_from_the_arbiter_too_doubts_until_the_other_one_speaks(pair: Pair) -> None:
+def test_isolation_is_remembered_until_the_next_heartbeat(pair: Pair) -> None:
     engine = pair.engines["n1"]
-    cut = replace(REIGNS, follows=False, arbiter=Arbiter.SILENT)
+    cut = replace(ON_PRIMARY, streaming=False, witness=Witness.SILENT)
     for _turn in range(20):
         pair.now += 0.25
         engine.tick(cut, pair.now)
     assert engine.observation is not None
-    assert engine.observation.doubtful
-    pair.turn({"n1": REIGNS, "n2": FOLLOWS})
-    pair.turn({"n1": REIGNS, "n2": FOLLOWS})
-    assert not engine.observation.doubtful
+    assert engine.observation.was_isolated
+    pair.turn({"n1": ON_PRIMARY, "n2": ON_STANDBY})
+    pair.turn({"n1": ON_PRIMARY, "n2": ON_STANDBY})
+    assert not engine.observation.was_isolated
 
 
-class Full:
-    """A disk on which nothing can be written."""
+class FullDisk:
+    """A full disk."""
 
     def __init__(self, engine: Engine) -> None:
         self.full, self._engine, self._store = True, engine, engine._store
         engine._store = self.store
 
-    def store(self, record: Record) -> None:
+    def store(self, record: StateRecord) -> None:
         if self.full:
             raise OSError("no space left")
         self._store(record)
 
 
-def test_a_ping_target_that_comes_back_moves_nobody(pair: Pair) -> None:
-    """It was away for both, and the standby finds it back first."""
-    away = {"n1": replace(REIGNS, reach=False), "n2": replace(FOLLOWS, reach=False)}
+def test_a_returning_ping_target_causes_no_handover(pair: Pair) -> None:
+    """It was down for both nodes, and the standby sees it return first."""
+    away = {"n1": replace(ON_PRIMARY, clients_reachable=False), "n2": replace(ON_STANDBY, clients_reachable=False)}
     for _turn in range(40):
         pair.turn(away)
-    pair.turn({**away, "n2": replace(FOLLOWS, reach=True)})
-    pair.turn({**away, "n2": replace(FOLLOWS, reach=True)})
+    pair.turn({**away, "n2": replace(ON_STANDBY, clients_reachable=True)})
+    pair.turn({**away, "n2": replace(ON_STANDBY, clients_reachable=True)})
     assert pair.engines["n1"].decision.action is Action.NOTHING
     for _turn in range(40):
-        pair.turn({**away, "n2": replace(FOLLOWS, reach=True)})
-    assert pair.disk["n1"].offered, "clients reach the other server only"
+        pair.turn({**away, "n2": replace(ON_STANDBY, clients_reachable=True)})
+    assert pair.disk["n1"].offered, "clients reach only the standby"
 
 
-def test_who_cannot_write_its_record_says_nothing_until_it_can(pair: Pair) -> None:
+def test_no_heartbeat_is_sent_while_the_state_file_cannot_be_written(pair: Pair) -> None:
     engine = pair.engines["n2"]
-    disk = Full(engine)
+    disk = FullDisk(engine)
     with pytest.raises(OSError, match="space"):
         engine.command("leave", pair.now)
-    engine.tick(FOLLOWS, pair.now)
+    engine.tick(ON_STANDBY, pair.now)
     with pytest.raises(OSError, match="space"):
         engine.message(pair.now)
     disk.full = False
     assert engine.message(pair.now)
 
 
-def test_a_primary_that_is_ill_and_cannot_note_its_offer_stops_and_does_not_come_back(pair: Pair) -> None:
-    """The standby takes over from a server that is silent, and only when nothing there answers."""
+def test_an_unhealthy_primary_that_cannot_save_its_offer_stops_and_stays_down(pair: Pair) -> None:
+    """The standby takes over from a silent node only if PostgreSQL there does not respond either."""
     engine = pair.engines["n1"]
-    disk, ill = Full(engine), replace(REIGNS, healthy=False)
+    disk, unhealthy = FullDisk(engine), replace(ON_PRIMARY, healthy=False)
     decision = engine.decision
     while decision.action is not Action.STOP:
-        pair.turn({"n2": FOLLOWS})
-        decision = engine.tick(ill, pair.now)
+        pair.turn({"n2": ON_STANDBY})
+        decision = engine.tick(unhealthy, pair.now)
         assert pair.now < 60
         if decision.action is Action.NOTHING:
-            pair.engines["n2"].hear(engine.message(pair.now), pair.now)
+            pair.engines["n2"].receive(engine.message(pair.now), pair.now)
     assert decision.reason == "cannot_offer"
-    down = replace(REIGNS, postgres=Postgres.STOPPED, follows=False)
+    down = replace(ON_PRIMARY, postgres=Postgres.STOPPED, streaming=False)
     pair.now += 1.5
     with pytest.raises(OSError, match="space"):
         engine.tick(down, pair.now)
@@ -183,45 +183,48 @@ def test_a_primary_that_is_ill_and_cannot_note_its_offer_stops_and_does_not_come
     assert engine.tick(down, pair.now).action is Action.START_PRIMARY
 
 
-def test_a_switchover_that_cannot_be_noted_stops_nothing(pair: Pair) -> None:
+def test_a_switchover_that_cannot_be_saved_stops_nothing(pair: Pair) -> None:
     engine = pair.engines["n1"]
-    Full(engine)
+    FullDisk(engine)
     with pytest.raises(OSError, match="space"):
-        engine.tick(replace(REIGNS, wanted="switchover"), pair.now)
+        engine.tick(replace(ON_PRIMARY, requested="switchover"), pair.now)
 
 
-def _full(_record: Record) -> None:
+def _full(_record: StateRecord) -> None:
     raise OSError(28, "No space left on device")
 
 
-def test_who_cannot_write_does_not_ask_for_a_reign_either(pair: Pair) -> None:
-    """It would be given to it for good, and it could not take it."""
+def test_a_standby_with_a_full_disk_does_not_request_the_takeover(pair: Pair) -> None:
+    """The handover would be final, and it could not record the new term."""
     standby = pair.engines["n2"]
     standby._store = _full
-    pair.engines["n1"].tick(replace(REIGNS, wanted="switchover"), pair.now)
-    pair.turn({"n1": replace(REIGNS, postgres=Postgres.STOPPED, follows=False)})
-    standby.tick(replace(FOLLOWS, received=1), pair.now)
+    pair.engines["n1"].tick(replace(ON_PRIMARY, requested="switchover"), pair.now)
+    pair.turn({"n1": replace(ON_PRIMARY, postgres=Postgres.STOPPED, streaming=False)})
+    standby.tick(replace(ON_STANDBY, received=1), pair.now)
     assert standby.observation is not None
-    assert standby.observation.taking
+    assert standby.observation.wants_takeover
     with pytest.raises(OSError, match="No space"):
         standby.message(pair.now)
 
 
-def test_a_standby_that_somebody_promotes_is_stopped_without_a_disk_as_well(pair: Pair) -> None:
+def test_a_manually_promoted_standby_is_stopped_even_with_a_full_disk(pair: Pair) -> None:
     standby = pair.engines["n2"]
     standby._store = _full
-    assert standby.tick(REIGNS, pair.now).action is Action.STOP
-    assert standby.record.role is Role.OUT, "its data has gone another way"
-    standby.tick(replace(FOLLOWS, postgres=Postgres.STOPPED), pair.now)
+    assert standby.tick(ON_PRIMARY, pair.now).action is Action.STOP
+    assert standby.record.role is Role.OUT, "its data has diverged"
+    standby.tick(replace(ON_STANDBY, postgres=Postgres.STOPPED), pair.now)
     with pytest.raises(OSError, match="No space"):
         standby.message(pair.now)
 
 
-def test_a_standby_that_was_silent_is_admitted_anew(pair: Pair) -> None:
-    """It may have booted, and lack the commits that clients gave up waiting for meanwhile."""
+def test_a_standby_that_was_silent_needs_a_new_grant(pair: Pair) -> None:
+    """It may have rebooted, and lack the commits that clients cancelled meanwhile."""
     primary = pair.engines["n1"]
-    starting, away = replace(REIGNS, postgres=Postgres.STARTING, follows=False), replace(FOLLOWS, follows=False)
-    while primary.silent_for(pair.now) <= primary._terms.timing.silent:
+    starting, away = (
+        replace(ON_PRIMARY, postgres=Postgres.STARTING, streaming=False),
+        replace(ON_STANDBY, streaming=False),
+    )
+    while primary.silent_for(pair.now) <= primary._settings.timing.primary_timeout:
         pair.now += 0.25
         primary.tick(starting, pair.now)
         primary.message(pair.now)
@@ -230,49 +233,51 @@ def test_a_standby_that_was_silent_is_admitted_anew(pair: Pair) -> None:
     assert not pair.disk["n2"].eligible
 
 
-def test_a_word_from_before_the_admission_answers_no_withdrawal(pair: Pair) -> None:
+def test_a_heartbeat_from_before_the_grant_does_not_acknowledge_a_revocation(pair: Pair) -> None:
     primary = pair.engines["n1"]
-    primary._take_back()
+    primary._revoke_takeover()
     for _turn in range(3):
-        pair.turn({"n1": replace(REIGNS, caught_up=False), "n2": FOLLOWS})
-    assert primary.heard is not None
-    assert primary.heard.knows_withdrawn
-    assert primary.tick(REIGNS, pair.now).action is Action.ADMIT
-    # The admission is on its way, and nothing is heard any more. PostgreSQL there was about to start.
-    primary.heard = replace(primary.heard, postgres=Postgres.STARTING)
-    gone = replace(REIGNS, follows=False)
+        pair.turn({"n1": replace(ON_PRIMARY, caught_up=False), "n2": ON_STANDBY})
+    assert primary.peer_state is not None
+    assert primary.peer_state.revocation_acked
+    assert primary.tick(ON_PRIMARY, pair.now).action is Action.GRANT_TAKEOVER
+    # The grant is in flight and heartbeats stop. PostgreSQL on the standby was about to start.
+    primary.peer_state = replace(primary.peer_state, postgres=Postgres.STARTING)
+    gone = replace(ON_PRIMARY, streaming=False)
     actions = [primary.tick(gone, pair.now + 0.25 * number).action for number in range(1, 4)]
-    assert actions[0] is Action.WITHDRAW
-    assert Action.GO_ON_ALONE not in actions
+    assert actions[0] is Action.REVOKE_TAKEOVER
+    assert Action.DISABLE_SYNC not in actions
 
 
-def test_noise_that_is_signed_does_not_end_the_agent(pair: Pair) -> None:
-    assert pair.engines["n1"].hear(b"", pair.now) is False
+def test_an_invalid_datagram_is_ignored(pair: Pair) -> None:
+    assert pair.engines["n1"].receive(b"", pair.now) is False
 
 
-def test_commands_are_refused_where_they_do_not_fit(pair: Pair) -> None:
+def test_commands_that_contradict_the_state_are_refused(pair: Pair) -> None:
     first, second = pair.engines["n1"], pair.engines["n2"]
-    for engine, word in ((first, "init_primary"), (first, "leave"), (first, "join"), (first, "dance")):
+    for engine, name in ((first, "init_primary"), (first, "leave"), (first, "join"), (first, "dance")):
         with pytest.raises(PghaError):
-            engine.command(word, pair.now)
+            engine.command(name, pair.now)
     second.command("leave", pair.now)
     assert second.record.role is Role.OUT
-    with pytest.raises(PghaError, match="does not answer"):
+    with pytest.raises(PghaError, match="does not respond"):
         second.command("join", pair.now + 60)
     second.command("join", pair.now)
-    assert pair.disk["n2"] == Record(3, Role.STANDBY, "b")
+    assert pair.disk["n2"] == StateRecord(3, Role.STANDBY, "b")
 
 
-def test_a_new_cluster_begins_once() -> None:
+def test_init_starts_term_one() -> None:
     pair = Pair()
-    engine = pair.start("n1", Record())
+    engine = pair.start("n1", StateRecord())
     engine.command("init_primary", 0.0)
-    assert pair.disk["n1"] == Record(1, Role.PRIMARY, "b")
+    assert pair.disk["n1"] == StateRecord(1, Role.PRIMARY, "b")
 
 
-def test_what_is_not_so_any_more_begins_anew() -> None:
-    since = Since()
-    assert [since.note("deaf", is_so, now) for is_so, now in ((True, 1.0), (True, 3.0), (False, 4.0), (True, 9.0))] == [
+def test_a_duration_restarts_after_its_condition_was_false() -> None:
+    durations = Durations()
+    assert [
+        durations.track("deaf", holds, now) for holds, now in ((True, 1.0), (True, 3.0), (False, 4.0), (True, 9.0))
+    ] == [
         0.0,
         2.0,
         0.0,
@@ -280,12 +285,12 @@ def test_what_is_not_so_any_more_begins_anew() -> None:
     ]
 
 
-def test_a_silent_standby_loses_its_admission_long_before_the_tolerance_ends(pair: Pair) -> None:
-    """It may boot and be back within the tolerance, without the commits that clients have cancelled meanwhile."""
+def test_a_silent_standby_loses_its_grant_long_before_the_tolerance_ends(pair: Pair) -> None:
+    """It may reboot and return within the tolerance, without the commits that clients cancelled meanwhile."""
     engine = pair.engines["n1"]
     for _turn in range(13):
         pair.now += 0.25
-        engine.tick(replace(REIGNS, follows=False), pair.now)
+        engine.tick(replace(ON_PRIMARY, streaming=False), pair.now)
     assert engine.observation is not None
-    assert not engine.observation.handing
-    assert engine.record.waits
+    assert not engine.observation.takeover_granted
+    assert engine.record.sync_required

@@ -1,35 +1,37 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stays on disk: how a record changes, and that no power cut and no other version leaves half of it."""
+"""Transitions of the state record."""
 
 from __future__ import annotations
 
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     Decision,
-    Heard,
     Observation,
+    PeerState,
     Postgres,
     Proof,
-    Record,
     Role,
+    StateRecord,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.state import ORDER_STEP, after, load, store, told
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.state import (
+    MANUAL_FAILOVER_STEP,
+    after_decision,
+    after_heartbeat,
+)
 
-REIGNS = Record(3, Role.PRIMARY, "b", waits=True)
-FOLLOWS = Record(3, Role.STANDBY, "b", eligible=True)
-OFFERING = replace(REIGNS, offered=True)
-TAKER = Heard(3, Role.STANDBY, Postgres.STANDBY, eligible=True, taking=True, received=100)
+ON_PRIMARY = StateRecord(3, Role.PRIMARY, "b", sync_required=True)
+ON_STANDBY = StateRecord(3, Role.STANDBY, "b", eligible=True)
+OFFERING = replace(ON_PRIMARY, offered=True)
+CANDIDATE = PeerState(3, Role.STANDBY, Postgres.STANDBY, eligible=True, wants_takeover=True, received=100)
 
 
-def look(record: Record, **values: object) -> Observation:
-    """Return an observation around a record."""
+def observation(record: StateRecord, **values: object) -> Observation:
+    """Return an observation with this record."""
     o = Observation(strict=False, fencing=True, boot="b", record=record, postgres=Postgres.STOPPED)
     return replace(o, **values)  # type: ignore[arg-type]
 
@@ -42,86 +44,85 @@ def done(action: Action, proof: Proof | None = None) -> Decision:
 @pytest.mark.parametrize(
     ("record", "decision", "expected"),
     [
-        (replace(REIGNS, waits=False), done(Action.WAIT_FOR_PEER), REIGNS),
-        (REIGNS, done(Action.GO_ON_ALONE), replace(REIGNS, waits=False)),
-        (REIGNS, done(Action.GO_ON_ALONE, Proof.OPERATOR), Record(3 + ORDER_STEP, Role.PRIMARY, "b")),
-        (REIGNS, done(Action.OFFER), OFFERING),
-        (OFFERING, done(Action.RESUME), REIGNS),
-        (REIGNS, done(Action.ADMIT), REIGNS),
-        (replace(REIGNS, boot="before"), done(Action.START_PRIMARY, Proof.UNTOUCHED), REIGNS),
-        (REIGNS, done(Action.START_PRIMARY, Proof.OPERATOR), Record(3 + ORDER_STEP, Role.PRIMARY, "b")),
-        (FOLLOWS, done(Action.PROMOTE, Proof.OFF), Record(4, Role.PRIMARY, "b")),
-        (FOLLOWS, done(Action.PROMOTE, Proof.OPERATOR), Record(3 + ORDER_STEP, Role.PRIMARY, "b")),
-        (REIGNS, done(Action.PROMOTE), REIGNS),
-        (FOLLOWS, done(Action.STOP), FOLLOWS),
-        (REIGNS, done(Action.STOP), REIGNS),
+        (replace(ON_PRIMARY, sync_required=False), done(Action.ENABLE_SYNC), ON_PRIMARY),
+        (ON_PRIMARY, done(Action.DISABLE_SYNC), replace(ON_PRIMARY, sync_required=False)),
+        (
+            ON_PRIMARY,
+            done(Action.DISABLE_SYNC, Proof.OPERATOR),
+            StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b"),
+        ),
+        (ON_PRIMARY, done(Action.OFFER), OFFERING),
+        (OFFERING, done(Action.CANCEL_OFFER), ON_PRIMARY),
+        (ON_PRIMARY, done(Action.GRANT_TAKEOVER), ON_PRIMARY),
+        (replace(ON_PRIMARY, boot="before"), done(Action.START_PRIMARY, Proof.OWN_TERM), ON_PRIMARY),
+        (
+            ON_PRIMARY,
+            done(Action.START_PRIMARY, Proof.OPERATOR),
+            StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b"),
+        ),
+        (ON_STANDBY, done(Action.PROMOTE, Proof.OFF), StateRecord(4, Role.PRIMARY, "b")),
+        (ON_STANDBY, done(Action.PROMOTE, Proof.OPERATOR), StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b")),
+        (ON_PRIMARY, done(Action.PROMOTE), ON_PRIMARY),
+        (ON_STANDBY, done(Action.STOP), ON_STANDBY),
+        (ON_PRIMARY, done(Action.STOP), ON_PRIMARY),
     ],
 )
-def test_a_decision_changes_the_record(record: Record, decision: Decision, expected: Record) -> None:
-    assert after(record, decision, look(record)) == expected
+def test_a_decision_changes_the_record(record: StateRecord, decision: Decision, expected: StateRecord) -> None:
+    assert after_decision(record, decision, observation(record)) == expected
 
 
-def test_an_operators_reign_is_above_all_that_the_other_server_has_spoken_of() -> None:
-    """Else that one, when it returns, would take this server for one of before."""
-    o = look(Record(), heard=Heard(25, Role.PRIMARY, Postgres.STOPPED))
-    assert after(Record(), done(Action.PROMOTE, Proof.OPERATOR), o).reign == 25 + ORDER_STEP
+def test_a_manual_failover_exceeds_every_term_the_peer_has_reported() -> None:
+    """Otherwise the returning peer would treat this node as stale."""
+    o = observation(StateRecord(), peer_state=PeerState(25, Role.PRIMARY, Postgres.STOPPED))
+    assert after_decision(StateRecord(), done(Action.PROMOTE, Proof.OPERATOR), o).term == 25 + MANUAL_FAILOVER_STEP
 
 
 @pytest.mark.parametrize(
     ("clean", "received", "role"),
     [(True, 90, Role.STANDBY), (True, 100, Role.OUT), (True, 110, Role.OUT), (False, 90, Role.OUT)],
 )
-def test_who_gives_its_reign_up_follows_only_when_the_other_server_has_all_it_wrote(
+def test_an_old_primary_becomes_a_standby_only_if_the_peer_has_all_its_wal(
     clean: bool, received: int, role: Role
 ) -> None:
-    o = look(OFFERING, clean=clean, received=received, heard=TAKER)
-    assert after(OFFERING, done(Action.YIELD), o) == Record(4, role, "b", yielded=True)
+    o = observation(OFFERING, clean=clean, received=received, peer_state=CANDIDATE)
+    assert after_decision(OFFERING, done(Action.YIELD), o) == StateRecord(4, role, "b", yielded=True)
 
 
-@pytest.mark.parametrize(("record", "role"), [(REIGNS, Role.OUT), (FOLLOWS, Role.STANDBY)])
-def test_a_newer_reign_is_followed_and_an_old_primary_is_out(record: Record, role: Role) -> None:
-    o = look(record, heard=Heard(7, Role.PRIMARY, Postgres.PRIMARY))
-    assert after(record, done(Action.FOLLOW), o) == Record(7, role, "b")
+@pytest.mark.parametrize(("record", "role"), [(ON_PRIMARY, Role.OUT), (ON_STANDBY, Role.STANDBY)])
+def test_a_newer_term_is_adopted_and_an_old_primary_is_out(record: StateRecord, role: Role) -> None:
+    o = observation(record, peer_state=PeerState(7, Role.PRIMARY, Postgres.PRIMARY))
+    assert after_decision(record, done(Action.ADOPT_TERM), o) == StateRecord(7, role, "b")
 
 
-def test_a_standby_that_took_writes_is_out() -> None:
-    o = look(FOLLOWS, postgres=Postgres.PRIMARY)
-    assert after(FOLLOWS, done(Action.STOP), o).role is Role.OUT
+def test_a_standby_that_accepted_writes_is_out() -> None:
+    o = observation(ON_STANDBY, postgres=Postgres.PRIMARY)
+    assert after_decision(ON_STANDBY, done(Action.STOP), o).role is Role.OUT
 
 
 @pytest.mark.parametrize(
-    ("record", "heard", "eligible"),
+    ("record", "peer_state", "eligible"),
     [
-        (FOLLOWS, Heard(3, Role.PRIMARY, Postgres.PRIMARY, granting=False), False),
-        (replace(FOLLOWS, eligible=False), Heard(3, Role.PRIMARY, Postgres.PRIMARY, granting=True), True),
-        (FOLLOWS, Heard(2, Role.PRIMARY, Postgres.PRIMARY, granting=False), True),
-        (replace(FOLLOWS, eligible=False), Heard(4, Role.PRIMARY, Postgres.PRIMARY, granting=True), False),
-        (FOLLOWS, Heard(3, Role.OUT, Postgres.STOPPED), True),
-        (REIGNS, Heard(3, Role.PRIMARY, Postgres.PRIMARY, granting=True), False),
-        (Record(3, Role.OUT, "b"), Heard(3, Role.PRIMARY, Postgres.PRIMARY, granting=True), False),
+        (ON_STANDBY, PeerState(3, Role.PRIMARY, Postgres.PRIMARY, grants_takeover=False), False),
+        (replace(ON_STANDBY, eligible=False), PeerState(3, Role.PRIMARY, Postgres.PRIMARY, grants_takeover=True), True),
+        (ON_STANDBY, PeerState(2, Role.PRIMARY, Postgres.PRIMARY, grants_takeover=False), True),
+        (
+            replace(ON_STANDBY, eligible=False),
+            PeerState(4, Role.PRIMARY, Postgres.PRIMARY, grants_takeover=True),
+            False,
+        ),
+        (ON_STANDBY, PeerState(3, Role.OUT, Postgres.STOPPED), True),
+        (ON_PRIMARY, PeerState(3, Role.PRIMARY, Postgres.PRIMARY, grants_takeover=True), False),
+        (StateRecord(3, Role.OUT, "b"), PeerState(3, Role.PRIMARY, Postgres.PRIMARY, grants_takeover=True), False),
     ],
 )
-def test_only_the_primary_of_its_reign_admits_a_standby(record: Record, heard: Heard, eligible: bool) -> None:
-    assert told(record, heard, "b").eligible is eligible
+def test_only_the_primary_of_the_same_term_grants_the_takeover(
+    record: StateRecord, peer_state: PeerState, eligible: bool
+) -> None:
+    assert after_heartbeat(record, peer_state, "b").eligible is eligible
 
 
-def test_an_admission_counts_in_the_boot_in_which_it_came() -> None:
-    admitted = told(replace(FOLLOWS, eligible=False), Heard(3, Role.PRIMARY, Postgres.PRIMARY, granting=True), "later")
+def test_a_grant_is_bound_to_the_current_boot() -> None:
+    admitted = after_heartbeat(
+        replace(ON_STANDBY, eligible=False), PeerState(3, Role.PRIMARY, Postgres.PRIMARY, grants_takeover=True), "later"
+    )
     assert admitted.boot == "later"
-
-
-def test_a_record_is_read_as_it_was_written(tmp_path: Path) -> None:
-    path = tmp_path / "record.json"
-    assert load(path) == Record()
-    for record in (OFFERING, FOLLOWS, Record(4, Role.OUT, "b", yielded=True)):
-        store(path, record)
-        assert load(path) == record
-    assert [one.name for one in tmp_path.iterdir()] == ["record.json"]
-
-
-@pytest.mark.parametrize("text", ["", "{}", "[]", '{"reign": 1, "role": "king"}'])
-def test_a_record_that_cannot_be_read_is_no_record_of_nothing(tmp_path: Path, text: str) -> None:
-    path = tmp_path / "record.json"
-    path.write_text(text, encoding="utf-8")
-    with pytest.raises(PghaError, match="cannot be read"):
-        load(path)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a look at PostgreSQL is taken for."""
+"""The interpretation of the health query's result."""
 
 from __future__ import annotations
 
@@ -12,21 +12,21 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
     STALL_SECONDS,
-    InForce,
-    Moving,
+    Progress,
     Row,
-    Waiting,
-    names_of,
+    SyncProof,
+    SyncProofHolder,
     of_primary,
     of_standby,
     row_of,
-    waiting,
+    standby_names,
+    sync_active,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 
 HERE, LATER = Postmaster(100, 5000), Postmaster(100, 9000)
-NAMES = names_of("n2")
-PROOF = InForce(HERE, NAMES, 1000)
+NAMES = standby_names("n2")
+PROOF = SyncProof(HERE, NAMES, 1000)
 
 
 def primary(**changes: Any) -> Row:
@@ -34,29 +34,29 @@ def primary(**changes: Any) -> Row:
     return Row(recovering=False, **{**values, "peer_flush": 1500, **changes})
 
 
-def test_the_answer_s_values_get_their_names() -> None:
+def test_a_result_tuple_becomes_a_row() -> None:
     row = row_of((True, "", None, None, None, None, "streaming", "2026-11-21 10:00:00+00", 7))
     assert row == Row(True, "", 0, receiver="streaming", arrived="2026-11-21 10:00:00+00", replayed=7)
 
 
 @pytest.mark.parametrize(
-    ("names", "postmaster", "proof", "is_so"),
+    ("names", "postmaster", "proof", "expected"),
     [
         (NAMES, HERE, PROOF, True),
         (NAMES, HERE, None, None),
-        # PostgreSQL was started anew since, even if the kernel gave the same number again.
+        # PostgreSQL was restarted since, even though it has the same PID.
         (NAMES, LATER, PROOF, None),
-        # Somebody else has changed it.
+        # The setting was changed externally.
         ('"n3"', HERE, PROOF, None),
         ("*", HERE, PROOF, None),
         ("", HERE, PROOF, False),
         ("", HERE, None, False),
     ],
 )
-def test_commits_wait_only_where_it_is_proven_of_this_very_postmaster(
-    names: str, postmaster: Postmaster, proof: InForce | None, is_so: bool | None
+def test_the_sync_proof_is_valid_for_one_postmaster_and_one_setting(
+    names: str, postmaster: Postmaster, proof: SyncProof | None, expected: bool | None
 ) -> None:
-    assert waiting(primary(names=names), postmaster, proof) is is_so
+    assert sync_active(primary(names=names), postmaster, proof) is expected
 
 
 @pytest.mark.parametrize(
@@ -74,17 +74,17 @@ def test_commits_wait_only_where_it_is_proven_of_this_very_postmaster(
         ({}, None, False),
     ],
 )
-def test_who_has_every_commit(changes: dict[str, Any], proof: InForce | None, caught_up: bool) -> None:
-    moving = Moving()
-    of_primary(primary(position=500), HERE, proof, moving, 0.0)
-    assert of_primary(primary(**changes), HERE, proof, moving, 0.0).caught_up is caught_up
+def test_when_a_standby_has_caught_up(changes: dict[str, Any], proof: SyncProof | None, caught_up: bool) -> None:
+    progress = Progress()
+    of_primary(primary(position=500), HERE, proof, progress, 0.0)
+    assert of_primary(primary(**changes), HERE, proof, progress, 0.0).caught_up is caught_up
 
 
-def test_who_was_away_has_every_commit_only_with_what_was_cancelled_meanwhile() -> None:
-    moving = Moving()
+def test_a_returning_standby_also_needs_the_commits_cancelled_meanwhile() -> None:
+    progress = Progress()
 
     def has_all(**changes: Any) -> bool:
-        return of_primary(primary(**changes), HERE, PROOF, moving, 0.0).caught_up
+        return of_primary(primary(**changes), HERE, PROOF, progress, 0.0).caught_up
 
     assert has_all()
     assert not has_all(peer_state=None, peer_flush=None)
@@ -92,45 +92,45 @@ def test_who_was_away_has_every_commit_only_with_what_was_cancelled_meanwhile() 
     assert has_all(position=3000, peer_flush=2000)
 
 
-def test_a_standby_that_streams_and_does_not_move_follows_no_more() -> None:
-    moving = Moving()
+def test_a_connected_standby_without_progress_is_not_streaming() -> None:
+    progress = Progress()
     behind = primary(peer_flush=1200)
-    assert of_primary(behind, HERE, None, moving, 10.0).follows
-    assert of_primary(behind, HERE, None, moving, 10.0 + STALL_SECONDS).follows
-    assert not of_primary(behind, HERE, None, moving, 10.1 + STALL_SECONDS).follows
-    assert of_primary(primary(peer_flush=1300), HERE, None, moving, 20.0).follows
+    assert of_primary(behind, HERE, None, progress, 10.0).streaming
+    assert of_primary(behind, HERE, None, progress, 10.0 + STALL_SECONDS).streaming
+    assert not of_primary(behind, HERE, None, progress, 10.1 + STALL_SECONDS).streaming
+    assert of_primary(primary(peer_flush=1300), HERE, None, progress, 20.0).streaming
 
 
-def test_a_standby_that_has_everything_follows_however_long_nothing_is_written() -> None:
-    moving = Moving()
-    assert of_primary(primary(), HERE, None, moving, 0.0).follows
-    assert of_primary(primary(), HERE, None, moving, 1000.0).follows
+def test_an_idle_standby_with_all_wal_is_streaming() -> None:
+    progress = Progress()
+    assert of_primary(primary(), HERE, None, progress, 0.0).streaming
+    assert of_primary(primary(), HERE, None, progress, 1000.0).streaming
 
 
-def test_how_far_the_standby_is_behind() -> None:
-    assert of_primary(primary(peer_flush=1200), HERE, None, Moving(), 0.0).behind == 300
-    assert of_primary(primary(peer_flush=None), HERE, None, Moving(), 0.0).behind is None
-    assert of_standby(Row(True, "", 500, replayed=450), Moving(), 0.0).behind == 50
+def test_replication_lag() -> None:
+    assert of_primary(primary(peer_flush=1200), HERE, None, Progress(), 0.0).behind == 300
+    assert of_primary(primary(peer_flush=None), HERE, None, Progress(), 0.0).behind is None
+    assert of_standby(Row(True, "", 500, replayed=450), Progress(), 0.0).behind == 50
 
 
-def test_a_standby_follows_while_something_arrives() -> None:
-    moving = Moving()
+def test_a_standby_is_streaming_while_messages_arrive() -> None:
+    progress = Progress()
     row = Row(True, "", 500, receiver="streaming", arrived="10:00:00")
-    assert of_standby(row, moving, 0.0).follows
-    assert not of_standby(row, moving, STALL_SECONDS + 0.1).follows
-    # A word without any log is something, too.
+    assert of_standby(row, progress, 0.0).streaming
+    assert not of_standby(row, progress, STALL_SECONDS + 0.1).streaming
+    # A keepalive without WAL counts too.
     keepalive = Row(True, "", 500, receiver="streaming", arrived="10:00:04")
-    assert of_standby(keepalive, moving, STALL_SECONDS + 0.2).follows
+    assert of_standby(keepalive, progress, STALL_SECONDS + 0.2).streaming
 
 
 @pytest.mark.parametrize("receiver", [None, "waiting", "starting", "stopping"])
-def test_a_standby_that_does_not_stream_does_not_follow(receiver: str | None) -> None:
-    local = of_standby(Row(True, "", 500, receiver=receiver, arrived="10:00:00"), Moving(), 0.0)
-    assert (local.postgres, local.follows, local.received) == (Postgres.STANDBY, False, 500)
+def test_other_wal_receiver_states_are_not_streaming(receiver: str | None) -> None:
+    local = of_standby(Row(True, "", 500, receiver=receiver, arrived="10:00:00"), Progress(), 0.0)
+    assert (local.postgres, local.streaming, local.received) == (Postgres.STANDBY, False, 500)
 
 
-def test_a_proof_is_kept_until_it_is_forgotten() -> None:
-    kept = Waiting()
+def test_a_proof_is_kept_until_it_is_discarded() -> None:
+    kept = SyncProofHolder()
     found = [kept.proof]
     kept.proven(PROOF)
     found.append(kept.proof)
@@ -138,8 +138,8 @@ def test_a_proof_is_kept_until_it_is_forgotten() -> None:
     assert [*found, kept.proof] == [None, PROOF, None]
 
 
-def test_who_was_overtaken_proves_nothing_any_more() -> None:
-    kept, overtaken = Waiting(), threading.Event()
-    overtaken.set()
-    kept.proven(PROOF, overtaken)
+def test_the_proof_of_a_preempted_action_is_ignored() -> None:
+    kept, preempted = SyncProofHolder(), threading.Event()
+    preempted.set()
+    kept.proven(PROOF, preempted)
     assert kept.proof is None

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The watch over the local PostgreSQL: from its processes and answers to what is so."""
+"""The PostgreSQL monitor: from processes and query results to a state."""
 
 from __future__ import annotations
 
@@ -13,46 +13,46 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor import postgres_monitor as subject
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
-    LOOK,
-    InForce,
-    Waiting,
-    names_of,
+    HEALTH_QUERY,
+    SyncProof,
+    SyncProofHolder,
+    standby_names,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_monitor import (
-    AGAIN_SECONDS,
+    CONTROL_DATA_SECONDS,
     ENDING_SECONDS,
     PERIOD_SECONDS,
+    RETRY_SECONDS,
     STALE_SECONDS,
-    UNSURE_SECONDS,
-    Watch,
+    PostgresMonitor,
     of_control,
-    of_greeting,
+    of_startup_response,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import Greeting
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import StartupResponse
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
-from tests.support.fake_server import FakeProcesses, FakeRunner, FakeSession, Terms, refusal, silence
+from tests.support.fake_server import FakeProcesses, FakeRunner, FakeSession, Settings, refusal, silence
 
-# No process has this number.
+# No process has this PID.
 POSTMASTER = Postmaster(2**22 + 1, 5000)
 PRIMARY = (False, "", 1500, None, None, None, None, None, None)
 STANDBY = (True, "", 1400, None, None, None, "streaming", "10:00:00", 1400)
 STOPPED = {"running": False, "state": "shut down", "clean": True, "timeline": 1, "checkpoint": 900}
 
 
-class Played:
-    """A watch over a server that does what the test wants next."""
+class Harness:
+    """A monitor of a fake PostgreSQL with scripted responses."""
 
     def __init__(self, processes: FakeProcesses, *answers: Any, control: Any = None) -> None:
         self.answers, self.now, self.woken = list(answers), 100.0, 0
         self.runner = FakeRunner({"pgha-agent-hand control": Completed(0, json.dumps(control or STOPPED), "")})
-        self.waiting = Waiting()
-        self.watch = Watch(
-            Terms(),
+        self.sync_proof = SyncProofHolder()
+        self.monitor = PostgresMonitor(
+            Settings(),
             ("n1", "n2"),
             processes,  # type: ignore[arg-type]
-            self.waiting,
+            self.sync_proof,
             runner=self.runner,
             connect=self.connect,
             wake=self.wake,
@@ -65,7 +65,7 @@ class Played:
         return FakeSession(self.answer)
 
     def answer(self, statement: str, values: tuple[Any, ...]) -> Any:
-        assert (statement, values) == (LOOK, ("n2",))
+        assert (statement, values) == (HEALTH_QUERY, ("n2",))
         found = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
         return found if isinstance(found, Exception) else [found]
 
@@ -79,161 +79,161 @@ def no_connection(error: Exception) -> ConnectionError:
     return failed
 
 
-def test_before_the_first_look_nothing_is_known() -> None:
-    local = Played(FakeProcesses(POSTMASTER), PRIMARY).watch.local
-    # As of one that is starting: what is not known must not look like what has to be stopped.
+def test_the_state_before_the_first_poll_is_starting() -> None:
+    local = Harness(FakeProcesses(POSTMASTER), PRIMARY).monitor.local
+    # An unknown state must not look like one that has to be stopped.
     assert local.postgres is Postgres.STARTING
 
 
-def test_a_first_look_that_does_not_end_is_no_excuse_for_ever() -> None:
-    played = Played(FakeProcesses(POSTMASTER), PRIMARY)
-    played.now += STALE_SECONDS + 0.1
-    assert played.watch.local.postgres is Postgres.UNKNOWN
+def test_a_first_poll_that_hangs_becomes_unknown() -> None:
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY)
+    harness.now += STALE_SECONDS + 0.1
+    assert harness.monitor.local.postgres is Postgres.UNKNOWN
 
 
 def test_a_primary_and_a_standby() -> None:
     for row, postgres, received in ((PRIMARY, Postgres.PRIMARY, 1500), (STANDBY, Postgres.STANDBY, 1400)):
-        played = Played(FakeProcesses(POSTMASTER), row)
-        assert played.watch.turn() == PERIOD_SECONDS
-        assert (played.watch.local.postgres, played.watch.local.received) == (postgres, received)
-        assert played.watch.local.healthy
+        harness = Harness(FakeProcesses(POSTMASTER), row)
+        assert harness.monitor.turn() == PERIOD_SECONDS
+        assert (harness.monitor.local.postgres, harness.monitor.local.received) == (postgres, received)
+        assert harness.monitor.local.healthy
 
 
-def test_the_loop_is_woken_when_something_has_changed_and_not_by_the_log_alone() -> None:
-    played = Played(FakeProcesses(POSTMASTER), PRIMARY, (*PRIMARY[:2], 1600, *PRIMARY[3:]), STANDBY)
+def test_a_state_change_wakes_the_loop_and_wal_progress_does_not() -> None:
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, (*PRIMARY[:2], 1600, *PRIMARY[3:]), STANDBY)
     for _number in range(3):
-        played.watch.turn()
-    assert played.woken == 2
+        harness.monitor.turn()
+    assert harness.woken == 2
 
 
-def test_commits_wait_when_a_proof_is_there() -> None:
-    played = Played(
-        FakeProcesses(POSTMASTER), (False, names_of("n2"), 1500, "streaming", "sync", 1500, None, None, None)
+def test_synchronous_replication_is_active_only_with_a_proof() -> None:
+    harness = Harness(
+        FakeProcesses(POSTMASTER), (False, standby_names("n2"), 1500, "streaming", "sync", 1500, None, None, None)
     )
-    played.watch.turn()
-    assert _waits(played) == (None, False)
-    played.waiting.proven(InForce(POSTMASTER, names_of("n2"), 1000))
-    played.watch.turn()
-    assert _waits(played) == (True, True)
-    played.waiting.forget()
-    assert _waits(played) == (None, False), "a look from before commits were told to wait for nobody"
+    harness.monitor.turn()
+    assert _waits(harness) == (None, False)
+    harness.sync_proof.proven(SyncProof(POSTMASTER, standby_names("n2"), 1000))
+    harness.monitor.turn()
+    assert _waits(harness) == (True, True)
+    harness.sync_proof.forget()
+    assert _waits(harness) == (None, False), "the poll predates turning synchronous replication off"
 
 
-def _waits(played: Played) -> tuple[bool | None, bool]:
-    return played.watch.local.waiting, played.watch.local.caught_up
+def _waits(harness: Harness) -> tuple[bool | None, bool]:
+    return harness.monitor.local.sync_active, harness.monitor.local.caught_up
 
 
-def test_a_session_that_has_ended_is_opened_anew_at_once() -> None:
-    played = Played(FakeProcesses(POSTMASTER), PRIMARY, refusal("57P01"), PRIMARY)
-    played.watch.turn()
-    played.watch.turn()
-    assert played.watch.local.postgres is Postgres.PRIMARY
+def test_a_closed_session_is_reopened_immediately() -> None:
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, refusal("57P01"), PRIMARY)
+    harness.monitor.turn()
+    harness.monitor.turn()
+    assert harness.monitor.local.postgres is Postgres.PRIMARY
 
 
 @pytest.mark.parametrize(
-    ("greeting", "postgres", "healthy"),
+    ("response", "postgres", "healthy"),
     [
-        (Greeting.STARTING, Postgres.STARTING, True),
-        (Greeting.ABSENT, Postgres.STARTING, True),
-        (Greeting.SILENT, Postgres.UNKNOWN, False),
-        (Greeting.REFUSED, Postgres.UNKNOWN, False),
-        (Greeting.READY, Postgres.UNKNOWN, False),
+        (StartupResponse.STARTING, Postgres.STARTING, True),
+        (StartupResponse.ABSENT, Postgres.STARTING, True),
+        (StartupResponse.SILENT, Postgres.UNKNOWN, False),
+        (StartupResponse.REFUSED, Postgres.UNKNOWN, False),
+        (StartupResponse.READY, Postgres.UNKNOWN, False),
     ],
 )
-def test_a_server_with_which_no_session_opens(
-    monkeypatch: pytest.MonkeyPatch, greeting: Greeting, postgres: Postgres, healthy: bool
+def test_the_state_of_a_server_that_refuses_a_session(
+    monkeypatch: pytest.MonkeyPatch, response: StartupResponse, postgres: Postgres, healthy: bool
 ) -> None:
-    monkeypatch.setattr(subject, "greet", lambda *_words: greeting)
-    played = Played(FakeProcesses(POSTMASTER), no_connection(refusal(None)), PRIMARY)
-    played.watch.turn()
-    assert (played.watch.local.postgres, played.watch.local.healthy) == (postgres, healthy)
-    assert of_greeting(greeting, "why").postgres is postgres
+    monkeypatch.setattr(subject, "ping_socket", lambda *_words: response)
+    harness = Harness(FakeProcesses(POSTMASTER), no_connection(refusal(None)), PRIMARY)
+    harness.monitor.turn()
+    assert (harness.monitor.local.postgres, harness.monitor.local.healthy) == (postgres, healthy)
+    assert of_startup_response(response, "why").postgres is postgres
 
 
-def test_a_server_that_hangs_is_not_asked_twice(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(subject, "greet", lambda *_words: Greeting.SILENT)
-    played = Played(FakeProcesses(POSTMASTER), PRIMARY, silence(), PRIMARY)
-    played.watch.turn()
-    played.watch.turn()
-    assert played.watch.local.postgres is Postgres.UNKNOWN
-    assert played.answers == [PRIMARY]
+def test_a_server_that_hangs_is_not_queried_twice(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(subject, "ping_socket", lambda *_words: StartupResponse.SILENT)
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, silence(), PRIMARY)
+    harness.monitor.turn()
+    harness.monitor.turn()
+    assert harness.monitor.local.postgres is Postgres.UNKNOWN
+    assert harness.answers == [PRIMARY]
 
 
-def test_a_server_is_stopped_when_nothing_of_it_is_left() -> None:
+def test_a_server_is_stopped_only_when_every_process_has_exited() -> None:
     processes = FakeProcesses(POSTMASTER, None, left=[[101], []])
-    played = Played(processes, PRIMARY)
-    assert played.watch.turn() == PERIOD_SECONDS
-    assert played.watch.turn() == ENDING_SECONDS
-    assert played.watch.local.postgres is Postgres.UNKNOWN
-    assert played.runner.ran == []
-    assert played.watch.turn() == PERIOD_SECONDS
-    local = played.watch.local
+    harness = Harness(processes, PRIMARY)
+    assert harness.monitor.turn() == PERIOD_SECONDS
+    assert harness.monitor.turn() == ENDING_SECONDS
+    assert harness.monitor.local.postgres is Postgres.UNKNOWN
+    assert harness.runner.ran == []
+    assert harness.monitor.turn() == PERIOD_SECONDS
+    local = harness.monitor.local
     assert (local.postgres, local.clean, local.received) == (Postgres.STOPPED, True, 900)
 
 
-def test_a_stopped_server_s_control_data_are_read_now_and_then() -> None:
-    played = Played(FakeProcesses(None))
-    played.watch.turn()
-    played.now += AGAIN_SECONDS - 1
-    played.watch.turn()
-    assert len(played.runner.ran) == 1
-    played.now += 1
-    played.watch.turn()
-    assert len(played.runner.ran) == 2
+def test_the_control_data_of_a_stopped_server_is_reread_periodically() -> None:
+    harness = Harness(FakeProcesses(None))
+    harness.monitor.turn()
+    harness.now += CONTROL_DATA_SECONDS - 1
+    harness.monitor.turn()
+    assert len(harness.runner.ran) == 1
+    harness.now += 1
+    harness.monitor.turn()
+    assert len(harness.runner.ran) == 2
 
 
-def test_a_process_that_only_the_hand_sees_is_one() -> None:
-    played = Played(FakeProcesses(None), control={**STOPPED, "running": True})
-    assert played.watch.turn() == UNSURE_SECONDS
-    assert (played.watch.local.postgres, played.watch.local.healthy) == (Postgres.UNKNOWN, False)
-    played.watch.turn()
-    assert len(played.runner.ran) == 2
+def test_a_process_that_only_the_helper_sees_counts() -> None:
+    harness = Harness(FakeProcesses(None), control={**STOPPED, "running": True})
+    assert harness.monitor.turn() == RETRY_SECONDS
+    assert (harness.monitor.local.postgres, harness.monitor.local.healthy) == (Postgres.UNKNOWN, False)
+    harness.monitor.turn()
+    assert len(harness.runner.ran) == 2
 
 
 @pytest.mark.parametrize("answer", [Completed(1, "", "sudo: a password is required"), Completed(0, "{}", "")])
-def test_a_server_of_which_the_hand_cannot_tell_is_not_stopped(answer: Completed) -> None:
-    played = Played(FakeProcesses(None))
-    played.runner.answers = {"control": answer}
-    assert played.watch.turn() == UNSURE_SECONDS
-    assert played.watch.local.postgres is Postgres.UNKNOWN
+def test_a_server_is_not_stopped_if_the_helper_fails(answer: Completed) -> None:
+    harness = Harness(FakeProcesses(None))
+    harness.runner.answers = {"control": answer}
+    assert harness.monitor.turn() == RETRY_SECONDS
+    assert harness.monitor.local.postgres is Postgres.UNKNOWN
 
 
-def test_a_look_that_does_not_end_makes_all_unknown() -> None:
-    played = Played(FakeProcesses(POSTMASTER), PRIMARY)
-    played.watch.turn()
-    played.now += STALE_SECONDS
-    assert played.watch.local.postgres is Postgres.PRIMARY
-    played.now += 0.1
-    assert (played.watch.local.postgres, played.watch.local.healthy) == (Postgres.UNKNOWN, False)
+def test_a_poll_that_hangs_makes_the_state_unknown() -> None:
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY)
+    harness.monitor.turn()
+    harness.now += STALE_SECONDS
+    assert harness.monitor.local.postgres is Postgres.PRIMARY
+    harness.now += 0.1
+    assert (harness.monitor.local.postgres, harness.monitor.local.healthy) == (Postgres.UNKNOWN, False)
 
 
-def test_what_the_hand_says_of_a_crash() -> None:
+def test_a_crash_is_not_a_clean_shutdown() -> None:
     local = of_control(json.dumps({**STOPPED, "clean": False}))
     assert (local.postgres, local.clean, local.received) == (Postgres.STOPPED, False, 900)
 
 
-def test_a_postmaster_that_lives_is_not_looked_for_again() -> None:
+def test_a_live_postmaster_is_not_searched_for_again() -> None:
     living, other = Postmaster(os.getpid(), 1), Postmaster(2**22 + 2, 1)
-    played = Played(FakeProcesses(living, living, other), PRIMARY)
-    for _look in range(3):
-        played.watch.turn()
-    assert played.watch._death.living == living
+    harness = Harness(FakeProcesses(living, living, other), PRIMARY)
+    for _poll in range(3):
+        harness.monitor.turn()
+    assert harness.monitor._exit_watcher.living == living
 
 
-def test_a_number_that_was_given_to_another_process_meanwhile_is_not_watched() -> None:
-    played = Played(FakeProcesses(Postmaster(os.getpid(), 1), Postmaster(os.getpid(), 2), None), PRIMARY)
-    played.watch.turn()
-    assert played.watch._death.living is None
-    played.watch.turn()
-    assert played.watch.local.postgres is Postgres.STOPPED
+def test_a_reused_pid_is_not_watched() -> None:
+    harness = Harness(FakeProcesses(Postmaster(os.getpid(), 1), Postmaster(os.getpid(), 2), None), PRIMARY)
+    harness.monitor.turn()
+    assert harness.monitor._exit_watcher.living is None
+    harness.monitor.turn()
+    assert harness.monitor.local.postgres is Postgres.STOPPED
 
 
-def test_its_threads_begin_and_end() -> None:
-    played = Played(FakeProcesses(POSTMASTER), PRIMARY)
-    played.watch.start()
-    thread = played.watch._thread
-    played.watch.look_now()
-    played.watch.stop()
+def test_the_threads_start_and_stop() -> None:
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY)
+    harness.monitor.start()
+    thread = harness.monitor._thread
+    harness.monitor.poll_now()
+    harness.monitor.stop()
     thread.join(10)
     assert not thread.is_alive()
-    assert played.watch.local.postgres is Postgres.PRIMARY
+    assert harness.monitor.local.postgres is Postgres.PRIMARY

@@ -1,72 +1,80 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the agent asks of others, and that an answer from before this silence is none."""
+"""The network probes, and that a result from before the peer's last heartbeat does not count."""
 
 from __future__ import annotations
 
 import threading
 from concurrent.futures import wait
+from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.sessions import HAND
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Arbiter
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Witness
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import Answer
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.probes import (
-    AGAIN_SECONDS,
-    CALM_SECONDS,
-    DEVICES_CALM_SECONDS,
-    RELAY_CALM_SECONDS,
-    RUNS_SECONDS,
+    DEVICES_ROUTINE_SECONDS,
+    KEEPALIVED_CHECK_SECONDS,
+    RELAY_ROUTINE_SECONDS,
+    ROUTINE_SECONDS,
+    SILENT_PEER_SECONDS,
     Probes,
+    answered,
+    ping,
+    reachability,
+    runs,
+    witness_of_relay,
+    witness_of_vrrp,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.sessions import HELPER
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
-from tests.support.fake_server import FakeRunner, Terms
+from tests.support.fake_server import FakeRunner, Settings
 
 NO_REPLY, NO_NETWORK = Completed(1, "", ""), Completed(2, "", "Network is unreachable")
 
 
-class Played:
-    """Probes in a world that the test sets up."""
+class Harness:
+    """Probes on a fake network."""
 
-    def __init__(self, **terms: Any) -> None:
-        self.now, self.heard_at, self.woken = 100.0, 100.0, 0
+    def __init__(self, **settings: Any) -> None:
+        self.now, self.last_heartbeat_at, self.woken = 100.0, 100.0, 0
         self.answer: dict[str, Answer] = {}
-        self.knocked: list[str] = []
-        self.looked, self.runs = 0, True
+        self.tcp_pinged: list[str] = []
+        self.checks, self.runs = 0, True
         self.held = threading.Event()
         self.held.set()
         self.runner = FakeRunner()
         self.probes = Probes(
-            Terms(**terms),
+            Settings(**settings),
             runner=self.runner,
-            silent_for=lambda: self.now - self.heard_at,
+            silent_for=lambda: self.now - self.last_heartbeat_at,
             wake=self.wake,
             clock=lambda: self.now,
-            knocker=self.knock,
+            tcp_ping=self.ping_tcp,
             keepalived=self.keepalived,
         )
 
     def keepalived(self) -> bool:
-        self.looked += 1
+        self.checks += 1
         return self.runs
 
-    def knock(self, host: str, port: int, seconds: float) -> Answer:
+    def ping_tcp(self, host: str, port: int, seconds: float) -> Answer:
         assert port == (5433 if host == "10.0.0.19" else 5432)
-        self.knocked.append(host)
+        self.tcp_pinged.append(host)
         self.held.wait(10)
         return self.answer.get(host, Answer.NONE)
 
     def wake(self) -> None:
         self.woken += 1
 
-    def reach(self) -> bool | None:
-        return self.probes.reach
+    def clients_reachable(self) -> bool | None:
+        return self.probes.clients_reachable
 
-    def arbiter(self) -> Arbiter:
-        return self.probes.arbiter
+    def witness(self) -> Witness:
+        return self.probes.witness
 
     def pinged(self) -> list[str]:
         hosts = [command.split()[-1] for command in self.runner.ran]
@@ -74,118 +82,118 @@ class Played:
         return sorted(hosts)
 
 
-def test_while_the_other_agent_speaks_nobody_is_asked_about_it() -> None:
-    played = Played()
-    played.probes.turn_peer()
-    assert played.knocked == []
-    assert played.probes.answers
-    assert played.arbiter() is Arbiter.SILENT
+def test_the_peer_is_not_probed_while_heartbeats_arrive() -> None:
+    harness = Harness()
+    harness.probes.probe_peer()
+    assert harness.tcp_pinged == []
+    assert harness.probes.answers
+    assert harness.witness() is Witness.SILENT
 
 
-def test_in_a_silence_every_address_and_the_vote_host_are_asked() -> None:
-    played = Played()
-    played.now += 1
-    played.answer["10.0.0.19"] = Answer.CLOSED
-    played.probes.turn_peer()
-    assert sorted(played.knocked) == ["10.0.0.12", "10.0.0.19", "10.1.0.12"]
-    assert (played.probes.answers, played.probes.arbiter) == (False, Arbiter.GONE)
-    played.probes.turn_peer()
-    assert len(played.knocked) == 3
-    played.now += AGAIN_SECONDS
-    played.answer["10.1.0.12"] = Answer.POSTGRES
-    played.probes.turn_peer()
-    assert played.probes.answers
+def test_a_silent_peer_is_probed_on_every_address_and_through_the_witness() -> None:
+    harness = Harness()
+    harness.now += 1
+    harness.answer["10.0.0.19"] = Answer.CLOSED
+    harness.probes.probe_peer()
+    assert sorted(harness.tcp_pinged) == ["10.0.0.12", "10.0.0.19", "10.1.0.12"]
+    assert (harness.probes.answers, harness.probes.witness) == (False, Witness.GONE)
+    harness.probes.probe_peer()
+    assert len(harness.tcp_pinged) == 3
+    harness.now += SILENT_PEER_SECONDS
+    harness.answer["10.1.0.12"] = Answer.POSTGRES
+    harness.probes.probe_peer()
+    assert harness.probes.answers
 
 
-def test_answers_of_an_earlier_silence_count_for_nothing() -> None:
-    played = Played()
-    played.now += 1
-    played.answer["10.0.0.19"] = Answer.CLOSED
-    played.probes.turn_peer()
-    played.now += 0.1
-    played.heard_at = played.now
-    played.now += 3
-    assert (played.probes.answers, played.probes.arbiter) == (True, Arbiter.SILENT)
-    played.probes.turn_peer()
-    assert (played.probes.answers, played.probes.arbiter) == (False, Arbiter.GONE)
+def test_results_from_before_the_last_heartbeat_are_ignored() -> None:
+    harness = Harness()
+    harness.now += 1
+    harness.answer["10.0.0.19"] = Answer.CLOSED
+    harness.probes.probe_peer()
+    harness.now += 0.1
+    harness.last_heartbeat_at = harness.now
+    harness.now += 3
+    assert (harness.probes.answers, harness.probes.witness) == (True, Witness.SILENT)
+    harness.probes.probe_peer()
+    assert (harness.probes.answers, harness.probes.witness) == (False, Witness.GONE)
 
 
-def test_the_vote_host_is_asked_now_and_then_so_that_one_that_is_away_is_known() -> None:
-    played = Played()
-    played.answer["10.0.0.19"] = Answer.POSTGRES
-    played.probes.turn_relay()
-    assert (played.knocked, played.arbiter()) == (["10.0.0.19"], Arbiter.ALIVE)
-    played.now = played.heard_at = played.now + RELAY_CALM_SECONDS - 1
-    played.probes.turn_relay()
-    assert len(played.knocked) == 1
-    played.answer["10.0.0.19"] = Answer.NONE
-    played.now = played.heard_at = played.now + 1
-    played.probes.turn_relay()
-    assert (len(played.knocked), played.arbiter()) == (2, Arbiter.SILENT)
-    played.answer["10.0.0.19"] = Answer.POSTGRES
-    played.now = played.heard_at = played.now + CALM_SECONDS
-    played.probes.turn_relay()
-    assert played.arbiter() is Arbiter.ALIVE
+def test_the_witness_is_probed_routinely() -> None:
+    harness = Harness()
+    harness.answer["10.0.0.19"] = Answer.POSTGRES
+    harness.probes.probe_witness()
+    assert (harness.tcp_pinged, harness.witness()) == (["10.0.0.19"], Witness.ALIVE)
+    harness.now = harness.last_heartbeat_at = harness.now + RELAY_ROUTINE_SECONDS - 1
+    harness.probes.probe_witness()
+    assert len(harness.tcp_pinged) == 1
+    harness.answer["10.0.0.19"] = Answer.NONE
+    harness.now = harness.last_heartbeat_at = harness.now + 1
+    harness.probes.probe_witness()
+    assert (len(harness.tcp_pinged), harness.witness()) == (2, Witness.SILENT)
+    harness.answer["10.0.0.19"] = Answer.POSTGRES
+    harness.now = harness.last_heartbeat_at = harness.now + ROUTINE_SECONDS
+    harness.probes.probe_witness()
+    assert harness.witness() is Witness.ALIVE
 
 
-def test_what_the_vote_host_said_while_all_was_well_counts_for_nothing_in_a_silence() -> None:
-    played = Played()
-    played.answer["10.0.0.19"] = Answer.CLOSED
-    played.probes.turn_relay()
-    assert played.arbiter() is Arbiter.GONE
-    played.now += 1
-    assert played.arbiter() is Arbiter.SILENT
-    played.now += RELAY_CALM_SECONDS
-    played.probes.turn_relay()
-    assert played.knocked == ["10.0.0.19"], "a silence has its own questions"
+def test_a_routine_witness_result_does_not_count_while_the_peer_is_silent() -> None:
+    harness = Harness()
+    harness.answer["10.0.0.19"] = Answer.CLOSED
+    harness.probes.probe_witness()
+    assert harness.witness() is Witness.GONE
+    harness.now += 1
+    assert harness.witness() is Witness.SILENT
+    harness.now += RELAY_ROUTINE_SECONDS
+    harness.probes.probe_witness()
+    assert harness.tcp_pinged == ["10.0.0.19"], "routine probes stop while the peer is silent"
 
 
-def test_without_a_vote_host_none_is_asked() -> None:
-    played = Played(stack="keepalived", relay=None)
-    played.probes.turn_relay()
-    assert played.knocked == []
+def test_no_relay_is_probed_without_a_witness_host() -> None:
+    harness = Harness(uses_vrrp=True, relay=None)
+    harness.probes.probe_witness()
+    assert harness.tcp_pinged == []
 
 
-def test_ping_targets_are_asked_one_by_one_while_all_is_well() -> None:
-    played = Played()
-    assert played.reach() is None
-    played.probes.turn_reach()
-    assert played.pinged() == ["10.0.0.1", "10.0.0.2"]
-    assert played.reach() is True
-    played.probes.turn_reach()
-    assert played.pinged() == []
-    played.now = played.heard_at = played.now + CALM_SECONDS
-    played.probes.turn_reach()
-    assert played.pinged() == ["10.0.0.1"]
+def test_only_the_first_ping_target_is_pinged_while_it_responds() -> None:
+    harness = Harness()
+    assert harness.clients_reachable() is None
+    harness.probes.probe_client_network()
+    assert harness.pinged() == ["10.0.0.1", "10.0.0.2"]
+    assert harness.clients_reachable() is True
+    harness.probes.probe_client_network()
+    assert harness.pinged() == []
+    harness.now = harness.last_heartbeat_at = harness.now + ROUTINE_SECONDS
+    harness.probes.probe_client_network()
+    assert harness.pinged() == ["10.0.0.1"]
 
 
-def test_a_target_that_does_not_answer_lets_all_be_asked() -> None:
-    played = Played()
-    played.probes.turn_reach()
-    played.pinged()
-    played.runner.answers = {"10.0.0.1": NO_REPLY, "10.0.0.2": NO_NETWORK}
-    played.now = played.heard_at = played.now + CALM_SECONDS
-    played.probes.turn_reach()
-    assert played.pinged() == ["10.0.0.1", "10.0.0.1", "10.0.0.2"]
-    assert played.reach() is False
+def test_all_targets_are_pinged_when_the_first_fails() -> None:
+    harness = Harness()
+    harness.probes.probe_client_network()
+    harness.pinged()
+    harness.runner.answers = {"10.0.0.1": NO_REPLY, "10.0.0.2": NO_NETWORK}
+    harness.now = harness.last_heartbeat_at = harness.now + ROUTINE_SECONDS
+    harness.probes.probe_client_network()
+    assert harness.pinged() == ["10.0.0.1", "10.0.0.1", "10.0.0.2"]
+    assert harness.clients_reachable() is False
 
 
-def test_on_keepalived_the_ping_targets_are_asked_anew_in_a_silence() -> None:
-    played = Played(stack="keepalived")
-    played.probes.turn_reach()
-    played.probes.note_vrrp("write", "MASTER")
-    played.probes.note_vrrp("watch", "MASTER")
-    assert played.woken == 1
-    played.heard_at = played.now = played.now + 0.1
-    played.now += 1
-    # They answered before the silence, perhaps before this server's own cable was cut.
-    assert played.arbiter() is Arbiter.SILENT
-    played.probes.turn_reach()
-    assert played.arbiter() is Arbiter.GONE
-    played.runner.answers = {"10.0.0.1": NO_REPLY, "10.0.0.2": NO_REPLY}
-    played.now += AGAIN_SECONDS
-    played.probes.turn_reach()
-    assert played.arbiter() is Arbiter.SILENT
+def test_with_vrrp_the_targets_are_pinged_again_when_the_peer_goes_silent() -> None:
+    harness = Harness(uses_vrrp=True)
+    harness.probes.probe_client_network()
+    harness.probes.note_vrrp("write", "MASTER")
+    harness.probes.note_vrrp("watch", "MASTER")
+    assert harness.woken == 1
+    harness.last_heartbeat_at = harness.now = harness.now + 0.1
+    harness.now += 1
+    # They responded before the last heartbeat, perhaps before this node's own cable was cut.
+    assert harness.witness() is Witness.SILENT
+    harness.probes.probe_client_network()
+    assert harness.witness() is Witness.GONE
+    harness.runner.answers = {"10.0.0.1": NO_REPLY, "10.0.0.2": NO_REPLY}
+    harness.now += SILENT_PEER_SECONDS
+    harness.probes.probe_client_network()
+    assert harness.witness() is Witness.SILENT
 
 
 @pytest.mark.parametrize(
@@ -194,89 +202,159 @@ def test_on_keepalived_the_ping_targets_are_asked_anew_in_a_silence() -> None:
         (Answer.NONE, NO_REPLY, False),
         (Answer.NONE, Completed(0, "", ""), True),
         (Answer.NONE, NO_NETWORK, None),
-        # Where pings are not let through.
+        # Where ICMP is blocked.
         (Answer.REFUSED, NO_REPLY, True),
         (Answer.TAKEN, NO_REPLY, True),
         (Answer.CLOSED, NO_REPLY, True),
         (Answer.POSTGRES, NO_NETWORK, True),
     ],
 )
-def test_whether_anything_of_the_other_server_is_there(answer: Answer, done: Completed, there: bool | None) -> None:
-    played = Played()
-    played.answer["10.1.0.12"] = answer
-    played.runner.answers = {"10.0.0.12": done, "10.1.0.12": done}
-    assert played.probes.peer_is_there() is there
+def test_whether_the_peer_responds_on_any_address(answer: Answer, done: Completed, there: bool | None) -> None:
+    harness = Harness()
+    harness.answer["10.1.0.12"] = answer
+    harness.runner.answers = {"10.0.0.12": done, "10.1.0.12": done}
+    assert harness.probes.peer_responds() is there
 
 
-def answered_all(played: Played) -> None:
-    """Wait until nothing is being asked any more."""
-    wait([*played.probes._asking.values()], timeout=10)
+def answered_all(harness: Harness) -> None:
+    """Wait until no probe is running."""
+    wait([*harness.probes._futures.values()], timeout=10)
 
 
-def test_what_is_due_is_asked_beside_the_loop_and_an_answer_wakes_it() -> None:
-    played = Played()
-    played.now += 1
-    played.probes.turn()
-    answered_all(played)
-    assert played.woken
-    assert played.knocked
+def test_due_probes_run_in_the_background_and_wake_the_loop() -> None:
+    harness = Harness()
+    harness.now += 1
+    harness.probes.turn()
+    answered_all(harness)
+    assert harness.woken
+    assert harness.tcp_pinged
     # Not due again yet.
-    played.knocked.clear()
-    played.probes.turn()
-    answered_all(played)
-    assert played.knocked == []
-    played.probes.stop()
+    harness.tcp_pinged.clear()
+    harness.probes.turn()
+    answered_all(harness)
+    assert harness.tcp_pinged == []
+    harness.probes.stop()
 
 
-def test_nothing_is_asked_twice_at_the_same_time() -> None:
-    played = Played()
-    played.held.clear()
-    played.now += 1
-    played.probes.turn()
-    played.now += 10
-    played.probes.turn()
-    played.held.set()
-    answered_all(played)
-    assert played.knocked
-    assert len(played.knocked) == len(set(played.knocked))
-    played.probes.stop()
+def test_a_probe_never_runs_twice_at_once() -> None:
+    harness = Harness()
+    harness.held.clear()
+    harness.now += 1
+    harness.probes.turn()
+    harness.now += 10
+    harness.probes.turn()
+    harness.held.set()
+    answered_all(harness)
+    assert harness.tcp_pinged
+    assert len(harness.tcp_pinged) == len(set(harness.tcp_pinged))
+    harness.probes.stop()
 
 
-def test_whether_keepalived_runs_is_looked_at_each_time_only_in_a_silence() -> None:
-    played = Played(stack="keepalived")
-    played.probes.note_vrrp("watch", "BACKUP")
-    assert [played.arbiter() for _look in range(3)] == [Arbiter.ALIVE] * 3
-    assert played.looked == 1
-    played.runs = False
-    played.now += RUNS_SECONDS
-    played.heard_at = played.now
-    assert played.arbiter() is Arbiter.SILENT
-    played.runs = True
-    played.now += 1
-    assert played.arbiter() is Arbiter.ALIVE
-    played.runs = False
-    assert played.arbiter() is Arbiter.SILENT
+def test_the_keepalived_check_is_cached_unless_the_peer_is_silent() -> None:
+    harness = Harness(uses_vrrp=True)
+    harness.probes.note_vrrp("watch", "BACKUP")
+    assert [harness.witness() for _poll in range(3)] == [Witness.ALIVE] * 3
+    assert harness.checks == 1
+    harness.runs = False
+    harness.now += KEEPALIVED_CHECK_SECONDS
+    harness.last_heartbeat_at = harness.now
+    assert harness.witness() is Witness.SILENT
+    harness.runs = True
+    harness.now += 1
+    assert harness.witness() is Witness.ALIVE
+    harness.runs = False
+    assert harness.witness() is Witness.SILENT
 
 
-def test_fence_devices_are_asked_now_and_then_while_all_is_well() -> None:
-    played = Played()
-    ask = " ".join([*HAND, "fence", "ask"])
-    asked = played.runner.ran
-    assert played.probes.fence_device == "unknown"
-    played.probes.turn_devices()
-    played.now = played.heard_at = played.now + DEVICES_CALM_SECONDS - 1
-    played.probes.turn_devices()
-    assert (asked, played.probes.fence_device) == ([ask], "ok")
-    played.runner.answers["fence ask"] = NO_REPLY
-    played.now += 1
-    played.probes.turn_devices()
-    assert len(asked) == 1, "in a silence they may be about to be used"
-    played.heard_at = played.now
-    played.probes.turn_devices()
-    assert (asked, played.probes.fence_device) == ([ask, ask], "failed")
+def test_fence_devices_are_checked_routinely() -> None:
+    harness = Harness()
+    ask = " ".join([*HELPER, "fence", "ask"])
+    asked = harness.runner.ran
+    assert harness.probes.fence_device == "unknown"
+    harness.probes.probe_fence_devices()
+    harness.now = harness.last_heartbeat_at = harness.now + DEVICES_ROUTINE_SECONDS - 1
+    harness.probes.probe_fence_devices()
+    assert (asked, harness.probes.fence_device) == ([ask], "ok")
+    harness.runner.answers["fence ask"] = NO_REPLY
+    harness.now += 1
+    harness.probes.probe_fence_devices()
+    assert len(asked) == 1, "they may be needed while the peer is silent"
+    harness.last_heartbeat_at = harness.now
+    harness.probes.probe_fence_devices()
+    assert (asked, harness.probes.fence_device) == ([ask, ask], "failed")
 
 
-def test_nobody_asks_devices_that_do_not_exist() -> None:
-    played = Played(fencing=False)
-    played.probes.turn_devices()
-    assert (played.runner.ran, played.probes.fence_device) == ([], "unknown")
+def test_no_device_is_checked_without_fencing() -> None:
+    harness = Harness(fencing=False)
+    harness.probes.probe_fence_devices()
+    assert (harness.runner.ran, harness.probes.fence_device) == ([], "unknown")
+
+
+@pytest.mark.parametrize(
+    ("pings", "clients_reachable"),
+    [((), None), ((True,), True), ((False, True), True), ((False, None), False), ((None,), False)],
+)
+def test_client_network_reachability(pings: tuple[bool | None, ...], clients_reachable: bool | None) -> None:
+    assert reachability(pings) is clients_reachable
+
+
+@pytest.mark.parametrize(
+    ("pings", "there"),
+    [((True, False), True), ((False, False), False), ((False, None), False), ((None, None), None), ((), None)],
+)
+def test_a_ping_that_could_not_be_sent_proves_nothing(pings: tuple[bool | None, ...], there: bool | None) -> None:
+    assert answered(pings) is there
+
+
+@pytest.mark.parametrize(
+    ("answer", "witness"),
+    [
+        (Answer.POSTGRES, Witness.ALIVE),
+        (Answer.CLOSED, Witness.GONE),
+        # A witness that hangs has not reported the primary as gone (S3).
+        (Answer.TAKEN, Witness.SILENT),
+        (Answer.REFUSED, Witness.SILENT),
+        (Answer.NONE, Witness.SILENT),
+    ],
+)
+def test_the_report_of_a_witness_host(answer: Answer, witness: Witness) -> None:
+    assert witness_of_relay(answer) is witness
+
+
+@pytest.mark.parametrize(
+    ("state", "keepalived", "clients_reachable", "witness"),
+    [
+        ("BACKUP", True, True, Witness.ALIVE),
+        ("BACKUP", True, False, Witness.ALIVE),
+        ("MASTER", True, True, Witness.GONE),
+        ("MASTER", True, False, Witness.SILENT),
+        ("MASTER", True, None, Witness.SILENT),
+        ("MASTER", False, True, Witness.SILENT),
+        ("BACKUP", False, True, Witness.SILENT),
+        ("FAULT", True, True, Witness.SILENT),
+        ("STOP", True, True, Witness.SILENT),
+        ("", True, True, Witness.SILENT),
+    ],
+)
+def test_the_report_of_vrrp(state: str, keepalived: bool, clients_reachable: bool | None, witness: Witness) -> None:
+    assert witness_of_vrrp(state, keepalived, clients_reachable) is witness
+
+
+@pytest.mark.parametrize(
+    ("done", "found"),
+    [(Completed(0, "", ""), True), (NO_REPLY, False), (NO_NETWORK, None), (PghaError("no answer"), None)],
+)
+def test_ping_exit_codes(done: Completed | PghaError, found: bool | None) -> None:
+    assert ping("10.0.0.1", FakeRunner({"10.0.0.1": done})) is found
+
+
+def test_whether_keepalived_runs(tmp_path: Path) -> None:
+    pid_file, place = tmp_path / "keepalived.pid", tmp_path / "77"
+    place.mkdir()
+    assert not runs(pid_file, "keepalived", tmp_path)
+    pid_file.write_text("77\n")
+    assert not runs(pid_file, "keepalived", tmp_path)
+    (place / "comm").write_text("keepalived\n")
+    assert runs(pid_file, "keepalived", tmp_path)
+    (place / "comm").write_text("bash\n")
+    assert not runs(pid_file, "keepalived", tmp_path)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which processes are this server's PostgreSQL, and how their end is noticed."""
+"""Which processes belong to the local PostgreSQL, and how their exit is detected."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import (
-    Deathwatch,
+    ExitWatcher,
     Postmaster,
     Processes,
     belongs,
     contained,
-    must_see,
+    require_visible_processes,
     started_of,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
@@ -40,11 +40,11 @@ SERVER = f"/usr/lib/postgresql/15/bin/postgres\0-D\0{DATA}\0"
         ("", "", False),
     ],
 )
-def test_whose_a_process_is(command: str, groups: str, ours: bool) -> None:
+def test_which_instance_a_process_belongs_to(command: str, groups: str, ours: bool) -> None:
     assert belongs(command, groups, unit=UNIT, data_directory=DATA) is ours
 
 
-def test_when_a_process_began() -> None:
+def test_the_start_time_is_parsed() -> None:
     fields = " ".join(str(number) for number in range(4, 53))
     assert started_of(f"77 (post) gres) S {fields}") == 22
 
@@ -62,7 +62,7 @@ def processes(tmp_path: Path) -> Processes:
     return Processes(tmp_path / "15-main.pid", UNIT, DATA, tmp_path / "proc")
 
 
-def test_the_postmaster_is_the_living_process_of_the_pid_file(tmp_path: Path) -> None:
+def test_the_postmaster_is_the_live_process_of_the_pid_file(tmp_path: Path) -> None:
     process(tmp_path / "proc", 100)
     (tmp_path / "15-main.pid").write_text("100\n")
     assert processes(tmp_path).postmaster() == Postmaster(100, 1000)
@@ -70,7 +70,7 @@ def test_the_postmaster_is_the_living_process_of_the_pid_file(tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("change", [{"comm": "sshd"}, {"state": "Z"}, {"command": "postgres\0-D\0/other\0"}])
-def test_a_pid_file_that_was_left_behind_names_nobody(tmp_path: Path, change: dict[str, str]) -> None:
+def test_a_stale_pid_file_names_no_postmaster(tmp_path: Path, change: dict[str, str]) -> None:
     process(tmp_path / "proc", 100, **change)
     (tmp_path / "15-main.pid").write_text("100\n")
     assert processes(tmp_path).postmaster() is None
@@ -85,9 +85,9 @@ def test_a_child_that_outlives_its_postmaster_still_runs(tmp_path: Path) -> None
 
 def test_an_agent_that_sees_no_processes_refuses_to_run(tmp_path: Path) -> None:
     with pytest.raises(PghaError, match="hidepid"):
-        must_see(tmp_path)
+        require_visible_processes(tmp_path)
     process(tmp_path, 1, comm="systemd")
-    must_see(tmp_path)
+    require_visible_processes(tmp_path)
 
 
 def test_no_pid_file_and_one_without_a_number(tmp_path: Path) -> None:
@@ -97,36 +97,36 @@ def test_no_pid_file_and_one_without_a_number(tmp_path: Path) -> None:
     assert processes(tmp_path).postmaster() is None
 
 
-def test_the_end_of_a_process_ends_the_wait() -> None:
-    watched = Deathwatch()
+def test_a_process_exit_ends_the_wait() -> None:
+    watched = ExitWatcher()
     with subprocess.Popen(["sleep", "60"]) as sleeper:
         watched.follow(Postmaster(sleeper.pid, 1))
         sleeper.kill()
         began = time.monotonic()
         watched.wait(30)
         assert time.monotonic() - began < 10
-    # Told once, and not again and again.
+    # The exit is reported only once.
     began = time.monotonic()
     watched.wait(0.1)
     assert time.monotonic() - began >= 0.09
     watched.close()
 
 
-def test_a_process_lives_until_it_has_ended() -> None:
-    watched = Deathwatch()
+def test_a_process_is_alive_until_it_exits() -> None:
+    watched = ExitWatcher()
     with subprocess.Popen(["sleep", "60"]) as sleeper:
         postmaster = Postmaster(sleeper.pid, 1)
         watched.follow(postmaster)
         found = [watched.living]
         sleeper.kill()
-        # Before anybody has taken note of its end, too.
+        # Even before it is reaped.
         watched.wait(10)
         assert [*found, watched.living] == [postmaster, None]
     watched.close()
 
 
-def test_a_wait_can_be_ended_and_lasts_no_longer_than_asked_for() -> None:
-    watched = Deathwatch()
+def test_a_wait_ends_on_wake_or_timeout() -> None:
+    watched = ExitWatcher()
     watched.wake()
     began = time.monotonic()
     watched.wait(30)
@@ -141,5 +141,5 @@ def test_a_wait_can_be_ended_and_lasts_no_longer_than_asked_for() -> None:
 @pytest.mark.parametrize(
     ("numbers", "inside"), [("NSpid:\t4711", False), ("NSpid:\t4711\t12", True), ("Name:\tpostgres", False)]
 )
-def test_a_system_container_has_units_of_the_same_names(numbers: str, inside: bool) -> None:
+def test_a_process_in_a_container_is_recognised(numbers: str, inside: bool) -> None:
     assert contained(f"Name:\tpostgres\n{numbers}\n") is inside

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keepalived writes into its pipe, in its order and nothing of it lost."""
+"""keepalived's FIFO is read in order and without loss."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.vrrp_fifo import FIFO, UNKNOWN, Notices
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.vrrp_fifo import FIFO, UNKNOWN, VrrpFifo
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -31,8 +31,8 @@ def line(instance: str, state: str) -> bytes:
     return f'INSTANCE "{instance}" {state} 100\n'.encode()
 
 
-def test_every_change_is_told_in_its_order_and_once(tmp_path: Path, keepalived: int) -> None:
-    with contextlib.closing(Notices(tmp_path)) as notices:
+def test_every_change_is_read_once_and_in_order(tmp_path: Path, keepalived: int) -> None:
+    with contextlib.closing(VrrpFifo(tmp_path)) as notices:
         assert notices.read() == []
         for state in ("BACKUP", "MASTER"):
             os.write(keepalived, line("watch", state))
@@ -41,29 +41,27 @@ def test_every_change_is_told_in_its_order_and_once(tmp_path: Path, keepalived: 
         assert notices.read() == []
 
 
-def test_the_next_start_knows_what_was_said_last_and_hears_what_was_said_meanwhile(
-    tmp_path: Path, keepalived: int
-) -> None:
-    with contextlib.closing(Notices(tmp_path)) as notices:
+def test_a_restarted_agent_has_the_saved_state_and_the_changes_since(tmp_path: Path, keepalived: int) -> None:
+    with contextlib.closing(VrrpFifo(tmp_path)) as notices:
         assert notices.last() == []
         os.write(keepalived, line("watch", "MASTER") + line("watch", "BACKUP"))
         notices.keep(notices.read())
     os.write(keepalived, line("watch", "MASTER"))
-    with contextlib.closing(Notices(tmp_path)) as again:
+    with contextlib.closing(VrrpFifo(tmp_path)) as again:
         assert again.last() == [("watch", "BACKUP")]
         assert again.read() == [("watch", "MASTER")]
 
 
-def test_what_keepalived_has_said_before_it_ended_is_still_there(tmp_path: Path) -> None:
-    with contextlib.closing(Notices(tmp_path)) as notices:
+def test_changes_are_readable_after_keepalived_exits(tmp_path: Path) -> None:
+    with contextlib.closing(VrrpFifo(tmp_path)) as notices:
         pipe = os.open(tmp_path / FIFO, os.O_RDWR | os.O_NONBLOCK)
         os.write(pipe, line("watch", "STOP"))
         os.close(pipe)
         assert notices.read() == [("watch", "STOP")]
 
 
-def test_of_a_pipe_that_was_full_nobody_knows_the_last_word(tmp_path: Path, keepalived: int) -> None:
-    with contextlib.closing(Notices(tmp_path)) as notices:
+def test_the_state_is_unknown_after_the_pipe_was_full(tmp_path: Path, keepalived: int) -> None:
+    with contextlib.closing(VrrpFifo(tmp_path)) as notices:
         with contextlib.suppress(BlockingIOError):
             while True:
                 os.write(keepalived, line("watch", "MASTER"))
@@ -71,21 +69,21 @@ def test_of_a_pipe_that_was_full_nobody_knows_the_last_word(tmp_path: Path, keep
         assert found == [("watch", UNKNOWN)]
         notices.keep(found)
         assert notices.last() == [("watch", UNKNOWN)]
-        # It says the next one all the same.
+        # The next change arrives as usual.
         os.write(keepalived, line("watch", "BACKUP"))
         assert notices.read() == [("watch", "BACKUP")]
 
 
-def test_what_is_no_word_of_an_instance_is_left_out_and_leaves_no_file(tmp_path: Path, keepalived: int) -> None:
-    with contextlib.closing(Notices(tmp_path)) as notices:
+def test_other_lines_are_ignored_and_leave_no_file(tmp_path: Path, keepalived: int) -> None:
+    with contextlib.closing(VrrpFifo(tmp_path)) as notices:
         os.write(keepalived, b'GROUP "all" MASTER 100\nINSTANCE "../x" MASTER 100\nINSTANCE "a b" MASTER 1\nnonsense\n')
         notices.keep(notices.read())
         assert notices.last() == []
         assert [path.name for path in tmp_path.iterdir()] == [FIFO]
 
 
-def test_nobody_else_may_write_into_it(tmp_path: Path) -> None:
-    with contextlib.closing(Notices(tmp_path)):
+def test_only_the_owner_may_write_to_the_fifo(tmp_path: Path) -> None:
+    with contextlib.closing(VrrpFifo(tmp_path)):
         assert (tmp_path / FIFO).stat().st_mode & 0o777 == 0o600
 
 
@@ -94,7 +92,7 @@ def test_the_last_state_is_the_one_that_was_written_last(
     tmp_path_factory: pytest.TempPathFactory, changes: list[tuple[str, str]], at_once: int
 ) -> None:
     place = tmp_path_factory.mktemp("run")
-    with contextlib.closing(Notices(place)) as notices:
+    with contextlib.closing(VrrpFifo(place)) as notices:
         told: list[tuple[str, str]] = []
         for number, change in enumerate(changes, 1):
             os.write(notices.pipe, line(*change))

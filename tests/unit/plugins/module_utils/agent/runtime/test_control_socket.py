@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The control socket: who may look, who may change, and what a bad caller cannot do."""
+"""The control socket: read and write permissions, and misbehaving clients."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import client
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import server as control_module
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.server import (
-    CALLERS,
-    LONGEST,
-    PATIENCE_SECONDS,
-    Control,
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import control_socket as control_module
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.control_socket import (
+    CLIENT_TIMEOUT_SECONDS,
+    MAX_CLIENTS,
+    MAX_REQUEST_BYTES,
+    ControlSocket,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 
@@ -37,9 +37,9 @@ def refuse(_request: dict[str, Any]) -> dict[str, Any]:
 
 
 @pytest.fixture
-def control(tmp_path: Path) -> Iterator[Control]:
-    """A control socket that a thread serves as the agent's loop does."""
-    served = Control(
+def control(tmp_path: Path) -> Iterator[ControlSocket]:
+    """A control socket that a thread serves as the main loop does."""
+    served = ControlSocket(
         tmp_path,
         {"status": lambda request: {"seen": request}, "large": lambda _request: {"text": LARGE}, "bad": refuse},
         {"pause": lambda _request: {"paused": True}},
@@ -53,7 +53,7 @@ def control(tmp_path: Path) -> Iterator[Control]:
     served.close()
 
 
-def serve(control: Control, ended: threading.Event) -> None:
+def serve(control: ControlSocket, ended: threading.Event) -> None:
     with selectors.DefaultSelector() as selector:
         selector.register(control.listener, selectors.EVENT_READ)
         while not ended.is_set():
@@ -68,11 +68,11 @@ def serve(control: Control, ended: threading.Event) -> None:
                     control.drop(key.fileobj)  # type: ignore[arg-type]
 
 
-def raw(control: Control, said: bytes) -> bytes:
+def raw(control: ControlSocket, received: bytes) -> bytes:
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as opened:
         opened.settimeout(5)
         opened.connect(str(control.path))
-        opened.sendall(said)
+        opened.sendall(received)
         opened.shutdown(socket.SHUT_WR)
         found = b""
         while part := opened.recv(65536):
@@ -80,22 +80,22 @@ def raw(control: Control, said: bytes) -> bytes:
         return found
 
 
-def test_a_request_is_answered(control: Control) -> None:
+def test_a_request_is_answered(control: ControlSocket) -> None:
     answer = client.ask(str(control.path.parent), "status", since=3)
     assert answer == {"seen": {"verb": "status", "since": 3}}
 
 
-def test_only_owner_and_group_may_open_it(control: Control) -> None:
+def test_only_owner_and_group_may_open_it(control: ControlSocket) -> None:
     assert stat.S_IMODE(control.path.stat().st_mode) == 0o660
 
 
-def test_root_may_change_things(control: Control) -> None:
+def test_root_may_change_things(control: ControlSocket) -> None:
     assert client.ask(str(control.path.parent), "pause") == {"paused": True}
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="another user is needed")
-def test_another_user_may_look_and_change_nothing(control: Control) -> None:
-    # As a member of the group could: the file lets him in, and the kernel says who he is.
+def test_another_user_has_read_only_access(control: ControlSocket) -> None:
+    # Like a group member: the file mode admits the user, and the kernel reports the UID.
     for place in (control.path, *control.path.parents):
         if place != Path("/"):
             place.chmod(stat.S_IMODE(place.stat().st_mode) | (0o777 if place == control.path else 0o711))
@@ -115,34 +115,36 @@ def test_another_user_may_look_and_change_nothing(control: Control) -> None:
     assert "Only root" in denied["refused"]
 
 
-@pytest.mark.parametrize("said", [b"{}\n", b"nonsense\n", b"[]\n", b"\xff\n", b'{"verb": []}\n', b"[" * 50000 + b"\n"])
-def test_what_is_no_request_gets_an_answer_that_says_so(control: Control, said: bytes) -> None:
-    assert "refused" in json.loads(raw(control, said))
+@pytest.mark.parametrize(
+    "received", [b"{}\n", b"nonsense\n", b"[]\n", b"\xff\n", b'{"verb": []}\n', b"[" * 50000 + b"\n"]
+)
+def test_an_invalid_request_is_refused(control: ControlSocket, received: bytes) -> None:
+    assert "refused" in json.loads(raw(control, received))
 
 
-def test_an_unknown_verb_is_refused(control: Control) -> None:
-    with pytest.raises(client.RefusedError, match="knows no 'dance'"):
+def test_an_unknown_verb_is_refused(control: ControlSocket) -> None:
+    with pytest.raises(client.RefusedError, match="Unknown verb 'dance'"):
         client.ask(str(control.path.parent), "dance")
 
 
-def test_an_error_is_told_with_the_next_step(control: Control) -> None:
+def test_an_error_includes_the_next_step(control: ControlSocket) -> None:
     with pytest.raises(client.RefusedError, match=r"Not now\.\nNext: wait"):
         client.ask(str(control.path.parent), "bad")
 
 
-def test_an_answer_larger_than_any_buffer_arrives_whole(control: Control) -> None:
+def test_a_response_larger_than_the_socket_buffer_is_complete(control: ControlSocket) -> None:
     assert client.ask(str(control.path.parent), "large") == {"text": LARGE}
 
 
-def test_half_a_line_and_an_endless_one_get_nothing(control: Control) -> None:
+def test_an_incomplete_or_oversized_request_gets_no_response(control: ControlSocket) -> None:
     assert raw(control, b'{"verb": "status"}') == b""
     with pytest.raises(OSError, match=r"reset|Broken"):
-        raw(control, b"x" * (20 * LONGEST))
+        raw(control, b"x" * (20 * MAX_REQUEST_BYTES))
     assert "seen" in client.ask(str(control.path.parent), "status")
 
 
-class Stranger:
-    """Reads of each caller that it is another user, who may only look."""
+class OtherUser:
+    """Reports every client as another user with read-only access."""
 
     size = control_module.CREDENTIALS.size
 
@@ -152,37 +154,37 @@ class Stranger:
         return 1, 12345, 12345
 
 
-def test_one_who_says_nothing_is_dropped_in_time_and_too_many_are_not_let_in(
+def test_idle_clients_time_out_and_the_client_limit_spares_privileged_ones(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    lone = Control(tmp_path, {}, {})
-    callers = [socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) for _number in range(CALLERS)]
-    for caller in callers:
+    lone = ControlSocket(tmp_path, {}, {})
+    clients = [socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) for _number in range(MAX_CLIENTS)]
+    for caller in clients:
         caller.connect(str(lone.path))
     accepted = lone.accept(0)
-    assert len(accepted) == CALLERS
+    assert len(accepted) == MAX_CLIENTS
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as one_more:
         one_more.connect(str(lone.path))
         with monkeypatch.context() as strange:
-            strange.setattr(control_module, "CREDENTIALS", Stranger)
+            strange.setattr(control_module, "CREDENTIALS", OtherUser)
             assert lone.accept(0) == []
         assert one_more.recv(1) == b""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as own:
         own.connect(str(lone.path))
         accepted += lone.accept(0)
-        assert len(accepted) == CALLERS + 1, "the agent's own user was kept out by those who only look"
-    assert lone.late(PATIENCE_SECONDS) == []
-    assert set(lone.late(PATIENCE_SECONDS + 1)) == set(accepted)
-    for caller in callers:
+        assert len(accepted) == MAX_CLIENTS + 1, "read-only clients locked out the agent's own user"
+    assert lone.late(CLIENT_TIMEOUT_SECONDS) == []
+    assert set(lone.late(CLIENT_TIMEOUT_SECONDS + 1)) == set(accepted)
+    for caller in clients:
         caller.close()
     lone.close()
     assert not lone.path.exists()
 
 
-def test_what_a_killed_agent_left_behind_is_replaced(tmp_path: Path) -> None:
+def test_the_socket_of_a_killed_agent_is_replaced(tmp_path: Path) -> None:
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as old:
         old.bind(str(tmp_path / "control"))
-    fresh = Control(tmp_path, {}, {})
+    fresh = ControlSocket(tmp_path, {}, {})
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as caller:
         caller.connect(str(fresh.path))
         assert struct.unpack("3i", fresh.accept(0)[0].getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))

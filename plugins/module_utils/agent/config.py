@@ -1,0 +1,293 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent's configuration: one JSON file, read and validated once.
+
+All errors in it are reported together, so that a deploy fails with the full list.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+from collections.abc import Callable, Mapping
+from dataclasses import MISSING, dataclass, field, fields, replace
+from pathlib import Path
+from typing import Any
+
+from ..common.agent_timing import STANDARD_KEYS, STORED_KEYS, stored_timing
+from ..common.errors import PghaError
+from ..common.timeouts import DEFAULT, Explicit, derive, tolerance_of
+from .core.model import Timing
+
+PATH = "/etc/pgha/agent.json"
+STACKS = ("keepalived", "vote")
+KINDS = ("write", "read")
+SECRET_LENGTH = 32
+"""In characters. Anyone who guesses the secret can make a standby promote."""
+
+Endpoint = tuple[str, int]
+
+
+@dataclass(frozen=True)
+class Address:
+    """A VIP, which moves with the nodes' roles.
+
+    :ivar kind: ``write`` or ``read``.
+    """
+
+    ip: str
+    prefix: int
+    kind: str
+
+
+@dataclass(frozen=True)
+class Hooks:
+    """The alert hooks. An empty one is disabled.
+
+    :ivar command: a program that receives the event as JSON on standard input.
+    :ivar webhook: a URL that receives the event as JSON.
+    :ivar mail: a mail address, reached through the local MTA.
+    """
+
+    command: str = ""
+    webhook: str = ""
+    mail: str = ""
+
+
+@dataclass(frozen=True)
+class Config:
+    """The configuration of one node's agent. The field names are the keys of ``agent.json``.
+
+    :ivar listen: the local endpoints, one in each network that the two nodes share.
+    :ivar peers: the peer's endpoints, in the same networks and the same order.
+    :ivar secret: signs the heartbeats.
+    :ivar relay: the port on the witness that forwards to the primary; only on the ``vote`` stack.
+    :ivar off_means_no_power: no fence device of the peer reports a suspended machine as off.
+    :ivar timing: derived from the file's ``tolerance``; values in the file's ``timing`` take precedence.
+    """
+
+    name: str
+    peer: str
+    listen: tuple[Endpoint, ...]
+    peers: tuple[Endpoint, ...]
+    secret: str = field(repr=False)
+    stack: str
+    strict: bool
+    fencing: bool
+    port: int
+    data_directory: str
+    bin_directory: str
+    unit: str
+    socket_directory: str
+    conninfo: str
+    slot: str
+    peer_slot: str
+    state_directory: str = "/var/lib/pgha-agent"
+    run_directory: str = "/run/pgha-agent"
+    ping_targets: tuple[str, ...] = ()
+    client_interface_address: str = ""
+    relay: Endpoint | None = None
+    addresses: tuple[Address, ...] = ()
+    hooks: Hooks = field(default_factory=Hooks)
+    lag_limit_bytes: int = 64 * 1024 * 1024
+    off_means_no_power: bool = False
+    timing: Timing = field(default_factory=Timing)
+
+    @property
+    def uses_vrrp(self) -> bool:
+        """Whether VRRP is the witness and keepalived moves the VIPs, rather than a witness host and this agent."""
+        return self.stack == "keepalived"
+
+
+class _InvalidError(Exception):
+    """One value is invalid. The text completes a sentence that starts with the key."""
+
+
+def _of(kind: type, what: str) -> Callable[[Any], Any]:
+    def read(value: Any) -> Any:
+        # In Python a boolean is also an integer; in a configuration it is an error.
+        if not isinstance(value, kind) or (kind is not bool and isinstance(value, bool)):
+            raise _InvalidError(f"must be {what}")
+        return value
+
+    return read
+
+
+_text, _boolean, _integer = _of(str, "a string"), _of(bool, "true or false"), _of(int, "an integer")
+
+
+def _number(value: Any) -> int:
+    # ansible-core before 2.19 renders a templated number as a string.
+    return int(value if isinstance(value, str) and value.isdecimal() else _integer(value))
+
+
+def _non_empty(value: Any) -> str:
+    if not _text(value):
+        raise _InvalidError("is empty")
+    return str(value)
+
+
+def _port(value: Any) -> int:
+    port = _number(value)
+    if not 0 < port < 65536:
+        raise _InvalidError("must be a port from 1 to 65535")
+    return port
+
+
+def _ip(value: Any) -> str:
+    try:
+        return str(ipaddress.ip_address(_text(value)))
+    except ValueError as wrong:
+        raise _InvalidError(f"contains {value!r}, which is not an IP address") from wrong
+
+
+def _endpoint(value: Any) -> Endpoint:
+    if not isinstance(value, list) or len(value) != 2:
+        raise _InvalidError("must contain pairs of an address and a port")
+    return _ip(value[0]), _port(value[1])
+
+
+def _each(read: Callable[[Any], Any]) -> Callable[[Any], tuple[Any, ...]]:
+    def read_all(value: Any) -> tuple[Any, ...]:
+        if not isinstance(value, list):
+            raise _InvalidError("must be a list")
+        return tuple(read(item) for item in value)
+
+    return read_all
+
+
+def _secret(value: Any) -> str:
+    if len(_text(value)) < SECRET_LENGTH:
+        raise _InvalidError(f"must have at least {SECRET_LENGTH} characters")
+    return str(value)
+
+
+def _stack(value: Any) -> str:
+    if value not in STACKS:
+        raise _InvalidError("must be one of " + ", ".join(STACKS))
+    return str(value)
+
+
+def _address(value: Any) -> Address:
+    if not isinstance(value, Mapping) or not {"ip", "prefix", "kind"} <= set(value):
+        raise _InvalidError("must contain entries with ip, prefix and kind")
+    if value["kind"] not in KINDS:
+        raise _InvalidError("must have the kind " + " or ".join(KINDS))
+    return Address(_ip(value["ip"]), _number(value["prefix"]), value["kind"])
+
+
+def _hooks(value: Any) -> Hooks:
+    if not isinstance(value, Mapping):
+        raise _InvalidError("must be a mapping")
+    return Hooks(**{key.name: _text(value[key.name]) for key in fields(Hooks) if key.name in value})
+
+
+def _timing(value: Any) -> dict[str, float]:
+    if not isinstance(value, Mapping):
+        raise _InvalidError("must be a mapping")
+    for name, seconds in value.items():
+        if name not in STORED_KEYS and name not in STANDARD_KEYS:
+            raise _InvalidError(f"has the unknown key {name!r}; the keys are " + ", ".join(sorted(STORED_KEYS)))
+        if isinstance(seconds, bool) or not isinstance(seconds, int | float) or seconds <= 0:
+            raise _InvalidError(f"needs a number of seconds above 0 for {name!r}")
+    try:
+        return stored_timing({name: float(seconds) for name, seconds in value.items()})
+    except PghaError as wrong:
+        raise _InvalidError(wrong.message) from wrong
+
+
+def _tolerance(value: Any) -> float:
+    try:
+        return tolerance_of(value)
+    except PghaError as wrong:
+        raise _InvalidError(wrong.message) from wrong
+
+
+def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
+    return lambda value: None if value is None or value == [] else read(value)
+
+
+_READ: dict[str, Callable[[Any], Any]] = {
+    **dict.fromkeys(("name", "peer", "data_directory", "bin_directory", "unit", "socket_directory"), _non_empty),
+    **dict.fromkeys(("conninfo", "slot", "peer_slot", "state_directory", "run_directory"), _non_empty),
+    **dict.fromkeys(("strict", "fencing", "off_means_no_power"), _boolean),
+    **dict.fromkeys(("listen", "peers"), _each(_endpoint)),
+    "secret": _secret,
+    "stack": _stack,
+    "port": _port,
+    "ping_targets": _each(_text),
+    "client_interface_address": _text,
+    "relay": _maybe(_endpoint),
+    "addresses": _each(_address),
+    "hooks": _hooks,
+    "lag_limit_bytes": _number,
+    "tolerance": _tolerance,
+    "timing": _timing,
+}
+_REQUIRED = tuple(one.name for one in fields(Config) if one.default is MISSING and one.default_factory is MISSING)
+
+
+def config_of(data: Any, where: str = PATH) -> Config:
+    """Parse and validate a configuration. Unknown keys are ignored, because a newer version may have written them."""
+    if not isinstance(data, Mapping):
+        raise _invalid(where, ["it must contain a mapping"])
+    errors, values = [f"{name} is missing" for name in _REQUIRED if name not in data], {}
+    for name, read in _READ.items():
+        if name in data:
+            try:
+                values[name] = read(data[name])
+            except _InvalidError as wrong:
+                errors.append(f"{name} {wrong}")
+    if not errors:
+        explicit = Explicit(agent=values.pop("timing", {}))
+        derived = derive(values.pop("tolerance", DEFAULT), explicit)
+        timing = Timing.from_stored(derived.agent)
+        config = Config(**values, timing=timing)
+        if not config.uses_vrrp:
+            # A witness host lets only one side of a partition continue, so there is no fence race.
+            config = replace(config, timing=replace(config.timing, fence_delay=0.0))
+        errors = _conflicts(config)
+    if errors:
+        raise _invalid(where, errors)
+    return config
+
+
+def _conflicts(config: Config) -> list[str]:
+    """Return the conflicts between values that are each valid."""
+    wrong, timing = [], config.timing
+    if config.name == config.peer:
+        wrong.append("name and peer are the same")
+    if not config.listen or len(config.listen) != len(config.peers):
+        wrong.append("listen and peers must name the same networks, at least one")
+    # S5: a primary that drops its standby without fencing it could leave two writable primaries.
+    if not config.strict and not config.fencing:
+        wrong.append("without fencing, strict must be true")
+    if not config.uses_vrrp and config.relay is None:
+        wrong.append("the vote stack needs relay")
+    if not timing.message_max_age <= timing.standby_timeout < timing.primary_timeout:
+        wrong.append(
+            "timing needs message_max_age <= standby_timeout < primary_timeout (also spelled fresh, lonely, silent), "
+            "so that the primary acts first"
+        )
+    return wrong
+
+
+def _invalid(where: str, errors: list[str]) -> PghaError:
+    return PghaError(
+        f"The pgha-agent configuration {where} is invalid: {'; '.join(errors)}.",
+        next_step="run the deploy playbook, which writes it",
+    )
+
+
+def load(path: str | Path = PATH) -> Config:
+    """Read the configuration file."""
+    try:
+        data = json.loads(Path(path).read_text(encoding="utf-8"))
+    except OSError as missing:
+        raise _invalid(str(path), [f"it cannot be read ({missing.strerror})"]) from missing
+    except ValueError as wrong:
+        raise _invalid(str(path), [f"it is not valid JSON ({wrong})"]) from wrong
+    return config_of(data, str(path))

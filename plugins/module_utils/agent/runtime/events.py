@@ -1,0 +1,166 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent's event log: one line per event, with the observation, the decision and the reason.
+
+Every event goes to the journal, the latest are kept for ``pgha-agent why``, and alerts go to the hooks. A decision is
+logged when it changes, not on every tick.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import time
+from collections import deque
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+
+from ..core.model import Action, Decision, Observation, Proof
+from ..core.serialization import non_default_fields
+
+MAX_EVENTS = 200
+INFO, WARNING, ERROR = 6, 4, 3
+PLAIN = re.compile(r"[\w.:/+%-]+\Z")
+ALERT_ACTIONS = {
+    Action.STOP,
+    Action.GRANT_TAKEOVER,
+    Action.REVOKE_TAKEOVER,
+    Action.DISABLE_SYNC,
+    Action.OFFER,
+    Action.CANCEL_OFFER,
+    Action.YIELD,
+    Action.FENCE,
+    Action.PROMOTE,
+}
+"""Actions that raise an alert."""
+
+
+@dataclass(frozen=True)
+class Event:
+    """One logged event.
+
+    :ivar number: a sequence number; a reader requests the events after the last one it has.
+    :ivar time: Unix time, for display.
+    :ivar at: monotonic time, for durations.
+    :ivar kind: a stable keyword.
+    :ivar alert: the event is passed to the alert hooks.
+    """
+
+    number: int
+    time: float
+    at: float
+    kind: str
+    text: str
+    alert: bool = False
+    more: dict[str, Any] = field(default_factory=dict)
+
+    def as_data(self) -> dict[str, Any]:
+        """Return plain data."""
+        head = {"number": self.number, "time": round(self.time, 3), "at": round(self.at, 4), "kind": self.kind}
+        return head | {"text": self.text, "alert": self.alert} | self.more
+
+
+def format_line(kind: str, text: str, more: dict[str, Any]) -> str:
+    """Format an event as one line of ``name=value`` pairs; values with special characters are quoted as JSON."""
+    parts = [kind]
+    for name, value in _flat("", {**more, "text": text}):
+        rendered = value if isinstance(value, str) else json.dumps(value)
+        parts.append(f"{name}={rendered if PLAIN.match(rendered) else json.dumps(rendered, ensure_ascii=False)}")
+    return " ".join(parts)
+
+
+def _flat(prefix: str, data: dict[str, Any]) -> list[tuple[str, Any]]:
+    found: list[tuple[str, Any]] = []
+    for name, value in data.items():
+        if value in (None, ""):
+            continue
+        if isinstance(value, dict):
+            found += _flat(f"{prefix}{name}.", value)
+        else:
+            found.append((prefix + name, value))
+    return found
+
+
+class JournalWriter:
+    """Writes lines to the journal. A line that would block is dropped, so that the main loop never waits."""
+
+    def __init__(self, descriptor: int = 1) -> None:
+        self._descriptor = descriptor
+        self._dropped = 0
+        # Only systemd's stream belongs to the agent; a terminal or an operator's file keeps its blocking mode.
+        if "JOURNAL_STREAM" in os.environ:
+            os.set_blocking(descriptor, False)
+
+    def __call__(self, level: int, line: str) -> None:
+        """Write one line, prefixed with its syslog level."""
+        text = f"<{level}>{line}\n"
+        if self._dropped:
+            text = f"<{WARNING}>dropped lines={self._dropped}\n{text}"
+        try:
+            os.write(self._descriptor, text.encode("utf-8", "replace"))
+            self._dropped = 0
+        except OSError:
+            self._dropped += 1
+
+
+class EventLog:
+    """Logs events and keeps the latest.
+
+    :param write: writes a line to the journal.
+    :param alert: passes an event to the hooks without blocking.
+    """
+
+    def __init__(
+        self,
+        write: Callable[[int, str], None],
+        alert: Callable[[dict[str, Any]], None],
+        *,
+        clock: Callable[[], float] = time.monotonic,
+        wall: Callable[[], float] = time.time,
+    ) -> None:
+        self._write, self._alert, self._clock, self._wall = write, alert, clock, wall
+        self._kept: deque[Event] = deque(maxlen=MAX_EVENTS)
+        self._last: tuple[Action, str, Proof | None] | None = None
+        self.number = 0
+        self.decided_at = clock()
+
+    def log(self, kind: str, text: str, *, level: int = INFO, alert: bool = False, **more: Any) -> None:
+        """Log an event."""
+        self.number += 1
+        event = Event(self.number, self._wall(), self._clock(), kind, text, alert, more)
+        self._kept.append(event)
+        self._write(level, format_line(kind, text, more))
+        if alert:
+            self._alert(event.as_data())
+
+    def decided(self, decision: Decision, observation: Observation | None) -> None:
+        """Log a decision if it differs from the previous one."""
+        now = (decision.action, decision.reason, decision.proof)
+        if now == self._last:
+            return
+        self._last, self.decided_at = now, self._clock()
+        is_alert = decision.action in ALERT_ACTIONS or (observation is not None and _peer_lost(observation))
+        self.log(
+            "decided",
+            decision.text,
+            level=WARNING if is_alert else INFO,
+            alert=is_alert,
+            action=decision.action.value,
+            reason=decision.reason,
+            proof=decision.proof.value if decision.proof else None,
+            seen=non_default_fields(observation) if observation else {},
+        )
+
+    def since(self, number: int = 0) -> list[dict[str, Any]]:
+        """Return the kept events that come after this sequence number."""
+        return [event.as_data() for event in self._kept if event.number > number]
+
+
+def _peer_lost(observation: Observation) -> bool:
+    """Return whether the peer is lost, in which case every new reason not to act raises an alert."""
+    return observation.silent_for > observation.timing.primary_timeout
