@@ -152,7 +152,7 @@ def command_line() -> Iterator[str]:
         1: ("refused", "WARNING"),
         2: ("usage error or timeout", "CRITICAL"),
         cli.DENIED: ("permission denied", "UNKNOWN"),
-        cli.AWAY: ("the agent does not respond", ""),
+        cli.NO_RESPONSE: ("the agent does not respond", ""),
     }
     yield table(("Status", "Meaning", "For `check`"), ((str(status), *row) for status, row in statuses.items()))
 
