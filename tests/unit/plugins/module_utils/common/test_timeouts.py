@@ -10,6 +10,7 @@ from dataclasses import asdict
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.agent_timing import STANDARD_KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Timing
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import (
@@ -97,17 +98,17 @@ def test_explicit_values_win_and_corosync_still_comes_first(tolerance: float, no
 @given(TOLERANCES, st.dictionaries(st.sampled_from(["fresh", "lonely", "silent"]), st.integers(2, 90), max_size=1))
 def test_the_primary_s_agent_acts_first_whichever_value_is_explicit(tolerance: float, own: dict[str, float]) -> None:
     found = derive(tolerance, Explicit(agent=own), profile=STACKS["keepalived"].inventory_rules.timeouts)
-    timing = Timing(**found.agent)
-    assert own.items() <= asdict(timing).items()
-    assert timing.fresh <= timing.lonely < timing.silent
-    assert timing.lonely >= tolerance or found.warnings
+    timing = Timing.from_stored(found.agent)
+    assert all(getattr(timing, STANDARD_KEYS[key]) == seconds for key, seconds in own.items())
+    assert timing.message_max_age <= timing.standby_timeout < timing.primary_timeout
+    assert timing.standby_timeout >= tolerance or found.warnings
 
 
 @given(TOLERANCES)
 def test_the_windows_that_protect_commits_do_not_grow(tolerance: float) -> None:
-    timing = Timing(**derive(tolerance).agent)
-    assert (timing.fresh, timing.lagging, timing.cut_off) == (1.0, 1.5, 2.0)
-    assert (timing.ailing, timing.slow >= 30) == (5.0, True)
+    timing = Timing.from_stored(derive(tolerance).agent)
+    assert (timing.message_max_age, timing.streaming_timeout, timing.isolation_timeout) == (1.0, 1.5, 2.0)
+    assert (timing.unhealthy_timeout, timing.slow_write_timeout >= 30) == (5.0, True)
 
 
 def test_an_explicit_ailing_also_limits_slowness() -> None:
@@ -115,7 +116,7 @@ def test_an_explicit_ailing_also_limits_slowness() -> None:
 
 
 def test_the_agent_s_defaults_are_those_of_the_default_tolerance() -> None:
-    assert Timing(**derive().agent) == Timing()
+    assert Timing.from_stored(derive().agent) == Timing()
 
 
 def test_the_lowest_tolerance_is_close_to_the_first_release() -> None:
