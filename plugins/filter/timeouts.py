@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ..module_utils.common.agent_timing import stored_timing
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.timeouts import derive, tolerance_of
 from ..module_utils.inventory.timeout_rules import explicit_of
@@ -36,9 +37,17 @@ def timeouts(
     return asdict(derive(seconds, explicit, profile=profile, nodes=int(nodes), ping_targets=int(ping_targets)))
 
 
+def agent_timing(timing: Mapping[str, Any]) -> dict[str, Any]:
+    """Return ``failover_agent_timing`` under the keys that ``agent.json`` stores."""
+    try:
+        return stored_timing(timing)
+    except PghaError as error:
+        raise AnsibleFilterError(f"failover_agent_timing {error.message}") from error
+
+
 class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {"timeouts": timeouts}
+        return {"timeouts": timeouts, "agent_timing": agent_timing}

@@ -3,23 +3,23 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tells what the failover agent of a server says of the cluster."""
+"""Returns the cluster state as the local pgha-agent sees it."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: agent_info
-short_description: Read the state of a cluster from its failover agent
+short_description: Read the cluster state from pgha-agent
 version_added: 0.1.0
 description:
-  - Asks the agent on this server, and returns its answer in the shape that M(pgha.cluster.crm_info) has for pacemaker.
-  - An agent that is not installed or does not answer is an answer (RV(cluster_running=false)) and no failure.
+  - Queries C(pgha-agent) on this node, and returns its status in the shape of M(pgha.cluster.crm_info).
+  - An agent that is not installed or does not respond is not an error; the result is RV(cluster_running=false).
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 options:
   name:
-    description: Name of this server in the cluster.
+    description: The name of this node in the cluster.
     type: str
     required: true
 seealso:
@@ -29,58 +29,58 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Ask the agent
+- name: Query pgha-agent
   pgha.cluster.agent_info:
     name: n1
   register: cluster
 
-- name: Say why it does what it does
+- name: Show its last decision
   ansible.builtin.debug:
     msg: "{{ cluster.decision.text }}"
 """
 
 RETURN = r"""
 cluster_running:
-  description: Whether the agent answers on this server.
+  description: Whether C(pgha-agent) responds on this node.
   returned: always
   type: bool
 with_quorum:
-  description: Whether this server sees the other one or the third party, and so is not the one that is cut off.
+  description: Whether this node reaches its peer or the witness, and so is not isolated.
   returned: always
   type: bool
 votes:
-  description: This server, the other one and the third party, as C(expected) and C(total).
+  description: The votes of this node, its peer and the witness, as C(expected) and C(total).
   returned: always
   type: dict
 nodes:
-  description: Both servers, each with C(name), C(online), C(maintenance) (paused), C(pending) and C(unclean) (lost).
+  description: Both nodes, each with C(name), C(online), C(maintenance) (paused), C(pending) and C(unclean) (lost).
   returned: always
   type: list
   elements: dict
 node_attributes:
-  description: Server to what is known of it here.
+  description: The attributes of each node as this node knows them.
   returned: always
   type: dict
 itself:
-  description: This server to what it knows of itself, also where no agent answers; it counts more than another's word.
+  description: This node's own attributes by its name, even if no agent responds. They override the peer's view.
   returned: always
   type: dict
 promoted:
-  description: The servers that reign and take writes.
+  description: The nodes that are primary and accept writes.
   returned: always
   type: list
   elements: str
 fencing:
-  description: What came of the last request to power the other server off.
+  description: The result of the last request to fence the peer.
   returned: always
   type: list
   elements: dict
 properties:
-  description: C(stonith-enabled) says whether the agent has a fence device, C(priority-fencing-delay) is its delay.
+  description: C(stonith-enabled) is whether the peer has a fence device, and C(priority-fencing-delay) its delay.
   returned: always
   type: dict
 hardware:
-  description: The identity of this server's hardware (DMI), in small letters; empty where there is none to read.
+  description: The DMI identity of this node's hardware, in lower case; empty if it cannot be read.
   returned: always
   type: str
 decision:
@@ -88,7 +88,7 @@ decision:
   returned: always
   type: dict
 dc:
-  description: Always empty; there is none.
+  description: Always empty; there is no designated controller.
   returned: always
   type: str
 resources:
@@ -97,12 +97,12 @@ resources:
   type: list
   elements: dict
 failures:
-  description: Always empty; the decision says what is wrong.
+  description: Always empty; RV(decision) describes any problem.
   returned: always
   type: list
   elements: dict
 unfencing:
-  description: Always empty; the agent knows power switches only.
+  description: Always empty; the agent supports only power fencing.
   returned: always
   type: list
   elements: dict
@@ -116,7 +116,7 @@ window:
   returned: always
   type: str
 configured_nodes:
-  description: Always empty; servers have no numbers.
+  description: Always empty; nodes have no numeric IDs.
   returned: always
   type: dict
 configured_resources:

@@ -3,30 +3,30 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Notes on a server what is known of the cluster's servers."""
+"""Records attributes of the cluster's nodes in a local file."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: agent_note
-short_description: Notes on this server what is known of a server of its cluster
+short_description: Record attributes of a cluster node on this node
 version_added: 0.1.0
 description:
-  - A cluster of the failover agent has no configuration of its own in which to keep what a fencing check compares with
-    while a server is down. It stands in a file on each server.
+  - A cluster with C(pgha-agent) has no CIB in which to keep the values that a fencing check needs while a node is down.
+    This module keeps them in a file on each node.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 options:
   name:
-    description: The server that is noted of.
+    description: The node that the attributes describe.
     type: str
     required: true
   attributes:
-    description: What is noted. An empty value takes a note away; what is not named stays.
+    description: The attributes to set. An empty value removes one, and those that are not named are kept.
     type: dict
     required: true
   path:
-    description: The file.
+    description: The file that holds the attributes.
     type: path
     default: /etc/pgha/servers.json
 seealso:
@@ -36,7 +36,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Note the identity of the hardware of n2
+- name: Record the hardware identity of n2
   pgha.cluster.agent_note:
     name: n2
     attributes:
@@ -45,7 +45,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 servers:
-  description: Server to what is noted of it, or in check mode would be.
+  description: The attributes of each node after the change, also in check mode.
   returned: success
   type: dict
 """
@@ -66,13 +66,13 @@ def _lines(notes: dict[str, dict[str, str]]) -> str:
 
 
 def _note(module: AnsibleModule) -> dict[str, Any]:
-    place, name = Path(module.params["path"]), module.params["name"]
-    before = gateway.notes(place)
+    path, name = Path(module.params["path"]), module.params["name"]
+    before = gateway.notes(path)
     given = {str(key): str(value or "") for key, value in module.params["attributes"].items()}
     own = {key: value for key, value in {**before.get(name, {}), **given}.items() if value}
     after = {**{one: noted for one, noted in before.items() if one != name}, **({name: own} if own else {})}
     if after != before and not module.check_mode:
-        gateway.write_notes(after, place)
+        gateway.write_notes(after, path)
     return {
         "changed": after != before,
         "servers": after,

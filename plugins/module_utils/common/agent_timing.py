@@ -45,7 +45,5 @@ def stored_timing(timing: Mapping[str, _Value]) -> dict[str, _Value]:
     """
     for name, alias in STORED_KEYS.items():
         if name in timing and alias in timing and timing[name] != timing[alias]:
-            raise PghaError(
-                f"sets {name} to {timing[name]} and its alias {alias} to {timing[alias]}; remove {alias}",
-            )
+            raise PghaError(f"sets {name} to {timing[name]} and its alias {alias} to {timing[alias]}; remove {alias}")
     return {STORED_KEYS.get(key, key): value for key, value in timing.items()}

@@ -16,6 +16,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from .agent_timing import STANDARD_KEYS
 from .errors import PghaError
 
 VARIABLE = "pgha_failure_tolerance_seconds"
@@ -65,7 +66,7 @@ class Profile:
 class Explicit:
     """The values that the operator has set, which override derived ones. In milliseconds; None if not set.
 
-    :ivar agent: ``failover_agent_timing``, in seconds.
+    :ivar agent: ``failover_agent_timing`` in seconds, under the stored keys of :mod:`.agent_timing`.
     """
 
     token: int | None = None
@@ -231,7 +232,7 @@ def _drbd(tolerance: float) -> tuple[dict[str, int], list[str]]:
 
 
 def _agent(tolerance: float, extra: int, explicit: Mapping[str, float]) -> tuple[dict[str, float], list[str]]:
-    """Return pgha-agent's timing. The windows that protect commits (fresh, lagging, cut_off) are not derived."""
+    """Return pgha-agent's timing under its stored keys. The windows that protect commits are not derived."""
     lonely = max(tolerance + 1, explicit.get("fresh", 0))
     if "silent" in explicit and lonely > explicit["silent"] - AGENT_GAP:
         lonely = max(explicit["silent"] - AGENT_GAP, explicit.get("fresh", 1.0))
@@ -246,7 +247,11 @@ def _agent(tolerance: float, extra: int, explicit: Mapping[str, float]) -> tuple
         "stuck": 15.0 + extra,
         **explicit,
     }
-    short = [f"{name} is {timing[name]:g} s" for name in timing if name in _AGENT_LIMITS and timing[name] < tolerance]
+    short = [
+        f"{STANDARD_KEYS[name]} is {timing[name]:g} s"
+        for name in timing
+        if name in _AGENT_LIMITS and timing[name] < tolerance
+    ]
     return timing, [f"with failover_agent_timing, {' and '.join(short)}"] * bool(short)
 
 

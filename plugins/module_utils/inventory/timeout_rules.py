@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ..common.agent_timing import stored_timing
 from ..common.errors import PghaError
 from ..common.timeouts import VARIABLE, Explicit, Timeouts, derive, milliseconds, tolerance_of
 from ..model.inventory import Problem, mapping
@@ -51,6 +52,11 @@ def explicit_of(variables: Mapping[str, Any], settings: Mapping[str, Any]) -> tu
             agent[name] = value / 1000
         else:
             wrong.append(Problem(f"failover_agent_timing: {name}", f"{written!r} is not a number of seconds above 0"))
+    try:
+        agent = stored_timing(agent)
+    except PghaError as conflict:
+        wrong.append(Problem("failover_agent_timing", conflict.message))
+        agent = {}
     return Explicit(**found, agent=agent), wrong
 
 

@@ -17,7 +17,7 @@ from typing import Protocol
 
 from ...common.errors import PghaError
 from ...common.runner import Completed, Runner
-from ...common.wait import look_until
+from ...common.wait import poll_until
 from ...postgres.switchover import BLOCKED, PROMOTE_RETRY_SECONDS, SLOT, SqlSession
 from ..core.model import Observation, Postgres
 from ..monitor.health_query import SyncProof, SyncProofHolder, standby_names
@@ -140,7 +140,7 @@ class PostgresAction:
             return PghaError(f"Timed out waiting until {what}.", expected=f"within {seconds:g} seconds")
 
         # Preemption interrupts the sleep.
-        look_until(holds, time.monotonic() + seconds, late, pause, clock=time.monotonic, pause=self._sleep)
+        poll_until(holds, time.monotonic() + seconds, late, pause, clock=time.monotonic, pause=self._sleep)
 
     def _sleep(self, seconds: float) -> None:
         self._preempted.wait(seconds)

@@ -197,6 +197,9 @@ def levels_of(raw: Sequence[Mapping[str, Any]], server: str) -> list[list[FenceD
     ]
 
 
+plugs_of = levels_of
+
+
 def fence(
     levels: Sequence[Sequence[FenceDevice]],
     action: str,

@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the failover agent says, in the words in which the judging modules know every cluster.
+"""Converts the agent's status to the result of the ``agent_info`` module, which has the shape of ``crm_info``.
 
-Pure: the answer of ``pgha-agent status --json`` in, the shape that the module crm_info returns out. Of the other server
-only what the agent has heard lately is told; a silence is never read as "off" (S3).
+Pure. Only a recent heartbeat counts as the peer's state, and a silent peer is never reported as off (S3).
 
 This module util is private to the collection.
 """
@@ -16,7 +15,7 @@ from typing import Any
 
 PRIMARY, STANDBY = "primary", "standby"
 OUT = "out"
-# A third of the votes is the third party's: the vote host's, or that of VRRP and the ping targets.
+# The two nodes and the witness, which is a separate host or VRRP with the ping targets.
 VOTES = 3
 
 EMPTY: dict[str, Any] = {
@@ -46,26 +45,26 @@ EMPTY: dict[str, Any] = {
 def stopped(
     name: str, record: Mapping[str, Any], notes: Mapping[str, Mapping[str, str]], hardware: str
 ) -> dict[str, Any]:
-    """Return what there is to say where no agent answers: what it has noted on disk, and nothing of the other server.
+    """Return the result for a node whose agent does not respond: its state file, and nothing about the peer.
 
-    :param record: the agent's record, as it is on disk; empty where there is none.
+    :param record: the content of the state file; empty if there is none.
     """
-    role = _proven(record)
+    role = _verified_role(record)
     known = {} if role is None else {name: {**notes.get(name, {}), "pgha-data": "ready", "pgha-role": role}}
     return {**EMPTY, "itself": known, "hardware": hardware}
 
 
-def _proven(server: Mapping[str, Any]) -> str | None:
-    """Return the role of a server whose data is the cluster's."""
+def _verified_role(server: Mapping[str, Any]) -> str | None:
+    """Return the node's role, or None if its data is not a verified copy."""
     role = server.get("role", OUT)
     return str(role) if server.get("reign") and role != OUT else None
 
 
 def _data_status(server: Mapping[str, Any], heard: Mapping[str, Any]) -> str:
-    """Say whether a server has every acknowledged commit, in the resource agent's words.
+    """Return whether a node has every acknowledged commit, in the resource agent's terms.
 
-    A primary whose commits wait for nobody has them alone. One whose commits wait for the other server has them only as
-    long as that one is known not to have begun a newer reign: one that remembers none may have.
+    A primary without a synchronous standby is the only node that has them. One with a synchronous standby has them
+    only while the peer is known not to have started a newer term, which a peer without a state file may have.
     """
     if server["role"] == PRIMARY:
         behind = 0 < int(heard.get("reign", 0)) <= int(server["reign"])
@@ -74,7 +73,7 @@ def _data_status(server: Mapping[str, Any], heard: Mapping[str, Any]) -> str:
 
 
 def _attributes(server: Mapping[str, Any], heard: Mapping[str, Any]) -> dict[str, str]:
-    role = _proven(server)
+    role = _verified_role(server)
     if role is None:
         return {}
     found = {"pgha-data": "ready", "pgha-role": role, "postgresql-data-status": _data_status(server, heard)}
@@ -88,10 +87,10 @@ def _attributes(server: Mapping[str, Any], heard: Mapping[str, Any]) -> dict[str
 
 
 def _held(status: Mapping[str, Any]) -> dict[str, str]:
-    """Why the agent does not start PostgreSQL here, or lets a primary's writes wait, until a person decides."""
+    """Return why the agent keeps PostgreSQL stopped, or commits waiting, until the operator decides."""
     decision = status.get("decision") or {}
     waits = status.get("postgres") == "stopped" and decision.get("action") == "nothing"
-    waits = waits or (_reigns(status) and decision.get("reason") == "doubtful")
+    waits = waits or (_is_active_primary(status) and decision.get("reason") == "doubtful")
     return {"pgha-held": str(decision.get("text", ""))} if waits and status.get("role") != OUT else {}
 
 
@@ -100,14 +99,14 @@ def _node(name: str, **words: bool) -> dict[str, Any]:
     return {"name": name, "id": name, **plain, **words}
 
 
-def _other(status: Mapping[str, Any], heard: Mapping[str, Any], fresh: bool) -> dict[str, Any]:
+def _peer_node(status: Mapping[str, Any], heard: Mapping[str, Any], fresh: bool) -> dict[str, Any]:
     name = str(status["peer"])
     if fresh:
         return _node(name, online=True, maintenance=bool(heard.get("paused")))
     if status.get("fenced") == "off":
         return _node(name)
     if status.get("follows"):
-        # Its agent says nothing, and its PostgreSQL lives: neither lost nor in service.
+        # Its agent is silent but its PostgreSQL is running, so it is neither lost nor in service.
         return _node(name, pending=True)
     return _node(name, unclean=True)
 
@@ -127,28 +126,28 @@ def _with_notes(
 def view_of(
     status: Mapping[str, Any], notes: Mapping[str, Mapping[str, str]] | None = None, hardware: str = ""
 ) -> dict[str, Any]:
-    """Return the cluster as the agent of one server sees it.
+    """Return the cluster as one node's agent sees it.
 
-    :param status: what ``pgha-agent status --json`` says.
-    :param notes: server to what was noted of it on this server: its hardware, and by which device it was tested.
+    :param status: the output of ``pgha-agent status --json``.
+    :param notes: the locally recorded attributes of each node: its hardware, and the fence device that was tested.
     """
     peer_state = status.get("peer_state") or {}
     fresh = bool(peer_state.get("fresh"))
     heard: Mapping[str, Any] = (peer_state.get("heard") or {}) if fresh else {}
     name, peer, notes = str(status["name"]), str(status["peer"]), notes or {}
     itself = {**_attributes(status, heard), **_held(status)}
-    # What a standby has heard of its primary is the same word as its own: it follows, or it does not.
+    # Streaming is symmetric, so this node's value also holds for the peer.
     other = _attributes({**heard, "follows": status.get("follows")}, status) if fresh else {}
     if status.get("fencing"):
         other["pgha-fenced-by-peer"] = "yes"
     votes = 1 + fresh + (status.get("arbiter") in ("alive", "gone"))
-    promoted = [one for one, said in ((name, status), (peer, heard)) if _reigns(said)]
+    promoted = [one for one, said in ((name, status), (peer, heard)) if _is_active_primary(said)]
     return {
         **EMPTY,
         "cluster_running": True,
         "with_quorum": votes * 2 > VOTES,
         "votes": {"expected": VOTES, "total": votes},
-        "nodes": [_node(name, online=True, maintenance=bool(status.get("paused"))), _other(status, heard, fresh)],
+        "nodes": [_node(name, online=True, maintenance=bool(status.get("paused"))), _peer_node(status, heard, fresh)],
         "node_attributes": _with_notes({name: itself, peer: other}, notes),
         "itself": {name: {**notes.get(name, {}), **itself}},
         "promoted": promoted,
@@ -162,5 +161,5 @@ def view_of(
     }
 
 
-def _reigns(said: Mapping[str, Any]) -> bool:
+def _is_active_primary(said: Mapping[str, Any]) -> bool:
     return said.get("role") == PRIMARY and said.get("postgres") == PRIMARY

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Asking the failover agent of this server, and what stands on disk where it does not answer.
+"""The modules' access to the local agent, and to its files when it does not respond.
 
 This module util is private to the collection.
 """
@@ -9,13 +9,12 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...common.files import write
+from ...common.files import write_atomically
 from ...common.hardware import hardware
 from ...common.runner import Runner
 from .facts import stopped, view_of
@@ -24,56 +23,56 @@ PROGRAM = "/usr/bin/pgha-agent"
 STATE = Path("/var/lib/pgha-agent")
 NOTES = Path("/etc/pgha/servers.json")
 SECONDS = 10.0
-AWAY = 4
-"""The agent's exit status when no agent answers."""
+NO_RESPONSE = 4
+"""The exit code of ``pgha-agent`` when the daemon does not respond."""
 
 
-def _read(place: Path) -> dict[str, Any]:
-    """Read a file of JSON that this collection has written; a missing one says nothing."""
+def _read(path: Path) -> dict[str, Any]:
+    """Read a JSON file that this collection wrote; empty if it is missing."""
     try:
-        found = json.loads(place.read_text(encoding="utf-8"))
+        found = json.loads(path.read_text(encoding="utf-8"))
     except FileNotFoundError:
         return {}
     except ValueError as broken:
         raise PghaError(
-            f"{place} cannot be read: {broken}.", next_step="see what has written it; keep a copy"
+            f"{path} cannot be read: {broken}.", next_step="keep a copy, and find out what changed the file"
         ) from broken
     return found if isinstance(found, dict) else {}
 
 
-def notes(place: Path = NOTES) -> dict[str, dict[str, str]]:
-    """Return what was noted of the servers on this one."""
-    return _read(place)
+def notes(path: Path = NOTES) -> dict[str, dict[str, str]]:
+    """Return the locally recorded attributes of each node."""
+    return _read(path)
 
 
-def write_notes(values: Mapping[str, Mapping[str, str]], place: Path = NOTES) -> None:
-    """Replace the notes in one step."""
-    place.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
+def write_notes(values: Mapping[str, Mapping[str, str]], path: Path = NOTES) -> None:
+    """Replace the recorded attributes atomically."""
+    path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
     content = json.dumps(values, indent=2, sort_keys=True) + "\n"
-    write(place, content.encode(), (os.geteuid(), os.getegid(), 0o644))
+    write_atomically(path, content, 0o644)
 
 
 def status(run: Runner, program: str = PROGRAM) -> dict[str, Any] | None:
-    """Return what the agent says; nothing where it is not installed or does not answer."""
+    """Return the agent's status; None if it is not installed or does not respond."""
     if not Path(program).exists():
         return None
     argv = [program, "status", "--json"]
     done = run(argv, timeout=SECONDS)
-    if done.rc == AWAY:
+    if done.rc == NO_RESPONSE:
         return None
     try:
         said = json.loads(done.stdout) if done.rc == 0 else None
     except ValueError:
         said = None
     if not isinstance(said, dict):
-        raise PghaError("The agent gave no answer that can be read.", ran=argv, said=done.stderr or done.stdout)
+        raise PghaError("The status of pgha-agent cannot be parsed.", ran=argv, said=done.stderr or done.stdout)
     return said
 
 
 def look(run: Runner, name: str = "", program: str = PROGRAM) -> dict[str, Any]:
-    """Return the cluster as this server's agent sees it, in the shape of the module crm_info.
+    """Return the cluster as the local agent sees it, in the shape of the ``crm_info`` module.
 
-    :param name: this server, for when no agent tells it.
+    :param name: this node's name, used if the agent does not respond.
     """
     said = status(run, program)
     if said is None:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Notes on servers: kept side by side, written once."""
+"""Node attributes in a local file: merged, and written only on a change."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def note(place: Path, name: str, check_mode: bool = False, **attributes: str | N
     return agent_note._note(module_with(check_mode, name=name, attributes=given, path=str(place)))
 
 
-def test_notes_are_kept_side_by_side_and_written_once(tmp_path: Path) -> None:
+def test_attributes_are_merged_and_idempotent(tmp_path: Path) -> None:
     place = tmp_path / "pgha" / "servers.json"
     assert note(place, "n1", pgha_hardware="a")["changed"]
     assert note(place, "n2", pgha_hardware="b")["changed"]
@@ -30,7 +30,7 @@ def test_notes_are_kept_side_by_side_and_written_once(tmp_path: Path) -> None:
     assert json.loads(place.read_text()) == wanted
 
 
-def test_an_empty_value_takes_a_note_away(tmp_path: Path) -> None:
+def test_an_empty_value_removes_an_attribute(tmp_path: Path) -> None:
     place = tmp_path / "servers.json"
     note(place, "n1", pgha_hardware="a", pgha_fence_tested="c")
     assert note(place, "n1", pgha_fence_tested="")["servers"] == {"n1": {"pgha-hardware": "a"}}
@@ -44,7 +44,7 @@ def test_check_mode_shows_the_same_and_writes_nothing(tmp_path: Path) -> None:
     assert shown["diff"] == note(place, "n1", pgha_hardware="a")["diff"]
 
 
-def test_a_file_that_somebody_else_wrote_is_not_overwritten(tmp_path: Path) -> None:
+def test_a_foreign_file_is_not_overwritten(tmp_path: Path) -> None:
     place = tmp_path / "servers.json"
     place.write_text("mine", encoding="utf-8")
     with pytest.raises(PghaError, match="cannot be read"):

@@ -6,12 +6,11 @@
 from __future__ import annotations
 
 import re
-from dataclasses import asdict
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common.agent_timing import STANDARD_KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Timing
+from ansible_collections.pgha.cluster.plugins.module_utils.common.agent_timing import STANDARD_KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import (
     Explicit,
