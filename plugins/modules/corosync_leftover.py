@@ -63,7 +63,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
-from ..module_utils.corosync.leftover import judge_leftover, package_checksum
+from ..module_utils.corosync.leftover import check_leftover, package_checksum
 from ..module_utils.corosync.parse import parse_config
 
 
@@ -103,7 +103,7 @@ def _remove(module: AnsibleModule) -> dict[str, Any]:
     asked = run(["dpkg-query", "--show", "--showformat=${Conffiles}\n", module.params["package"]], timeout=60)
     checksum = package_checksum(asked.stdout, str(path)) if asked.rc == 0 else ""
     cib = directories[0] / "cib.xml"
-    found = judge_leftover(
+    found = check_leftover(
         config,
         checksum,
         cib.read_text(encoding="utf-8") if cib.exists() else None,

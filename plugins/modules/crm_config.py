@@ -106,8 +106,8 @@ from ..module_utils.pacemaker.gateway import Gateway
 from ..module_utils.pacemaker.model import Action
 from ..module_utils.pacemaker.plan import Plan
 
-_PATIENCE = 30
-_ELECTION = 180
+_IDLE_SECONDS = 30
+_ELECTION_SECONDS = 180
 """The first DC election takes 20 seconds, and minutes on busy nodes."""
 
 
@@ -119,22 +119,22 @@ def judge(
     :param warn: called instead of raising, in check mode.
     :param when: when the restart would happen, for the message.
     """
-    struck = [one for one in simulation if one.action == "restart" and one.target.split(":")[0] in names]
-    if not struck:
+    restarts = [one for one in simulation if one.action == "restart" and one.target.split(":")[0] in names]
+    if not restarts:
         return
-    listing = " and ".join(sorted(f"{one.target.split(':')[0]} on {one.source}" for one in struck))
-    against = f"This change would restart {listing}{', all at once' if len(struck) > 1 else ''}{when}."
+    listing = " and ".join(sorted(f"{one.target.split(':')[0]} on {one.source}" for one in restarts))
+    message = f"This change would restart {listing}{', all at once' if len(restarts) > 1 else ''}{when}."
     if warn is not None:
-        warn(against)
+        warn(message)
         return
     raise PghaError(
-        f"{against} Nothing was written.",
+        f"{message} Nothing was written.",
         next_step="find the difference with --check --diff and revert it; or, if an outage is acceptable, use "
         "-e pgha_accept=restart; the final status lists the nodes to rebuild",
     )
 
 
-def foretell(
+def predict(
     gateway: Gateway, plan: Plan, names: Sequence[str], warn: Callable[[str], None] | None
 ) -> tuple[Action, ...]:
     """Return the actions that a change causes; also check those deferred until maintenance mode ends."""
@@ -143,18 +143,18 @@ def foretell(
     return now
 
 
-def look_at_rest(gateway: Gateway, wanted: configure.Wanted, warn: Callable[[str], None]) -> Plan:
+def plan_when_idle(gateway: Gateway, wanted: configure.Wanted, warn: Callable[[str], None]) -> Plan:
     """Plan once the cluster is idle.
 
     Until the probes after a cleanup or a join have finished, a running resource counts as stopped, and the simulation
     does not show that a change restarts it.
     """
     try:
-        gateway.settle(_PATIENCE)
+        gateway.settle(_IDLE_SECONDS)
     except PghaError as busy:
         # Only warn: the change may be what unblocks the cluster, such as another fence device.
         warn(f"{busy} The check for restarts uses the cluster's current, possibly incomplete, state.")
-    return configure.look(gateway, wanted)
+    return configure.read_and_plan(gateway, wanted)
 
 
 def write(gateway: Gateway, runner: Runner, wanted: configure.Wanted, plan: Plan, adopted: list[str]) -> None:
@@ -163,11 +163,11 @@ def write(gateway: Gateway, runner: Runner, wanted: configure.Wanted, plan: Plan
         configure.apply(gateway, plan)
         return
 
-    def onto_the_rest() -> None:
+    def replan_and_apply() -> None:
         # Maintenance mode is itself a configuration change, so plan again on top of it.
-        configure.apply(gateway, configure.same_change(plan, configure.look(gateway, wanted)))
+        configure.apply(gateway, configure.same_change(plan, configure.read_and_plan(gateway, wanted)))
 
-    adopt.at_rest(gateway, runner, adopted, onto_the_rest)
+    adopt.write_in_maintenance(gateway, runner, adopted, replan_and_apply)
 
 
 def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[str, Any]:
@@ -176,12 +176,12 @@ def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[
     if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_-]*", name):
         raise PghaError(f"{name!r} is not a valid name: use letters, digits, '-' and '_', beginning with a letter.")
     wanted = configure.Wanted(module.params["config"], name)
-    gateway.ready(wait or _ELECTION)
-    plan = configure.look(gateway, wanted)
+    gateway.ready(wait or _ELECTION_SECONDS)
+    plan = configure.read_and_plan(gateway, wanted)
     there = {primitive.get("id") for primitive in plan.live.iter("primitive")}
     kept = [name for name in module.params["keep_running"] if name in there]
     if kept and not plan.empty:
-        plan = look_at_rest(gateway, wanted, module.warn)
+        plan = plan_when_idle(gateway, wanted, module.warn)
     adopted = adopt.adopted(plan, module.params["without_restart"])
     result: dict[str, Any] = {
         "changed": not plan.empty,
@@ -195,7 +195,7 @@ def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[
         if module._diff:
             result["diff"] = configure.difference(gateway, wanted, plan)
         warn = module.warn if module.check_mode else None
-        result["lines"] = [str(one) for one in foretell(gateway, adopt.without(plan, adopted), kept, warn)]
+        result["lines"] = [str(one) for one in predict(gateway, adopt.without(plan, adopted), kept, warn)]
     if module.check_mode:
         return result
     if not plan.empty:
@@ -204,7 +204,7 @@ def work(module: AnsibleModule, gateway: Gateway, runner: Runner = run) -> dict[
     if wait:
         gateway.settle(wait)
     if not plan.empty:
-        configure.must_be_empty(configure.look(gateway, wanted))
+        configure.must_be_empty(configure.read_and_plan(gateway, wanted))
     return result
 
 

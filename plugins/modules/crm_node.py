@@ -91,16 +91,16 @@ from ..module_utils.common.runner import run
 from ..module_utils.pacemaker import cib, parse, plan_node
 from ..module_utils.pacemaker.gateway import Gateway
 
-_PATIENCE = 30
+_DEFAULT_WAIT = 30
 
 
 def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Read, plan, stop if check mode, apply, read again."""
     params = module.params
     if params["state"] == "absent":
-        return forget(module, gateway)
+        return remove(module, gateway)
     wanted = plan_node.Wanted(params["name"], params["state"], params["attributes"], params["lifetime"])
-    gateway.ready(params["wait"] or _PATIENCE)
+    gateway.ready(params["wait"] or _DEFAULT_WAIT)
 
     def plan() -> tuple[plan_node.Step, ...]:
         return plan_node.make_plan(parse.parse_attributes(cib.read(gateway.query_cib())), wanted)
@@ -116,16 +116,16 @@ def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     for step in steps:
         gateway.set_attribute(wanted.node, step.name, step.value, step.lifetime)
     # Attributes reach the CIB through pacemaker-attrd, a moment after they were set.
-    gateway.wait_until(lambda: not plan(), params["wait"] or _PATIENCE, lambda: left(wanted, plan()))
+    gateway.wait_until(lambda: not plan(), params["wait"] or _DEFAULT_WAIT, lambda: left(wanted, plan()))
     if params["wait"]:
         gateway.settle(params["wait"])
     return result
 
 
-def forget(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
+def remove(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Remove a node from the cluster, if it is in the CIB."""
     name, wait = module.params["name"], module.params["wait"]
-    gateway.ready(wait or _PATIENCE)
+    gateway.ready(wait or _DEFAULT_WAIT)
 
     def known() -> bool:
         return name in parse.parse_attributes(cib.read(gateway.query_cib()))
@@ -141,13 +141,13 @@ def forget(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
             next_step=f"on {name}: systemctl stop pacemaker corosync",
         )
     gateway.remove_node(name)
-    gateway.wait_until(lambda: not known(), wait or _PATIENCE, lambda: remembered(name))
+    gateway.wait_until(lambda: not known(), wait or _DEFAULT_WAIT, lambda: still_present(name))
     if wait:
         gateway.settle(wait)
     return result
 
 
-def remembered(name: str) -> PghaError:
+def still_present(name: str) -> PghaError:
     """Return the error for a node that is still in the CIB after its removal."""
     return PghaError(
         f"{name} is still in the CIB after it was removed.",

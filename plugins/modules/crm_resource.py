@@ -88,15 +88,15 @@ from ..module_utils.pacemaker import cib, parse, plan_node
 from ..module_utils.pacemaker.gateway import Gateway
 from ..module_utils.pacemaker.model import Failure
 
-_PATIENCE = 30
-_NEXT_LOOK = 45
+_DEFAULT_WAIT = 30
+_MONITOR_SECONDS = 45
 """Twice the longest interval of a monitor that sets a promotion score."""
 
 
 def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Read, plan, stop if check mode, apply, read again."""
     name, node, wait = module.params["name"], module.params["node"], module.params["wait"]
-    gateway.ready(wait or _PATIENCE)
+    gateway.ready(wait or _DEFAULT_WAIT)
 
     def failures() -> tuple[Failure, ...]:
         monitor = parse.parse_monitor(gateway.must_monitor())
@@ -128,11 +128,11 @@ def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
 
 def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Move the resource, verify its location, and remove the constraint."""
-    name, node, wait = module.params["name"], module.params["node"], module.params["wait"] or _PATIENCE
+    name, node, wait = module.params["name"], module.params["node"], module.params["wait"] or _DEFAULT_WAIT
     gateway.ready(wait)
 
     def places() -> list[str]:
-        return plan_node.places_of(parse.parse_monitor(gateway.must_monitor()), name, node)
+        return plan_node.nodes_of(parse.parse_monitor(gateway.must_monitor()), name, node)
 
     before = places()
     result = {
@@ -154,7 +154,7 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
         gateway.settle(wait)
         if places() == before:
             # A disk that has just resynced gets its promotion score only at its next monitor.
-            gateway.wait_until(lambda: places() != before, min(wait, _NEXT_LOOK), not_moved)
+            gateway.wait_until(lambda: places() != before, min(wait, _MONITOR_SECONDS), not_moved)
             gateway.settle(wait)
     finally:
         # A leftover constraint would pin the resource to that node in the next failure, too.
@@ -165,16 +165,16 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     return result
 
 
-def see_promoted(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
+def wait_for_promotion(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     """Run the resource's monitor until an instance is promoted."""
-    name, wait = module.params["name"], module.params["wait"] or _PATIENCE
+    name, wait = module.params["name"], module.params["wait"] or _DEFAULT_WAIT
 
     def roles() -> dict[str, str]:
         ours = plan_node.members_of(parse.parse_monitor(gateway.must_monitor()), name)
         # Pacemaker reports the role as soon as it has requested the action.
         return {place: one.role for one in ours if one.pending not in ("Starting", "Promoting") for place in one.nodes}
 
-    def looked() -> bool:
+    def promoted() -> bool:
         held = roles().values()
         if "Promoted" in held:
             return True
@@ -183,15 +183,15 @@ def see_promoted(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
             gateway.check(name)
         return False
 
-    def nobody() -> PghaError:
+    def not_promoted() -> PghaError:
         return PghaError(
             f"{name} was not promoted on any node within {wait} seconds.",
-            said=gateway.shown(),
+            said=gateway.status_text(),
             next_step="run the status playbook to see what blocks the promotion of each node",
         )
 
     if not module.check_mode:
-        gateway.wait_until(looked, wait, nobody)
+        gateway.wait_until(promoted, wait, not_promoted)
     return {"changed": False, "nodes": sorted(place for place, role in roles().items() if role == "Promoted")}
 
 
@@ -207,7 +207,7 @@ def main() -> None:
         required_if=[("state", "moved", ["name", "node"]), ("state", "promoted", ["name"])],
         supports_check_mode=True,
     )
-    do = {"moved": move, "promoted": see_promoted}.get(module.params["state"], work)
+    do = {"moved": move, "promoted": wait_for_promotion}.get(module.params["state"], work)
     finish(module, lambda: do(module, Gateway(run)))
 
 

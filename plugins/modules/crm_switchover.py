@@ -176,7 +176,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker.switchover import Terms, give, take
+from ..module_utils.pacemaker.switchover import Options, run_candidate, run_old_primary
 
 TEXT: dict[str, Any] = {"type": "str", "required": True}
 POOLER: dict[str, Any] = {
@@ -188,10 +188,10 @@ POOLER: dict[str, Any] = {
 
 
 def _work(module: AnsibleModule) -> dict[str, Any]:
-    terms = Terms.of(module.params)
+    options = Options.of(module.params)
     if module.check_mode:
         return {"changed": True, "phases": {}}
-    phases = give(terms, run) if module.params["side"] == "give" else take(terms, run)
+    phases = run_old_primary(options, run) if module.params["side"] == "give" else run_candidate(options, run)
     return {"changed": True, "phases": phases}
 
 

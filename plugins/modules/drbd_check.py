@@ -87,13 +87,13 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.storage.drbd.model import Generations
-from ..module_utils.storage.drbd.plan import Pristine, first_sync, fit
+from ..module_utils.storage.drbd.plan import BackingDevice, first_sync, fit
 from ..module_utils.storage.drbd.split_brain import Copy, report
 
 
-def _pristine(server: Mapping[str, Any]) -> Pristine:
+def _backing_device(server: Mapping[str, Any]) -> BackingDevice:
     device = server["device"] or {}
-    return Pristine(
+    return BackingDevice(
         name=server["name"],
         size=int(device.get("size") or 0),
         blank=device.get("blank") is True,
@@ -116,11 +116,11 @@ def _copy(server: Mapping[str, Any]) -> Copy:
 
 def work(params: dict[str, Any]) -> dict[str, Any]:
     """Compare the nodes' results."""
-    pristine = [_pristine(one) for one in params["servers"]]
+    devices = [_backing_device(one) for one in params["servers"]]
     return {
         "changed": False,
-        "fit": fit(pristine, params["has_data"]).as_result(),
-        "first_sync": first_sync(pristine, params["primary"]).as_result(),
+        "fit": fit(devices, params["has_data"]).as_result(),
+        "first_sync": first_sync(devices, params["primary"]).as_result(),
         "data": report([_copy(one) for one in params["servers"]]).as_result(),
     }
 

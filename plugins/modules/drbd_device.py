@@ -105,7 +105,7 @@ def _metadata(gateway: Gateway) -> tuple[Generations | None, int | None]:
 
 def work(params: dict[str, Any], gateway: Gateway, disk: Disk, check_mode: bool) -> dict[str, Any]:
     """Inspect the device, decide, create the metadata, and verify."""
-    found = disk.look(gateway)
+    found = disk.probe(gateway)
     decision = preparation(found, params["overwrite_signature"])
     if decision.action is Action.REFUSE:
         raise _refuse(decision, disk.label if METADATA in found.signatures else "")
@@ -118,7 +118,7 @@ def work(params: dict[str, Any], gateway: Gateway, disk: Disk, check_mode: bool)
         blank = room is not None and disk.is_blank(room)
     if create and not check_mode:
         overwrite, make = params["overwrite_signature"], gateway.create_metadata
-        prepare(disk, decision, overwrite, look=lambda: disk.look(gateway), make=make, refuse=_refuse)
+        prepare(disk, decision, overwrite, probe=lambda: disk.probe(gateway), make=make, refuse=_refuse)
         generations, room = _metadata(gateway)
     return {
         "changed": create,

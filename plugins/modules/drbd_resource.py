@@ -105,15 +105,15 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
-from ..module_utils.storage.drbd.change import STATES, Situation, reached, steps
+from ..module_utils.storage.drbd.change import STATES, ResourceState, reached, steps
 from ..module_utils.storage.drbd.disk import Disk
 from ..module_utils.storage.drbd.gateway import Gateway
 
 
-def _look(gateway: Gateway, state: str) -> Situation:
+def _read(gateway: Gateway, state: str) -> ResourceState:
     resource = gateway.status()
     first = state.startswith("first_sync")
-    return Situation(
+    return ResourceState(
         resource=resource,
         generations=gateway.generations() if first else None,
         adjustments=gateway.adjustments() if resource is not None and state in ("adjusted", "up") else (),
@@ -136,7 +136,7 @@ def _do(gateway: Gateway, disk: Disk | None, step: str, copy: str) -> int:
 def work(params: dict[str, Any], gateway: Gateway, disk: Disk | None, check_mode: bool) -> dict[str, Any]:
     """Read, plan, apply, wait."""
     state, copy = params["state"], params["keep_copy"] or ""
-    now = _look(gateway, state)
+    now = _read(gateway, state)
     planned = [one for one in steps(state, now) if one != "keep_copy" or copy]
     resource, copied = now.resource, 0
     if not check_mode:

@@ -89,7 +89,7 @@ JOURNAL_SECONDS = 20
 """How long a kernel message may take to reach the journal."""
 
 
-def _told(resource: Resource | None) -> dict[str, Any]:
+def _as_dict(resource: Resource | None) -> dict[str, Any]:
     return {} if resource is None else resource.as_result()
 
 
@@ -98,25 +98,25 @@ def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str
     minor = gateway.minor()
     # Read before the status: a verification that ends in between would be mistaken for an earlier one.
     before, now = gateway.verified(minor), gateway.status()
-    verdict = verification(_told(now))
+    verdict = verification(_as_dict(now))
     if verdict.blocks:
         raise PghaError(
             "The disks cannot be verified: " + " ".join(reason.message for reason in verdict.reasons),
             expected="two disks that are connected, UpToDate, and not resyncing",
             next_step="run the status playbook to see what is wrong; then run this again",
         )
-    planned, resource, found = steps(_told(now)), now, None
+    planned, resource, found = steps(_as_dict(now)), now, None
     if not check_mode:
         for step in planned:
             getattr(gateway, step)()
-        resource = gateway.until(lambda one: not running(_told(one)), "verified", params["wait"])
+        resource = gateway.until(lambda one: not running(_as_dict(one)), "verified", params["wait"])
         found = gateway.until_verified(minor, before, min(params["wait"], JOURNAL_SECONDS))
     marked = 0 if now is None else now.differing
     return {
         "changed": found is not None and found.out_of_sync > marked,
         "steps": list(planned),
         "verified": None if found is None else found.as_result(),
-        "resource": _told(resource),
+        "resource": _as_dict(resource),
     }
 
 

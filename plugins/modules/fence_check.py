@@ -94,7 +94,7 @@ from ..module_utils.fencing import gateway
 from ..module_utils.stacks.fence_probe import ask, look
 from ..module_utils.stacks.fencing_state import Cluster
 
-LOOK_SECONDS = 0.2
+POLL_SECONDS = 0.2
 UNPROVEN = {"no_identity", "another_identity", "not_asked"}
 """The reason codes that only a fence test resolves."""
 
@@ -136,8 +136,8 @@ def _test(target: str, devices: list[dict[str, Any]], manager: str, wait: float)
     else:
         gateway.power_cycle_directly(own, run)
     gone, back = f"{target}, which was fenced, has left", f"{target}, which was fenced, is a member again"
-    wait_until(lambda: target in _must_ask(manager).absent, time.monotonic() + 60, gone, LOOK_SECONDS)
-    wait_until(lambda: target in _must_ask(manager).present, time.monotonic() + wait, back, LOOK_SECONDS)
+    wait_until(lambda: target in _must_ask(manager).absent, time.monotonic() + 60, gone, POLL_SECONDS)
+    wait_until(lambda: target in _must_ask(manager).present, time.monotonic() + wait, back, POLL_SECONDS)
 
 
 def _check(module: AnsibleModule) -> dict[str, Any]:

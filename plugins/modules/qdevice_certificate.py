@@ -72,7 +72,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
-from ..module_utils.corosync.certificates import NssDatabase, pem_body, why_join
+from ..module_utils.corosync.certificates import NssDatabase, pem_body, renewal_reason
 
 
 def _join(module: AnsibleModule) -> dict[str, Any]:
@@ -80,7 +80,7 @@ def _join(module: AnsibleModule) -> dict[str, Any]:
     if not pem_body(ca) and not module.check_mode:
         raise PghaError("The witness returned no CA certificate.", next_step="deploy the witness first")
     database = NssDatabase(run, module.params["database"])
-    reason = why_join(database.membership(), ca, cluster)
+    reason = renewal_reason(database.membership(), ca, cluster)
     result: dict[str, Any] = {"changed": bool(reason), "reason": reason, "request": ""}
     result["diff"] = {
         "before": f"{reason}\n" if reason else "",
@@ -92,7 +92,7 @@ def _join(module: AnsibleModule) -> dict[str, Any]:
         result["request"] = database.request(ca, cluster)
         return result
     database.accept(module.params["certificate"])
-    still = why_join(database.membership(), ca, cluster)
+    still = renewal_reason(database.membership(), ca, cluster)
     if still:
         raise PghaError(
             f"The node imported a certificate from the witness, but {still}.",

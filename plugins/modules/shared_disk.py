@@ -96,7 +96,7 @@ def work(params: dict[str, Any], disk: SharedDisk, check_mode: bool) -> dict[str
             disk,
             decision,
             overwrite,
-            look=lambda: disk.for_preparation(disk.probe(), cluster),
+            probe=lambda: disk.for_preparation(disk.probe(), cluster),
             make=lambda: disk.make(cluster),
             refuse=_refuse,
         )

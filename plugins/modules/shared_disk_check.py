@@ -64,8 +64,8 @@ from ..module_utils.storage.shared_disk.plan import same_disk
 
 def work(params: dict[str, Any]) -> dict[str, Any]:
     """Compare the nodes' results."""
-    looks = {str(one["name"]): DiskView.of(one["device"] or {}) for one in params["servers"]}
-    verdict = same_disk(looks, params["holder"])
+    views = {str(one["name"]): DiskView.of(one["device"] or {}) for one in params["servers"]}
+    verdict = same_disk(views, params["holder"])
     if verdict.blocks:
         raise PghaError(
             "The shared disk is refused: " + " ".join(reason.message for reason in verdict.reasons),

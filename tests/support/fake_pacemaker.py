@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import datetime
 import re
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.maintenance import window_xml
 
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "pacemaker"
 VERSIONS = ("2.1", "3.0")
@@ -147,7 +149,7 @@ class FakePacemaker:
         return Completed(0, "", "")
 
 
-class RestingPacemaker(FakePacemaker):
+class MaintenancePacemaker(FakePacemaker):
     """Stores and deletes a maintenance window, and optionally honours it."""
 
     obeys = True
@@ -184,4 +186,13 @@ def bump(cib: str, attribute: str) -> str:
     """Return the CIB with its epoch or num_updates incremented."""
     root = ET.fromstring(cib)
     root.set(attribute, str(int(root.get(attribute, "0")) + 1))
+    return ET.tostring(root, encoding="unicode")
+
+
+def with_window(text: str, until: datetime.datetime) -> str:
+    """Return the CIB with timed maintenance mode that ends at the given time."""
+    root = ET.fromstring(text)
+    options = root.find("configuration/crm_config")
+    assert options is not None
+    options.append(ET.fromstring(window_xml(until)))
     return ET.tostring(root, encoding="unicode")

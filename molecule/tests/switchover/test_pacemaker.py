@@ -9,7 +9,7 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover_steps import WINDOW
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.maintenance import WINDOW
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until

@@ -15,7 +15,7 @@ import shlex
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover_steps import WINDOW, window_xml
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.maintenance import WINDOW, window_xml
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.pacemaker import in_maintenance

@@ -49,7 +49,7 @@ class Membership:
     valid: bool = False
 
 
-def why_join(current: Membership, ca: str, cluster: str) -> str:
+def renewal_reason(current: Membership, ca: str, cluster: str) -> str:
     """Return why the node needs a new certificate; empty if it does not."""
     if not current.ca:
         return "it has no certificates yet"

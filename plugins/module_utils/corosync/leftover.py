@@ -46,7 +46,7 @@ def package_checksum(dpkg_conffiles: str, path: str) -> str:
     return ""
 
 
-def judge_leftover(config: bytes | None, checksum: str, cib: str | None, package_nodes: frozenset[str]) -> Leftover:
+def check_leftover(config: bytes | None, checksum: str, cib: str | None, package_nodes: frozenset[str]) -> Leftover:
     """Decide whether the state on disk is only the package's default one-node cluster."""
     ours = config is not None and bool(checksum) and hashlib.md5(config, usedforsecurity=False).hexdigest() == checksum
     if not ours or cib is None:

@@ -35,11 +35,11 @@ from collections.abc import Callable, Sequence
 LOG = logging.getLogger("pgha-recall")
 """Logs to standard error, which systemd sends to the journal."""
 MARK = "pgha-recall"
-LOOK_SECONDS = 0.5
+POLL_SECONDS = 0.5
 """Pacemaker acts on lost attributes two or three seconds after the node has rejoined."""
-CARE_SECONDS = 15.0
+FAST_POLL_PERIOD = 15.0
 """How long to poll fast after a membership change, which is when attributes get lost."""
-IDLE_SECONDS = 10.0
+IDLE_POLL_SECONDS = 10.0
 """Each poll costs about 10 ms of CPU time."""
 RETRY_SECONDS = 1.0
 """Retry interval while Corosync is not running."""
@@ -79,7 +79,7 @@ def step(server: str, command: Callable[[Sequence[str]], str] = run) -> bool:
     return True
 
 
-def forget(server: str, command: Callable[[Sequence[str]], str] = run) -> list[str]:
+def purge_removed_nodes(server: str, command: Callable[[Sequence[str]], str] = run) -> list[str]:
     """Remove nodes from the CIB that only a controller's cache still lists; return their names."""
     nodes = command(["cibadmin", "--query", "--xpath", "//configuration/nodes"]) or "<nodes/>"
     bare = [node.get("uname", "") for node in ET.fromstring(nodes).iterfind("node") if not len(node)]
@@ -97,22 +97,22 @@ class Members:
 
     def __init__(self, argv: Sequence[str] = MEMBERS) -> None:
         self._argv = argv
-        self._follow()
+        self._start_tracker()
 
-    def _follow(self) -> None:
-        self._said, told = os.pipe()
-        self._tracker = subprocess.Popen(self._argv, stdin=subprocess.PIPE, stdout=told, stderr=subprocess.DEVNULL)
-        os.close(told)
+    def _start_tracker(self) -> None:
+        self._output, write_end = os.pipe()
+        self._tracker = subprocess.Popen(self._argv, stdin=subprocess.PIPE, stdout=write_end, stderr=subprocess.DEVNULL)
+        os.close(write_end)
 
     def changed(self, seconds: float) -> bool:
         """Wait up to ``seconds``; return whether the membership changed, or Corosync stopped or started."""
-        if not select.select([self._said], [], [], seconds)[0]:
+        if not select.select([self._output], [], [], seconds)[0]:
             return False
-        if not os.read(self._said, 65536):
-            os.close(self._said)
+        if not os.read(self._output, 65536):
+            os.close(self._output)
             self._tracker.communicate()
             time.sleep(RETRY_SECONDS)
-            self._follow()
+            self._start_tracker()
         return True
 
 
@@ -122,14 +122,14 @@ def main(arguments: Sequence[str]) -> int:
     if len(arguments) != 1:
         LOG.error("usage: pgha-recall SERVER")
         return 2
-    members, careful = Members(), time.monotonic() + CARE_SECONDS
+    members, fast_until = Members(), time.monotonic() + FAST_POLL_PERIOD
     while True:
         if step(arguments[0]):
             LOG.warning("the CIB had no transient attributes for %s: rewriting them", arguments[0])
-        for name in forget(arguments[0]):
+        for name in purge_removed_nodes(arguments[0]):
             LOG.warning("removed node %s reappeared in the CIB: removing it again", name)
-        if members.changed(LOOK_SECONDS if time.monotonic() < careful else IDLE_SECONDS):
-            careful = time.monotonic() + CARE_SECONDS
+        if members.changed(POLL_SECONDS if time.monotonic() < fast_until else IDLE_POLL_SECONDS):
+            fast_until = time.monotonic() + FAST_POLL_PERIOD
 
 
 if __name__ == "__main__":

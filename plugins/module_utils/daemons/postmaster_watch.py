@@ -28,15 +28,15 @@ from pathlib import Path
 
 LOG = logging.getLogger("pgha-watch")
 """Logs to standard error, which systemd sends to the journal."""
-LOOK_SECONDS = 0.5
+POLL_SECONDS = 0.5
 REPORT_SECONDS = 30
-BEAT_SECONDS = 10.0
+PROBE_SECONDS = 10.0
 HANG_SECONDS = 60.0
 """A busy disk may need half of this during a checkpoint."""
 USAGE = "usage: pgha-watch DATA_DIRECTORY RESOURCE SERVER [HUNG_DISK_MARKER]"
 
 
-def owner_of(lock: str) -> int | None:
+def pid_of(lock: str) -> int | None:
     """Return the PID in the first line of a ``postmaster.pid``; None if there is none."""
     first = lock.split("\n", 1)[0].strip()
     # A single-user backend writes a negative PID; it is not a postmaster.
@@ -52,13 +52,13 @@ class Watch:
     def __init__(self, directory: Path, report: Callable[[int], None], proc: Path = Path("/proc")) -> None:
         self._directory, self._report, self._proc = directory, report, proc
 
-    def _owner(self) -> int | None:
+    def _pid(self) -> int | None:
         try:
-            return owner_of((self._directory / "postmaster.pid").read_text(encoding="ascii", errors="replace"))
+            return pid_of((self._directory / "postmaster.pid").read_text(encoding="ascii", errors="replace"))
         except OSError:
             return None
 
-    def _serves(self, pid: int) -> bool:
+    def _runs_in_directory(self, pid: int) -> bool:
         """Return whether a process runs in the data directory: the PID file survives a crash, and PIDs are reused."""
         try:
             return str((self._proc / str(pid) / "cwd").readlink()) == os.path.realpath(self._directory)
@@ -67,7 +67,7 @@ class Watch:
 
     def once(self) -> bool:
         """Wait for the current postmaster to exit, and report a crash; False if none is running."""
-        pid = self._owner()
+        pid = self._pid()
         if pid is None:
             return False
         try:
@@ -76,7 +76,7 @@ class Watch:
             return False
         try:
             # Checked after pidfd_open: the descriptor cannot refer to a later process with the same PID.
-            if not self._serves(pid):
+            if not self._runs_in_directory(pid):
                 return False
             poll = select.poll()
             poll.register(handle, select.POLLIN)
@@ -84,7 +84,7 @@ class Watch:
         finally:
             os.close(handle)
         # Every shutdown mode, including immediate, removes postmaster.pid before the process exits.
-        if self._owner() == pid:
+        if self._pid() == pid:
             self._report(pid)
         return True
 
@@ -92,10 +92,10 @@ class Watch:
         """Watch until killed."""
         while True:
             if not self.once():
-                time.sleep(LOOK_SECONDS)
+                time.sleep(POLL_SECONDS)
 
 
-class Pulse:
+class DiskProbe:
     """Writes to the data disk periodically, and reports a write that hangs.
 
     PostgreSQL waits for a hung disk without an error, and answers the monitor's queries from memory. Its commits, or
@@ -105,10 +105,10 @@ class Pulse:
     :param mark: a file for the resource agent that exists while the disk hangs.
     """
 
-    def __init__(self, file: Path, mark: Path, report: Callable[[], None], patience: float = HANG_SECONDS) -> None:
-        self._file, self._mark, self._report, self._patience = file, mark, report, patience
+    def __init__(self, file: Path, mark: Path, report: Callable[[], None], timeout: float = HANG_SECONDS) -> None:
+        self._file, self._mark, self._report, self._timeout = file, mark, report, timeout
 
-    def _beat(self) -> None:
+    def _write(self) -> None:
         # A full or broken disk returns an error, which PostgreSQL detects itself.
         with contextlib.suppress(OSError):
             descriptor = os.open(self._file, os.O_RDONLY)
@@ -120,35 +120,35 @@ class Pulse:
 
     def once(self) -> None:
         """Write once, and report once if that takes too long."""
-        beat = threading.Thread(target=self._beat, daemon=True)
-        beat.start()
-        beat.join(self._patience)
-        if beat.is_alive():
+        writer = threading.Thread(target=self._write, daemon=True)
+        writer.start()
+        writer.join(self._timeout)
+        if writer.is_alive():
             with contextlib.suppress(OSError):
                 self._mark.touch()
             self._report()
-            beat.join()
+            writer.join()
         self._mark.unlink(missing_ok=True)
 
     def run(self) -> None:
         """Probe until the process exits."""
         while True:
             self.once()
-            time.sleep(BEAT_SECONDS)
+            time.sleep(PROBE_SECONDS)
 
 
-def failed(resource: str, server: str) -> list[str]:
+def fail_command(resource: str, server: str) -> list[str]:
     """Return the command that reports a resource failure on a node."""
     return ["crm_resource", "--fail", "--resource", resource, "--node", server]
 
 
-def tell(resource: str, server: str, why: str) -> None:
+def report_failure(resource: str, server: str, why: str) -> None:
     """Report the failure to Pacemaker, and log the result."""
     LOG.warning("%s: reporting %s as failed on %s", why, resource, server)
     # If Pacemaker is down, it probes every resource when it starts.
     with contextlib.suppress(subprocess.TimeoutExpired, OSError):
         done = subprocess.run(
-            failed(resource, server), check=False, capture_output=True, text=True, timeout=REPORT_SECONDS
+            fail_command(resource, server), check=False, capture_output=True, text=True, timeout=REPORT_SECONDS
         )
         LOG.warning("%s", (done.stdout + done.stderr).strip() if done.returncode else "failure reported to Pacemaker")
 
@@ -162,9 +162,11 @@ def main(arguments: Sequence[str]) -> int:
     directory, resource, server, *marks = arguments
     if marks:
         hangs = f"the disk of {directory} is not responding"
-        pulse = Pulse(Path(directory, "PG_VERSION"), Path(marks[0]), lambda: tell(resource, server, hangs))
-        threading.Thread(target=pulse.run, daemon=True).start()
-    Watch(Path(directory), lambda pid: tell(resource, server, f"PostgreSQL (process {pid}) died")).run()
+        probe = DiskProbe(
+            Path(directory, "PG_VERSION"), Path(marks[0]), lambda: report_failure(resource, server, hangs)
+        )
+        threading.Thread(target=probe.run, daemon=True).start()
+    Watch(Path(directory), lambda pid: report_failure(resource, server, f"PostgreSQL (process {pid}) died")).run()
     return 0
 
 

@@ -29,17 +29,17 @@ from pathlib import Path
 
 LOG = logging.getLogger("pgha-guard")
 CURRENT, RANK = "pgha-current", "pgha-rank"
-LOOK_SECONDS = 2.0
+POLL_SECONDS = 2.0
 """Shorter than wal_sender_timeout, after which a primary could drop its synchronous standby."""
-COMMAND_SECONDS, ANSWER_SECONDS, KEPT_SECONDS = 10.0, 5.0, 2.0
+COMMAND_SECONDS, ANSWER_SECONDS, CIB_WRITE_SECONDS = 10.0, 5.0, 2.0
 # This node's copy of the CIB on disk; every configuration change increments its version.
-COPY = Path("/var/lib/pacemaker/cib/cib.xml")
+CIB_FILE = Path("/var/lib/pacemaker/cib/cib.xml")
 VERSION = re.compile(r'<cib(?=[^>]*\sadmin_epoch="(\d+)")(?=[^>]*\sepoch="(\d+)")')
 USAGE = "usage: pgha-guard serve SOCKET RESOURCE SERVER MODE_FILE, or pgha-guard ask SOCKET"
 
 
 @dataclass(frozen=True)
-class Server:
+class Node:
     """One database node, according to the local CIB.
 
     :ivar member: it has joined the cluster, so it has the same CIB as all other members.
@@ -64,19 +64,19 @@ class View:
     """The cluster as seen from this node.
 
     :ivar quorate: this partition has quorum.
-    :ivar waits: ``rep_mode`` is ``sync``: a standby has every commit unless the primary got permission to drop it.
-    :ivar proof: quorum is not enough for that permission. Two nodes without a witness both keep quorum in a partition,
-    and one of them is fenced. (Without fence devices, the operator has accepted that risk.)
+    :ivar synchronous: ``rep_mode`` is ``sync``: a standby has every commit unless the primary was allowed to drop it.
+    :ivar needs_fencing: quorum is not enough for that permission. Two nodes without a witness both keep quorum in a
+        partition, and one of them is fenced. (Without fence devices, the operator has accepted that risk.)
     :ivar rank: ``admin_epoch``. The CIB with the highest value wins, regardless of which has more changes.
     """
 
     quorate: bool
-    servers: tuple[Server, ...]
-    waits: bool
-    proof: bool
+    servers: tuple[Node, ...]
+    synchronous: bool
+    needs_fencing: bool
     rank: int = 0
 
-    def named(self, name: str) -> Server | None:
+    def named(self, name: str) -> Node | None:
         """Return the node with this name."""
         return next((one for one in self.servers if one.name == name), None)
 
@@ -87,7 +87,7 @@ def _find(element: ET.Element, path: str) -> ET.Element:
     return ET.Element("none") if found is None else found
 
 
-def _said(state: ET.Element, name: str) -> bool:
+def _is_set(state: ET.Element, name: str) -> bool:
     # A keyword before Pacemaker 2.1.7, a timestamp since.
     return state.get(name, "0") not in ("0", "false", "offline")
 
@@ -110,9 +110,9 @@ def view_of(text: str, resource: str, quorum: str) -> View:
         state = _find(root, f"status/node_state[@id='{node.get('id')}']")
         record = _pairs(node, "instance_attributes/nvpair")
         transient = _pairs(state, "transient_attributes/instance_attributes/nvpair")
-        member = _said(state, "in_ccm") and _said(state, "crmd")
+        member = _is_set(state, "in_ccm") and _is_set(state, "crmd")
         found.append(
-            Server(
+            Node(
                 name=name,
                 # A node that is still joining has not taken part in choosing the newest CIB.
                 member=member and state.get("join") == "member",
@@ -125,9 +125,9 @@ def view_of(text: str, resource: str, quorum: str) -> View:
         )
     # Queried from Corosync each time: a deploy removes the witness long before it reconfigures this service.
     each_has_quorum = re.search(r"^Flags:.*\b2Node\b", quorum, re.MULTILINE) is not None
-    proof = each_has_quorum and resources.find(".//primitive[@class='stonith']") is not None
-    waits = parameters.get("rep_mode") == "sync"
-    return View(is_quorate(quorum), tuple(found), waits, proof, int(root.get("admin_epoch", "0")))
+    needs_fencing = each_has_quorum and resources.find(".//primitive[@class='stonith']") is not None
+    synchronous = parameters.get("rep_mode") == "sync"
+    return View(is_quorate(quorum), tuple(found), synchronous, needs_fencing, int(root.get("admin_epoch", "0")))
 
 
 def is_quorate(text: str) -> bool:
@@ -135,7 +135,7 @@ def is_quorate(text: str) -> bool:
     return re.search(r"^Quorate:\s+Yes\s*$", text, re.MULTILINE) is not None
 
 
-def waits_for_nobody(mode: Path) -> bool:
+def has_no_synchronous_standby(mode: Path) -> bool:
     """Return whether the replication mode file sets an empty ``synchronous_standby_names``."""
     text = mode.read_text(encoding="utf-8") if mode.exists() else ""
     return re.search(r"^\s*synchronous_standby_names\s*=\s*''\s*$", text, re.MULTILINE) is not None
@@ -154,17 +154,17 @@ def is_current(view: View, me: str, *, alone: bool) -> bool:
     if 2 * sum(one.member for one in view.servers) > len(view.servers):
         return True
     # With asynchronous replication, a standby may have been promoted later without asking for permission.
-    return mine.latest and alone and view.waits
+    return mine.latest and alone and view.synchronous
 
 
-def is_void(view: View, me: str) -> bool:
+def must_clear_current(view: View, me: str) -> bool:
     """Return whether this node must clear ``pgha-current``, because the quorate partition could go on without it."""
     mine = view.named(me)
     # A primary keeps it: no node is promoted before the primary is proven to be off.
     return mine is not None and mine.current and not view.quorate and not mine.primary
 
 
-def why_not_alone(view: View, me: str) -> str:
+def denial_reason(view: View, me: str) -> str:
     """Return why the primary must not drop its synchronous standby; empty if it may.
 
     If only one partition has quorum, the nodes of the other have cleared ``pgha-current`` by then.
@@ -173,7 +173,7 @@ def why_not_alone(view: View, me: str) -> str:
         return "this node is not in the resource's node_list"
     if not view.quorate:
         return "this partition has no quorum: the other one may promote a standby"
-    lost = [one.name for one in view.servers if view.proof and not one.member and not one.gone]
+    lost = [one.name for one in view.servers if view.needs_fencing and not one.member and not one.gone]
     return f"{' and '.join(lost)} has not been fenced or shut down cleanly" if lost else ""
 
 
@@ -191,9 +191,9 @@ class Guard:
     """Polls the cluster and answers requests. ``mode`` is the replication mode file that pgha-pg-ctl applied last."""
 
     def __init__(self, resource: str, me: str, mode: Path, *, command: Callable[[Sequence[str]], str] = run) -> None:
-        self._resource, self._me, self._mode, self._command, self.copy = resource, me, mode, command, COPY
+        self._resource, self._me, self._mode, self._command, self.copy = resource, me, mode, command, CIB_FILE
         # The current members, and whether admin_epoch must be raised because one has left.
-        self._there, self._due = set[str](), False
+        self._members, self._due = set[str](), False
 
     def view(self) -> View | None:
         """Query the cluster; None if it does not answer, which is neither a loss of quorum nor a permission."""
@@ -202,9 +202,9 @@ class Guard:
                 return view_of(self._command(["cibadmin", "--query"]), self._resource, quorum)
         return None
 
-    def _kept(self) -> bool:
+    def _cib_is_on_disk(self) -> bool:
         """Return whether Pacemaker still writes the CIB to disk: after one failed write it never tries again."""
-        ends = time.monotonic() + KEPT_SECONDS
+        ends = time.monotonic() + CIB_WRITE_SECONDS
         while time.monotonic() < ends:
             with contextlib.suppress(OSError):
                 live = VERSION.findall(self._command(["cibadmin", "--query"]))[:1]
@@ -217,18 +217,18 @@ class Guard:
         """Poll once, and update ``pgha-current`` and ``admin_epoch``."""
         if (view := self.view()) is None or (mine := view.named(self._me)) is None:
             return
-        if is_void(view, self._me):
+        if must_clear_current(view, self._me):
             LOG.warning("no quorum: %s cannot be promoted until it rejoins its peers (%s cleared)", self._me, CURRENT)
             self._command(["attrd_updater", "--name", CURRENT, "--delete"])
-        elif not mine.current and is_current(view, self._me, alone=waits_for_nobody(self._mode)):
+        elif not mine.current and is_current(view, self._me, alone=has_no_synchronous_standby(self._mode)):
             LOG.warning("the CIB on %s is current (%s set)", self._me, CURRENT)
             self._command(["attrd_updater", "--name", CURRENT, "--update", "yes"])
-        there = {one.name for one in view.servers if one.member}
-        self._due, self._there = self._due or not self._there <= there, there
-        if mine.primary and (self._due or mine.rank != str(view.rank)) and not why_not_alone(view, self._me):
-            self._outrank(view)
+        members = {one.name for one in view.servers if one.member}
+        self._due, self._members = self._due or not self._members <= members, members
+        if mine.primary and (self._due or mine.rank != str(view.rank)) and not denial_reason(view, self._me):
+            self._raise_admin_epoch(view)
 
-    def _outrank(self, view: View) -> None:
+    def _raise_admin_epoch(self, view: View) -> None:
         """Raise ``admin_epoch`` so that this CIB wins. Pacemaker writes it to disk with the next change."""
         rank, self._due = str(view.rank + 1), False
         self._command(["cibadmin", "--modify", "--xml-text", f'<cib admin_epoch="{rank}"/>'])
@@ -238,9 +238,9 @@ class Guard:
         """Return ``yes`` if the local primary may drop its synchronous standby, or else the reason."""
         if (view := self.view()) is None:
             why = "Pacemaker or Corosync is not responding"
-        elif not (why := why_not_alone(view, self._me)):
-            self._outrank(view)
-            if not self._kept():
+        elif not (why := denial_reason(view, self._me)):
+            self._raise_admin_epoch(view)
+            if not self._cib_is_on_disk():
                 why = f"Pacemaker no longer writes {self.copy}: free disk space, then run 'pkill -PIPE pacemaker-based'"
         LOG.warning("running without a synchronous standby: %s", f"denied, {why}" if why else "permitted")
         return why or "yes"
@@ -249,13 +249,13 @@ class Guard:
         """Poll periodically and answer requests in between, until killed."""
         while True:
             self.step()
-            ends = time.monotonic() + LOOK_SECONDS
+            ends = time.monotonic() + POLL_SECONDS
             while (left := ends - time.monotonic()) > 0:
                 listener.settimeout(left)
                 with contextlib.suppress(OSError):
-                    asker, _address = listener.accept()
-                    with asker:
-                        asker.sendall(self.answer().encode())
+                    client, _address = listener.accept()
+                    with client:
+                        client.sendall(self.answer().encode())
 
 
 def listen(place: Path) -> socket.socket:
@@ -271,12 +271,12 @@ def listen(place: Path) -> socket.socket:
 def ask(place: Path) -> str:
     """Ask the service; return ``yes`` or the reason for a denial. No answer is a denial."""
     try:
-        with socket.socket(socket.AF_UNIX) as asker:
-            asker.settimeout(ANSWER_SECONDS)
-            asker.connect(str(place))
-            return asker.recv(1000).decode() or "pgha-guard gave no answer"
-    except OSError as silent:
-        return f"pgha-guard gave no answer ({silent})"
+        with socket.socket(socket.AF_UNIX) as client:
+            client.settimeout(ANSWER_SECONDS)
+            client.connect(str(place))
+            return client.recv(1000).decode() or "pgha-guard gave no answer"
+    except OSError as error:
+        return f"pgha-guard gave no answer ({error})"
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -28,10 +28,10 @@ from pathlib import Path
 
 LOG = logging.getLogger("pgha-disk-watch")
 """Logs to standard error, which systemd sends to the journal."""
-LOOK_SECONDS = 5.0
+POLL_SECONDS = 5.0
 ANSWER_SECONDS = 20.0
 # Unfencing removes the node's old key for a moment.
-LOOKS = 2
+POLLS = 2
 USAGE = "usage: pgha-disk-watch DISK KEY"
 # Cleared by a reboot, like the risk: until the node is unfenced again, it has no data from the disk in memory.
 MARK = Path("/run/pgha-disk-watch")
@@ -56,9 +56,9 @@ def registrations(keys: str, reservation: str) -> Registrations:
     return Registrations(frozenset(listed), holder.group(1) if holder else "")
 
 
-def is_barred(said: Registrations | None, key: str) -> bool:
+def is_fenced(state: Registrations | None, key: str) -> bool:
     """Return whether the disk denies writes with this key; None means that the disk did not answer."""
-    return said is not None and key not in said.keys and said.holder not in ("", key)
+    return state is not None and key not in state.keys and state.holder not in ("", key)
 
 
 def read_argv(disk: str, what: str) -> list[str]:
@@ -66,9 +66,9 @@ def read_argv(disk: str, what: str) -> list[str]:
     return ["sg_persist", "--no-inquiry", "--in", "--readonly", f"--read-{what}", disk]
 
 
-def ask(disk: str) -> Registrations | None:
+def query(disk: str) -> Registrations | None:
     """Query a disk; None if it does not answer."""
-    said = []
+    state = []
     for what in ("keys", "reservation"):
         try:
             done = subprocess.run(
@@ -79,8 +79,8 @@ def ask(disk: str) -> Registrations | None:
         # If the path to the disk fails during a query, sg_persist exits with 0 and reports no keys.
         if done.returncode != 0 or "transport:" in done.stderr:
             return None
-        said.append(done.stdout)
-    return registrations(*said)
+        state.append(done.stdout)
+    return registrations(*state)
 
 
 def restart() -> None:
@@ -91,36 +91,36 @@ def restart() -> None:
 class Watch:
     """Watches this node's reservation key on a disk.
 
-    :param say: queries the disk.
-    :param down: reboots the node.
+    :param read_keys: queries the disk.
+    :param reboot: reboots the node.
     :param mark: a file that exists once the node's key has been seen since boot.
     """
 
     def __init__(
-        self, key: str, say: Callable[[], Registrations | None], down: Callable[[], None], mark: Path = MARK
+        self, key: str, read_keys: Callable[[], Registrations | None], reboot: Callable[[], None], mark: Path = MARK
     ) -> None:
-        self._key, self._say, self._down, self._mark = key, say, down, mark
+        self._key, self._read_keys, self._reboot, self._mark = key, read_keys, reboot, mark
         self._seen = 0
 
     def once(self) -> None:
         """Poll once."""
-        said = self._say()
-        if said is not None and self._key in said.keys:
+        state = self._read_keys()
+        if state is not None and self._key in state.keys:
             self._mark.touch()
-        if not (is_barred(said, self._key) and self._mark.exists()):
+        if not (is_fenced(state, self._key) and self._mark.exists()):
             self._seen = 0
             return
         self._seen += 1
-        LOG.warning("this node's reservation key is missing from the disk (poll %d of %d)", self._seen, LOOKS)
-        if self._seen >= LOOKS:
+        LOG.warning("this node's reservation key is missing from the disk (poll %d of %d)", self._seen, POLLS)
+        if self._seen >= POLLS:
             LOG.warning("rebooting: this node has been fenced from the disk")
-            self._down()
+            self._reboot()
 
     def run(self) -> None:
         """Poll until killed."""
         while True:
             self.once()
-            time.sleep(LOOK_SECONDS)
+            time.sleep(POLL_SECONDS)
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -130,7 +130,7 @@ def main(arguments: Sequence[str]) -> int:
         LOG.error(USAGE)
         return 2
     disk, key = arguments
-    Watch(key, lambda: ask(disk), restart).run()
+    Watch(key, lambda: query(disk), restart).run()
     return 0
 
 

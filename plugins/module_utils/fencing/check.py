@@ -117,48 +117,48 @@ def same_hardware(guid: str, hardware: str) -> bool:
     return other.bytes in (one.bytes, one.bytes_le, one.bytes[::-1])
 
 
-def _power(target: Target, asked: DeviceStatus) -> Reason:
-    if asked.power == "off" and target.online:
+def _power(target: Target, status: DeviceStatus) -> Reason:
+    if status.power == "off" and target.online:
         return unsafe("wrong_plug", f"the device reports off, but {target.name} is online: it controls another machine")
-    if asked.power == "on" and not target.online:
+    if status.power == "on" and not target.online:
         return safe("lost_but_on", f"{target.name} is powered on but is not a cluster member")
-    if asked.power == "off" and target.may_be_suspended:
+    if status.power == "off" and target.may_be_suspended:
         return safe("off_or_suspended", f"{target.name} is off or suspended; its fence device cannot tell which")
-    return safe("power_agrees", f"the power is {asked.power}, which matches the cluster's view")
+    return safe("power_agrees", f"the power is {status.power}, which matches the cluster's view")
 
 
-def _identity(target: Target, asked: DeviceStatus, mark: str) -> Reason:
+def _identity(target: Target, status: DeviceStatus, mark: str) -> Reason:
     """Determine which node the device controls, by the best evidence available. The inventory is not evidence.
 
     An unknown GUID proves nothing: on some boards the BMC and the system report different UUIDs.
     """
-    if same_hardware(asked.guid, target.hardware):
+    if same_hardware(status.guid, target.hardware):
         return safe("identity_agrees", f"the device belongs to the hardware of {target.name}")
     for name, hardware in target.others.items():
-        if same_hardware(asked.guid, hardware):
+        if same_hardware(status.guid, hardware):
             return unsafe("identity_differs", f"the device belongs to the hardware of another node, {name}")
-    if target.name in asked.names:
+    if target.name in status.names:
         return safe("named", f"the device names the plug {target.name}")
-    if foreign := sorted(asked.names & target.others.keys()):
+    if foreign := sorted(status.names & target.others.keys()):
         return unsafe("named_differently", f"the device names the plug {foreign[0]}, which is another node")
     if mark and target.tested == mark:
         return safe("tested", f"a fence test with this device rebooted {target.name}")
-    if asked.guid and not target.hardware:
+    if status.guid and not target.hardware:
         return unknown("not_asked", f"the hardware UUID of {target.name} is not known yet")
     test = f"fence_check.yml -e pgha_fence_test={target.name} -e pgha_fence_test_unproven=true"
-    if asked.guid:
+    if status.guid:
         return unknown(
             "another_identity",
-            f"the device reports the system GUID {asked.guid}, but {target.name} has {target.hardware}. Either the "
+            f"the device reports the system GUID {status.guid}, but {target.name} has {target.hardware}. Either the "
             "board reports two UUIDs, or the address belongs to a machine outside the cluster. Check the address, then "
             f"verify the device with a fence test ({test})",
         )
     return unknown("no_identity", f"the device does not report which machine it controls; run a fence test ({test})")
 
 
-def _registration(target: Target, asked: DeviceStatus) -> Reason:
+def _registration(target: Target, status: DeviceStatus) -> Reason:
     """Check a node's reservation key. Its identity needs no further proof, because each node registers its own."""
-    if asked.power == "on":
+    if status.power == "on":
         return safe("registered", f"the reservation key of {target.name} is registered, and another node can remove it")
     if target.online:
         return unsafe("not_registered", f"{target.name} is online but cannot write: it has no key on the disk")
@@ -166,7 +166,7 @@ def _registration(target: Target, asked: DeviceStatus) -> Reason:
 
 
 def verdict(
-    target: Target, asked: DeviceStatus, properties: Mapping[str, str], mark: str = "", limit: str = ""
+    target: Target, status: DeviceStatus, properties: Mapping[str, str], mark: str = "", limit: str = ""
 ) -> Verdict:
     """Evaluate one fence device as seen from one node.
 
@@ -185,15 +185,17 @@ def verdict(
         # The failure stays on record until a fencing succeeds; only the operator knows that the cause is fixed.
         forget = f" (after fixing the cause: {target.forget})" if target.forget else ""
         reasons.append(unsafe("failed", f"the last fencing of {target.name} failed{forget}"))
-    if not asked.power:
-        reasons.append(unsafe("no_answer", f"the device does not answer: {asked.said}"))
+    if not status.power:
+        reasons.append(unsafe("no_answer", f"the device does not answer: {status.said}"))
         return judge(reasons)
-    reasons += [_registration(target, asked)] if asked.disk else [_power(target, asked), _identity(target, asked, mark)]
+    reasons += (
+        [_registration(target, status)] if status.disk else [_power(target, status), _identity(target, status, mark)]
+    )
     name = "pcmk_reboot_timeout" if limit else name_of("timeout", properties)
     allowed = milliseconds(limit or properties.get("stonith-timeout", "60s"), 60000.0) / 1000
-    if asked.seconds * ACTION_FACTOR > allowed:
+    if status.seconds * ACTION_FACTOR > allowed:
         reasons.append(
-            unsafe("too_slow", f"a status query took {asked.seconds:.1f} s, too slow for a {name} of {allowed:g} s")
+            unsafe("too_slow", f"a status query took {status.seconds:.1f} s, too slow for a {name} of {allowed:g} s")
         )
     return judge(reasons)
 

@@ -36,7 +36,7 @@ RESERVING = "fence_scsi"
 # Secrets that fence agents can read from a script, through a parameter that ends in "_script". There are no others.
 _FROM_SCRIPT = frozenset({"password", "snmp_priv_passwd"})
 # Options that identify the node. If set by hand, two nodes could get the same key, and each would fence itself.
-_WHO = frozenset({"key", "key_value", "nodename", "plug", "port"})
+_NODE_OPTIONS = frozenset({"key", "key_value", "nodename", "plug", "port"})
 # Agents that report "off" only for a machine that has lost its memory.
 _BMCS = IPMITOOL_AGENTS | frozenset(
     f"fence_{name}"
@@ -91,7 +91,7 @@ def device_of(raw: Mapping[str, Any]) -> Device:
     secrets = {
         "password" if key == "passwd" else str(key): str(value) for key, value in (raw.get("secrets") or {}).items()
     }
-    for what in _wrong(agent, options, secrets):
+    for what in _problems(agent, options, secrets):
         raise refuse(what)
     off_seconds = _off_seconds(agent, raw.get("off_seconds"))
     if not 1 <= off_seconds <= MAX_OFF_SECONDS:
@@ -107,7 +107,7 @@ def _off_seconds(agent: str, given: Any) -> int:
     return math.ceil(float(found[1])) if found else 0
 
 
-def _wrong(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]) -> Iterator[str]:
+def _problems(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]) -> Iterator[str]:
     for key in [*options, *secrets]:
         if not _KEY.fullmatch(key):
             yield f"has an invalid option name '{key}'"
@@ -124,8 +124,8 @@ def _wrong(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]) -
         yield f"has more than one line in the option {key}"
     if "plug" in options and options.get("port", options["plug"]) != options["plug"]:
         yield "has different values for plug and port, which are two names of one option; the TCP port is ipport"
-    if agent == RESERVING and _WHO & set(options):
-        yield f"has {', '.join(sorted(_WHO & set(options)))}: the key is derived from the node name, leave it out"
+    if agent == RESERVING and _NODE_OPTIONS & set(options):
+        yield f"has {', '.join(sorted(_NODE_OPTIONS & set(options)))}: omit it, it is derived from the node name"
 
 
 def _text(key: str, value: Any) -> str:

@@ -22,9 +22,9 @@ from ..common.wait import wait_until
 from .check import DeviceStatus, addressed, stays_off
 from .device import RESERVING, off_means_no_power
 
-ANSWER_SECONDS = 20.0
+QUERY_SECONDS = 20.0
 SWITCH_SECONDS = 60.0
-LOOK_SECONDS = 0.2
+POLL_SECONDS = 0.2
 # These fence agents default to lanplus; fence_ipmilan does not.
 _LANPLUS = frozenset({"fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_ipmilanplus"})
 # Exit statuses of the status action; any other is an error.
@@ -57,7 +57,7 @@ def guid(agent: str, params: Mapping[str, str], runner: Runner) -> str:
         if params.get(key):
             argv += [option, params[key]]
     try:
-        done = runner([*argv, "mc", "guid"], timeout=ANSWER_SECONDS)
+        done = runner([*argv, "mc", "guid"], timeout=QUERY_SECONDS)
     except PghaError:
         # The BMC has just reported its power state. A missing GUID leaves it unverified, and is not an error.
         return ""
@@ -71,7 +71,7 @@ def names(agent: str, params: Mapping[str, str], runner: Runner) -> frozenset[st
     if not plug:
         return frozenset()
     try:
-        done = _run(agent, params, "list", runner, ANSWER_SECONDS)
+        done = _run(agent, params, "list", runner, QUERY_SECONDS)
     except PghaError:
         return frozenset()
     separator = params.get("separator", ",")
@@ -101,9 +101,9 @@ def query_status(agent: str, params: Mapping[str, str], runner: Runner) -> Devic
     """Query a device's power state and identity."""
     began = time.monotonic()
     try:
-        done = _run(agent, params, "status", runner, ANSWER_SECONDS)
-    except PghaError as silent:
-        return DeviceStatus("", silent.message, time.monotonic() - began, "")
+        done = _run(agent, params, "status", runner, QUERY_SECONDS)
+    except PghaError as timeout_error:
+        return DeviceStatus("", timeout_error.message, time.monotonic() - began, "")
     seconds = time.monotonic() - began
     state = _POWER.get(done.rc, "")
     if not state:
@@ -146,7 +146,7 @@ def switch_without_resuming(
     return ""
 
 
-def power(agent: str, params: Mapping[str, str], runner: Runner, timeout: float = ANSWER_SECONDS) -> str:
+def power(agent: str, params: Mapping[str, str], runner: Runner, timeout: float = QUERY_SECONDS) -> str:
     """Return the power state, ``on`` or ``off``; empty if the device reports neither."""
     return _POWER.get(_run(agent, params, "status", runner, timeout).rc, "")
 
@@ -160,9 +160,9 @@ def power_cycle(target: str, runner: Runner, timeout: float) -> None:
 
 
 def _must_switch(agent: str, params: Mapping[str, str], action: str, runner: Runner) -> None:
-    complaint = switch(agent, params, action, runner, SWITCH_SECONDS)
-    if complaint:
-        raise PghaError(f"The fence device could not switch the power {action}.", ran=[agent], said=complaint)
+    error = switch(agent, params, action, runner, SWITCH_SECONDS)
+    if error:
+        raise PghaError(f"The fence device could not switch the power {action}.", ran=[agent], said=error)
 
 
 def _addressed(device: Mapping[str, Any]) -> dict[str, str]:
@@ -192,7 +192,7 @@ def _level(devices: Sequence[Mapping[str, Any]], runner: Runner) -> None:
         for agent, params in parts:
             _must_switch(agent, params, "off", runner)
         deadline = time.monotonic() + SWITCH_SECONDS
-        wait_until(off, deadline, f"the fence devices of {devices[0]['server']} report off", LOOK_SECONDS)
+        wait_until(off, deadline, f"the fence devices of {devices[0]['server']} report off", POLL_SECONDS)
     finally:
         # Whatever was switched off is switched on again, also when another device has failed.
         for agent, params in parts:

@@ -21,10 +21,10 @@ from dataclasses import replace
 from ..common.runner import Runner
 from . import cib
 from .gateway import Gateway
+from .maintenance import MaintenanceWindow
 from .plan import Plan
-from .switchover_steps import Window
 
-REST_SECONDS = 90.0
+MAINTENANCE_SECONDS = 90.0
 """Maintenance mode expires after this long if the caller dies; the change itself takes a few seconds."""
 
 
@@ -74,10 +74,10 @@ def without(plan: Plan, resources: Sequence[str]) -> Plan:
     return replace(plan, desired=desired)
 
 
-def at_rest(gateway: Gateway, run: Runner, resources: Sequence[str], write: Callable[[], None]) -> None:
+def write_in_maintenance(gateway: Gateway, run: Runner, resources: Sequence[str], write: Callable[[], None]) -> None:
     """Enter maintenance mode, write, refresh these resources, and leave maintenance mode."""
-    window = Window(gateway, run, resources)
-    window.open(REST_SECONDS)
+    window = MaintenanceWindow(gateway, run, resources)
+    window.open(MAINTENANCE_SECONDS)
     try:
         write()
     finally:

@@ -47,7 +47,7 @@ SKIPS = "the wrapper ocf:pgha:pgsql, which skips notifications that did nothing"
 SYNC_GATE = "pgha-pg-ctl, which keeps an isolated primary from dropping its synchronous standby"
 COMPLETE = "pgha-psql, which keeps a standby from counting as synchronous before it has every commit"
 LOCK = "the wrapper ocf:pgha:pgsql, which keeps a former primary from starting"
-RECORD = "pgha-guard and the constraints, which promote only a node with every commit"
+DATA_STATUS = "pgha-guard and the constraints, which promote only a node with every commit"
 # fmt: off
 HOOKS = (
     Hook("loads its library from OCF_FUNCTIONS_DIR", "our ocf-shellfuncs",
@@ -89,11 +89,11 @@ HOOKS = (
          r'-[ef] "?\$\{?PGSQL_LOCK\b[^\n]*\n[^\n]*My data may be inconsistent[^\n]*\nreturn',
          "pgsql_replication_start"),
     Hook("starts every node with standby.signal", LOCK, r"touch [^\n]*/standby\.signal", "make_recovery_conf"),
-    Hook("records data status in <resource>-data-status", RECORD, r'_ATTR="\$\{?RESOURCE_NAME\}?-data-status"'),
-    Hook("records node status in <resource>-status", RECORD, r'_ATTR="\$\{?RESOURCE_NAME\}?-status"'),
-    Hook("records the other nodes as DISCONNECT, then itself as LATEST, at a promotion", RECORD,
+    Hook("records data status in <resource>-data-status", DATA_STATUS, r'_ATTR="\$\{?RESOURCE_NAME\}?-data-status"'),
+    Hook("records node status in <resource>-status", DATA_STATUS, r'_ATTR="\$\{?RESOURCE_NAME\}?-status"'),
+    Hook("records the other nodes as DISCONNECT, then itself as LATEST, at a promotion", DATA_STATUS,
          r'(?s)change_data_status \S+ "DISCONNECT".*change_data_status \S+ "LATEST"', "pgsql_promote"),
-    Hook("records a synchronous standby as STREAMING|SYNC", RECORD,
+    Hook("records a synchronous standby as STREAMING|SYNC", DATA_STATUS,
          r'"STREAMING\|SYNC"\)\nchange_data_status ', "control_slave_status"),
     Hook("takes its stop timeout from stop_escalate", "the wrapper ocf:pgha:pgsql, which lets a primary send its WAL",
          _param("stop_escalate"), "pgsql_real_stop"),

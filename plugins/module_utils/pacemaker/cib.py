@@ -89,7 +89,7 @@ def level_id(element: ET.Element) -> str:
     return f"{target}:{element.get('index')}"
 
 
-def in_one_piece(attributes: ET.Element) -> bool:
+def is_conditional(attributes: ET.Element) -> bool:
     """A set with a rule or a score is one object: its pairs mean nothing without the condition."""
     return attributes.get("score") is not None or attributes.find("rule") is not None
 
@@ -103,7 +103,7 @@ def objects(root: ET.Element) -> dict[Key, ET.Element]:
                 set_id = attributes.get("id", "")
                 if section.tag == "crm_config" and is_registry(attributes):
                     continue
-                if in_one_piece(attributes):
+                if is_conditional(attributes):
                     found[Key(section.tag, set_id)] = attributes
                     continue
                 for pair in attributes.findall("nvpair"):
@@ -145,7 +145,7 @@ def references(constraint: ET.Element) -> frozenset[str]:
     return frozenset(found - {""})
 
 
-def leave_out_unreadable(root: ET.Element, needed: Collection[str]) -> None:
+def remove_unreadable(root: ET.Element, needed: Collection[str]) -> None:
     """Remove what crmsh need not see, and the references that would then dangle, which the schema forbids.
 
     crmsh 4.4 cannot read a configuration that contains a podman bundle.

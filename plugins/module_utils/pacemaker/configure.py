@@ -25,7 +25,7 @@ from .plan import Plan, make_plan, scratch
 _ATTEMPTS = 20
 # Settings that suspend Pacemaker's actions: for the cluster, for a node (permanent or transient), or for a resource.
 _PAUSING = frozenset({"maintenance-mode", "maintenance", "is-managed"})
-_PAUSING_PLACES = (
+_PAUSING_PATHS = (
     "configuration/crm_config/cluster_property_set",
     "configuration/nodes/node/instance_attributes",
     "status/node_state/transient_attributes/instance_attributes",
@@ -49,17 +49,17 @@ class Wanted:
         return crmtext.parse_text(self.text)
 
 
-def look(gateway: Gateway, wanted: Wanted) -> Plan:
+def read_and_plan(gateway: Gateway, wanted: Wanted) -> Plan:
     """Read the live CIB and plan."""
     live = cib.read(gateway.query_cib())
     base = scratch(live, wanted.statements, wanted.name)
     text, said = gateway.load(cib.write(base), crmtext.portable(wanted.text))
     hidden = crmtext.secret_values(wanted.text)
-    found = tuple(crmtext.without_secrets(line, hidden) for line in crmtext.complaints(said, wanted.statements))
+    found = tuple(crmtext.without_secrets(line, hidden) for line in crmtext.error_messages(said, wanted.statements))
     # crmsh accepts a group with a missing member, and silently drops the member.
     missing = [line for line in found if "refers to missing object" in line]
     if text is None and not any(line.startswith("line ") for line in found):
-        found = _with_place(gateway, cib.write(base), wanted, found)
+        found = _with_line(gateway, cib.write(base), wanted, found)
     if text is None or missing:
         raise PghaError(
             "The configuration is not valid; nothing was changed.",
@@ -69,23 +69,23 @@ def look(gateway: Gateway, wanted: Wanted) -> Plan:
     return make_plan(live, base, cib.read(text), name=wanted.name)
 
 
-def _with_place(gateway: Gateway, base: str, wanted: Wanted, found: Sequence[str]) -> tuple[str, ...]:
+def _with_line(gateway: Gateway, base: str, wanted: Wanted, found: Sequence[str]) -> tuple[str, ...]:
     """Find the statement that causes errors without a line number, such as schema violations.
 
     It is the last statement of the shortest prefix of the text that gives the same first error.
     """
     statements, hidden = wanted.statements, crmtext.secret_values(wanted.text)
 
-    def draws(count: int) -> bool:
+    def reproduces(count: int) -> bool:
         text, said = gateway.load(base, "".join(f"{s.text}\n" for s in statements[:count]))
-        return text is None and found[0] in crmtext.complaints(crmtext.without_secrets(said, hidden), ())
+        return text is None and found[0] in crmtext.error_messages(crmtext.without_secrets(said, hidden), ())
 
-    if not found or not draws(len(statements)):
+    if not found or not reproduces(len(statements)):
         return tuple(found)
     low, high = 0, len(statements)
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (low, middle) if draws(middle) else (middle, high)
+        low, high = (low, middle) if reproduces(middle) else (middle, high)
     culprit = statements[high - 1]
     title = f"{culprit.kind} {culprit.name}".strip()
     return (f"line {culprit.line} ({title}): {found[0]}", *found[1:])
@@ -101,7 +101,7 @@ def check(gateway: Gateway, wanted: Wanted, plan: Plan) -> None:
     if said is None:
         return
     hidden = crmtext.secret_values(wanted.text) | {pair.get("value", "") for pair in cib.secrets(plan.desired)}
-    found = [crmtext.without_secrets(line, hidden) for line in crmtext.complaints(said, wanted.statements)]
+    found = [crmtext.without_secrets(line, hidden) for line in crmtext.error_messages(said, wanted.statements)]
     raise PghaError(
         "Pacemaker would not accept the configuration; nothing was changed.",
         ran=["crm_verify", "--xml-file", "<the desired configuration>", "--verbose"],
@@ -121,7 +121,7 @@ def resumed(plan: Plan) -> Plan:
     A resource's own parameters are kept, even if they have the same names.
     """
     desired = copy.deepcopy(plan.desired)
-    for place in _PAUSING_PLACES:
+    for place in _PAUSING_PATHS:
         for attributes in desired.iterfind(place):
             for pair in [pair for pair in attributes if pair.get("name") in _PAUSING]:
                 attributes.remove(pair)
@@ -214,7 +214,7 @@ def _render(
         if element.tag == "nvpair" and key not in keys:
             parent = next(part for part in root.iter() if any(child is element for child in part))
             parent.remove(element)
-    cib.leave_out_unreadable(root, {key.id for key in keys}.union(*map(cib.references, there.values())))
+    cib.remove_unreadable(root, {key.id for key in keys}.union(*map(cib.references, there.values())))
     for pair in cib.secrets(root):
         changed = old.get(pair.get("id"), pair.get("value")) != pair.get("value")
         pair.set("value", "(hidden, changed)" if changed else "(hidden)")

@@ -68,7 +68,7 @@ class State:
     wrapped: bool
 
 
-def plan_mend(state: State) -> tuple[Step, ...]:
+def plan_workaround(state: State) -> tuple[Step, ...]:
     """Return the steps to take. A working tool is in place after each one, so an interruption is harmless."""
     if state.reading is Reading.WRONG:
         wanted = ((Step.DIVERT, state.diverted), (Step.KEEP_REAL, state.real_kept), (Step.WRAP, state.wrapped))
@@ -77,7 +77,7 @@ def plan_mend(state: State) -> tuple[Step, ...]:
     return tuple(step for step, needed in undo if needed)
 
 
-class MendGateway:
+class WorkaroundGateway:
     """The tool, its diversion and its wrapper on this node."""
 
     def __init__(self, run: Runner, tool: str) -> None:

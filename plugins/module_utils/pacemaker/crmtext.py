@@ -40,11 +40,11 @@ TOPOLOGY = "fencing_topology"
 _ALIASES = {"master": "ms", "collocation": "colocation", "fencing-topology": TOPOLOGY}
 
 # Pacemaker writes these itself, so managing them would never converge.
-CLUSTERS_OWN = frozenset({"dc-version", "cluster-infrastructure", "have-watchdog", "last-lrm-refresh"})
+READ_ONLY_PROPERTIES = frozenset({"dc-version", "cluster-infrastructure", "have-watchdog", "last-lrm-refresh"})
 
 SECRET_NAME = re.compile(r"passw|secret|community|credential|api[_-]?key|(^|[_-])token$", re.IGNORECASE)
 # The path of a file or script that holds a secret is not secret, and the operator needs to see it.
-SECRET_PLACE = re.compile(r"(script|file|path)$", re.IGNORECASE)
+SECRET_PATH = re.compile(r"(script|file|path)$", re.IGNORECASE)
 _PAIR = re.compile(r"""(?<!\S)(?P<name>[\w.:#-]+)=(?P<value>"(?:[^"\\]|\\.)*"|'[^']*'|\S+)""")
 _WORD_PAIR = re.compile(r"(\$[^:=]+:)?(?P<name>[\w.:#-]+)=(?P<value>.*)")
 _ANSI = re.compile(r"\x1b\[[0-9;]*m")
@@ -71,7 +71,7 @@ class Statement:
 
 def is_secret(name: str) -> bool:
     """Return whether a parameter of this name holds a secret."""
-    return bool(SECRET_NAME.search(name)) and not SECRET_PLACE.search(name)
+    return bool(SECRET_NAME.search(name)) and not SECRET_PATH.search(name)
 
 
 def _logical_lines(text: str) -> Iterable[tuple[int, str]]:
@@ -132,7 +132,7 @@ def parse_text(text: str) -> tuple[Statement, ...]:
             seen[name] = line
         elif kind in SETS:
             name = _set_name(words)
-            forbidden = sorted(pairs & CLUSTERS_OWN) if kind == "property" else []
+            forbidden = sorted(pairs & READ_ONLY_PROPERTIES) if kind == "property" else []
             if forbidden:
                 raise ParseError(f"{forbidden[0]} is written by the cluster itself and can't be set", where=where)
         elif kind == TOPOLOGY:
@@ -164,7 +164,7 @@ def without_secrets(text: str, secrets: Iterable[str]) -> str:
     return text
 
 
-def _nearness(message: str, statement: Statement) -> tuple[int, int] | None:
+def _match_rank(message: str, statement: Statement) -> tuple[int, int] | None:
     """Rank how well a message matches a statement (lowest is best); None if it does not match."""
     if statement.text in message:
         return 0, 0
@@ -176,9 +176,9 @@ def _nearness(message: str, statement: Statement) -> tuple[int, int] | None:
     return (2, 0) if agent and f"{agent}:" in message else None
 
 
-def place(message: str, statements: Iterable[Statement]) -> str:
+def with_line(message: str, statements: Iterable[Statement]) -> str:
     """Prefix a message with the line number of the statement that it names or quotes."""
-    ranked = [(rank, s) for s in statements if (rank := _nearness(message, s)) is not None]
+    ranked = [(rank, s) for s in statements if (rank := _match_rank(message, s)) is not None]
     if not ranked:
         return message
     statement = min(ranked, key=lambda pair: pair[0])[1]
@@ -186,7 +186,7 @@ def place(message: str, statements: Iterable[Statement]) -> str:
     return f"line {statement.line} ({title}): {message.removeprefix(statement.name + ': ')}"
 
 
-def complaints(output: str, statements: Iterable[Statement]) -> tuple[str, ...]:
+def error_messages(output: str, statements: Iterable[Statement]) -> tuple[str, ...]:
     """Return a tool's error messages with line numbers, without colours, noise and duplicates."""
     found: dict[str, None] = {}
     traceback = False
@@ -199,5 +199,5 @@ def complaints(output: str, statements: Iterable[Statement]) -> tuple[str, ...]:
         if not line or _NOISE.search(line):
             continue
         line = re.sub(r"^(ERROR|WARNING|error|warning): (\d+: )?", "", line)
-        found[place(line, statements)] = None
+        found[with_line(line, statements)] = None
     return tuple(found)

@@ -18,21 +18,21 @@ import xml.etree.ElementTree as ET
 
 from ..common.errors import PghaError
 from .cib import configuration, read, write
-from .switchover_steps import BEHIND, DATA, LATEST
+from .pgsql_state import DATA_STATUS, DISCONNECTED, LATEST
 
 READY = "pgha-data"
 RANK = "pgha-rank"
 """The ``admin_epoch`` that a node set last, so that its pgha-guard need not raise it again."""
-WORD = 1000
+ADMIN_EPOCH_STEP = 1000
 """The increment for a forced promotion. No primary loses its standbys this often before it rejoins its peers."""
 
 
-def outranking(cib: ET.Element) -> ET.Element:
+def raise_admin_epoch(cib: ET.Element) -> ET.Element:
     """Return the root of a change that makes this copy of the CIB win over every other one."""
-    return ET.Element("cib", {"admin_epoch": str(int(cib.get("admin_epoch", "0")) + WORD)})
+    return ET.Element("cib", {"admin_epoch": str(int(cib.get("admin_epoch", "0")) + ADMIN_EPOCH_STEP)})
 
 
-def claim(text: str, resource: str, node: str) -> str:
+def promotion_change(text: str, resource: str, node: str) -> str:
     """Return the change as one XML document for `cibadmin --modify`; empty if nothing has to change.
 
     :param text: the CIB.
@@ -40,16 +40,18 @@ def claim(text: str, resource: str, node: str) -> str:
     :param node: the node to promote.
     :raises PghaError: the node is not in the CIB.
     """
-    cib, record = read(text), f"{resource}-{DATA}"
+    cib, record = read(text), f"{resource}-{DATA_STATUS}"
     servers = {one.get("uname", ""): one for one in configuration(cib).iterfind("nodes/node")}
     if node not in servers:
         raise PghaError(f"The CIB has no node {node}.", said=f"its nodes: {', '.join(servers) or 'none'}")
-    change = outranking(cib)
+    change = raise_admin_epoch(cib)
     nodes = ET.SubElement(ET.SubElement(change, "configuration"), "nodes")
     differs = False
     for name, known in servers.items():
         wanted = (
-            {READY: "ready", record: LATEST, RANK: change.get("admin_epoch", "")} if name == node else {record: BEHIND}
+            {READY: "ready", record: LATEST, RANK: change.get("admin_epoch", "")}
+            if name == node
+            else {record: DISCONNECTED}
         )
         number = known.get("id", "")
         # Reuse existing IDs, or cibadmin would add a second attribute with the same name.

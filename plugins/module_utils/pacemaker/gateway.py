@@ -26,7 +26,7 @@ from .parse import parse_actions, parse_controller, parse_monitor, parse_votes
 # Exit statuses of pacemaker's tools (crm_exit_t), the same in 2.1 and 3.0.
 DISCONNECTED, UNAVAILABLE, OLD = 102, 113, 103
 # States of a DC after the election and the join of all members.
-_DECIDING = ("S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
+_DC_READY = ("S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
 _DOWN = (DISCONNECTED, UNAVAILABLE)
 # crm_verify exits with the same status for warnings as for errors; 2.1 prints the first text, 3.0 the second.
 _ONLY_WARNINGS = re.compile(r"Warnings found during check|\(with warnings\)")
@@ -107,8 +107,8 @@ class Gateway:
         with _files(base=base) as paths:
             argv = ["crm", "--display", "plain", "configure", "load", "update", "-"]
             done = self._run(argv, timeout=_SLOW, stdin=text, env=offline(paths["base"]))
-            said = done.stderr + "\n" + done.stdout
-            return (paths["base"].read_text(encoding="utf-8") if done.rc == 0 else None), said
+            output = done.stderr + "\n" + done.stdout
+            return (paths["base"].read_text(encoding="utf-8") if done.rc == 0 else None), output
 
     def show(self, xml: str, ids: Sequence[str]) -> str:
         """Render objects of a CIB as crmsh text; the caller must have masked the secrets."""
@@ -123,8 +123,8 @@ class Gateway:
         """Return crm_verify's errors; None if the CIB is valid."""
         with _files(cib=xml) as paths:
             done = self._run(["crm_verify", "--xml-file", str(paths["cib"]), "--verbose"], timeout=_SLOW)
-        said = done.stderr + "\n" + done.stdout
-        return None if done.rc == 0 or _ONLY_WARNINGS.search(said) else said
+        output = done.stderr + "\n" + done.stdout
+        return None if done.rc == 0 or _ONLY_WARNINGS.search(output) else output
 
     def simulate(self, xml: str) -> str:
         """Return as XML what the cluster would do with this CIB, its status included."""
@@ -148,8 +148,8 @@ class Gateway:
             raise not_running(argv, done)
         if done.rc != 0:
             # A refusal may print the whole CIB after its first line, with every secret in it.
-            said = (done.stderr or done.stdout).strip().partition("\n")[0]
-            raise PghaError("The cluster refused the change; nothing was changed.", ran=argv, said=said)
+            output = (done.stderr or done.stdout).strip().partition("\n")[0]
+            raise PghaError("The cluster refused the change; nothing was changed.", ran=argv, said=output)
         return Patched.APPLIED
 
     def modify(self, change: str) -> None:
@@ -172,14 +172,14 @@ class Gateway:
     def ready(self, timeout: float) -> None:
         """Wait until a DC is elected and the members have joined; until then Pacemaker itself writes to the CIB."""
 
-        def decides() -> bool:
+        def has_dc() -> bool:
             text = self.monitor()
             if text is None and not self.started():
                 self.query_cib()  # raises the error for a stopped cluster
             name = "" if text is None else parse_monitor(text).dc
-            return bool(name) and self.controller(name) in _DECIDING
+            return bool(name) and self.controller(name) in _DC_READY
 
-        self.wait_until(decides, timeout, lambda: no_dc(timeout))
+        self.wait_until(has_dc, timeout, lambda: no_dc(timeout))
 
     def settle(self, timeout: float) -> None:
         """Wait until the cluster is idle.
@@ -189,7 +189,7 @@ class Gateway:
         """
         left: tuple[Action, ...] = ()
 
-        def at_rest() -> bool:
+        def idle() -> bool:
             nonlocal left
             text = self.monitor()
             name = "" if text is None else parse_monitor(text).dc
@@ -199,14 +199,14 @@ class Gateway:
             # Check again: the simulation omits the actions of a transition that started in between.
             return not left and self.controller(name) == "S_IDLE"
 
-        def still() -> PghaError:
+        def timed_out() -> PghaError:
             return PghaError(
                 f"The cluster did not become idle within {timeout:g} seconds.",
                 said="pending actions: " + "; ".join(map(str, left)) if left else "a transition is in progress",
                 next_step="see 'crm_mon -1rf' for failures; pending fencing blocks all other actions",
             )
 
-        self.wait_until(at_rest, timeout, still)
+        self.wait_until(idle, timeout, timed_out)
 
     def set_attribute(self, node: str, name: str, value: str | None, lifetime: str) -> None:
         """Set or delete an attribute of a node.
@@ -237,7 +237,7 @@ class Gateway:
         """Run a resource's monitor on this node, only for its side effects on node attributes."""
         self._run(["crm_resource", "--force-check", f"--resource={resource}"], timeout=_SLOW)
 
-    def shown(self) -> str:
+    def status_text(self) -> str:
         """Return crm_mon's text output with resources, fail counts and node attributes."""
         return self._run(["crm_mon", "--one-shot", "--inactive", "--failcounts", "-A"], timeout=_QUICK).stdout
 

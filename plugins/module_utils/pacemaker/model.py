@@ -107,7 +107,7 @@ class Monitor:
 
     :ivar fencing: the newest first.
     :ivar unfencing: unfencing actions, the newest first. They are kept apart because they power no node off, and a
-    failed one leaves no node unclean.
+        failed one leaves no node unclean.
     """
 
     dc: str

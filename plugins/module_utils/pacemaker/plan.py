@@ -88,7 +88,7 @@ def scratch(live: ET.Element, statements: Sequence[Statement], name: str) -> ET.
             cib.configuration(root).remove(section)
         if section.tag == "crm_config":
             # Drop our registries and rule-based sets such as timed maintenance mode: crmsh need not parse them.
-            for attributes in [part for part in section if cib.is_registry(part) or cib.in_one_piece(part)]:
+            for attributes in [part for part in section if cib.is_registry(part) or cib.is_conditional(part)]:
                 section.remove(attributes)
     whole = {(SETS[s.kind], s.name) for s in statements if s.kind in SETS}
     for key, element in cib.objects(root).items():
@@ -97,7 +97,7 @@ def scratch(live: ET.Element, statements: Sequence[Statement], name: str) -> ET.
         if key in mine or in_text:
             _remove(root, key, element)
     _refuse_inside(root, named)
-    cib.leave_out_unreadable(root, {word for s in statements for word in re.findall(r"[\w.-]+", s.text)})
+    cib.remove_unreadable(root, {word for s in statements for word in re.findall(r"[\w.-]+", s.text)})
     return root
 
 

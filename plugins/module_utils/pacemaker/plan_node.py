@@ -110,7 +110,7 @@ def failures_of(monitor: Monitor, attributes: Attributes, name: str | None, node
 
     found = [f for f in monitor.failures if meant(f.resource, f.node)]
     seen = {(f.resource.partition(":")[0], f.node) for f in found}
-    for where, (_lasting, transient) in sorted(attributes.items()):
+    for where, (_permanent, transient) in sorted(attributes.items()):
         for key, count in sorted(transient.items()):
             resource, _hash, operation = key.removeprefix(_FAIL_COUNT).partition("#")
             resource = resource.partition(":")[0]
@@ -127,7 +127,7 @@ def members_of(monitor: Monitor, name: str) -> list[Resource]:
     return [one for one in monitor.resources if name in (one.id, *one.parents)]
 
 
-def places_of(monitor: Monitor, name: str, node: str) -> list[str]:
+def nodes_of(monitor: Monitor, name: str, node: str) -> list[str]:
     """Return the nodes on which a resource, or any member of it, is active.
 
     :raises PghaError: the resource does not exist, or the node cannot run resources.

@@ -21,8 +21,8 @@ from ..common.runner import Runner
 from ..corosync.parse import node_ids
 from . import cib, parse
 from .gateway import Gateway
+from .maintenance import window_end
 from .model import Monitor
-from .switchover_steps import window_end
 
 STOPPED: dict[str, Any] = {
     "cluster_running": False,
@@ -105,10 +105,10 @@ def as_result(observed: Observed | None) -> dict[str, Any]:
     attributes, off = parse.parse_attributes(root), parse.parse_off(root)
     nodes = []
     for node in monitor.nodes:
-        lasting, transient = attributes.get(node.name, ({}, {}))
+        permanent, transient = attributes.get(node.name, ({}, {}))
         # Without fencing, Pacemaker reports a lost node as clean, although it may still accept writes.
         unclean = node.unclean or not (node.online or node.pending or node.name in off)
-        nodes.append(replace(node, unclean=unclean, attributes=lasting, transient=transient))
+        nodes.append(replace(node, unclean=unclean, attributes=permanent, transient=transient))
     return {
         "cluster_running": True,
         "dc": monitor.dc,

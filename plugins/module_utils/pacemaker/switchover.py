@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -29,23 +30,14 @@ from ..postgres.gateway import Session
 from ..postgres.pooler import Poolers
 from ..postgres.switchover import APPLICATION, Candidate, OldPrimary
 from .gateway import Gateway
-from .switchover_steps import (
-    Address,
-    Clock,
-    Records,
-    Window,
-    begin,
-    give_up,
-    in_background,
-    interfaces,
-    lock_file,
-    take_on,
-)
+from .maintenance import MaintenanceWindow
+from .pgsql_state import NodeAttributes, lock_file, write_primary_files
+from .vips import Vip, acquire, interfaces, release
 
 OWNER = "postgres"
-MEET_SECONDS = 60.0
+START_SECONDS = 60.0
 """How long each side waits for the other to start."""
-PROOF_SECONDS = 10.0
+FINAL_WAL_SECONDS = 10.0
 """How long the standby waits for the final WAL after streaming has ended. It never promotes later than that."""
 RELEASE_SECONDS = 3.0
 """How long the new primary waits for the old one to release its VIPs. The old one is stopped and takes no writes."""
@@ -56,7 +48,7 @@ RESERVE_SECONDS = 30.0
 
 
 @dataclass(frozen=True)
-class Terms:
+class Options:
     """The parameters of both sides."""
 
     primary: str
@@ -66,16 +58,16 @@ class Terms:
     bin_directory: Path
     state_directory: Path
     resource: str
-    addresses: tuple[Address, ...]
+    addresses: tuple[Vip, ...]
     slots: tuple[str, ...]
-    rest: float
+    maintenance_seconds: float
     timeout: float
     socket: Mapping[str, Any]
     peer: Mapping[str, Any]
     poolers: Poolers
 
     @classmethod
-    def of(cls, given: Mapping[str, Any]) -> Terms:
+    def of(cls, given: Mapping[str, Any]) -> Options:
         """Read a module's parameters."""
         return cls(
             primary=given["primary"],
@@ -85,9 +77,9 @@ class Terms:
             bin_directory=Path(given["bin_directory"]),
             state_directory=Path(given["state_directory"]),
             resource=given["resource"],
-            addresses=tuple(Address(**one) for one in given["addresses"]),
+            addresses=tuple(Vip(**one) for one in given["addresses"]),
             slots=tuple(given["slots"]),
-            rest=float(given["rest"]),
+            maintenance_seconds=float(given["rest"]),
             timeout=float(given["timeout"]),
             socket={"host": given["socket_directory"], "port": given["port"], "user": OWNER},
             peer={
@@ -108,160 +100,184 @@ class Terms:
         return [self.resource, *(address.resource for address in self.addresses)]
 
 
+class PhaseTimer:
+    """Records how long each phase took, in milliseconds."""
+
+    def __init__(self) -> None:
+        self.phases: dict[str, int] = {}
+        self._since = time.monotonic()
+
+    def end_phase(self, phase: str) -> None:
+        """End a phase and begin the next."""
+        now = time.monotonic()
+        self.phases[phase] = round((now - self._since) * 1000)
+        self._since = now
+
+
+def in_background(work: Callable[[], None]) -> Callable[[], None]:
+    """Start work in a thread; return a function that waits for it and raises its error."""
+    pool = ThreadPoolExecutor(1)
+    future = pool.submit(work)
+    pool.shutdown(wait=False)
+    return future.result
+
+
 @contextmanager
-def _sessions(terms: Terms) -> Iterator[tuple[Session, Session]]:
-    with closing(Session(owner=OWNER, **terms.socket)) as local, closing(Session(**terms.peer)) as peer:
+def _sessions(options: Options) -> Iterator[tuple[Session, Session]]:
+    with closing(Session(owner=OWNER, **options.socket)) as local, closing(Session(**options.peer)) as peer:
         yield local, peer
 
 
-def give(terms: Terms, run: Runner) -> dict[str, int]:
+def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
     """Run the old primary's side."""
-    terms.poolers.check()
+    options.poolers.check()
     gateway = Gateway(run)
-    window = Window(gateway, run, terms.resources)
-    records = Records(gateway, terms.resource)
-    with _sessions(terms) as (local, peer):
-        giver = OldPrimary(local, peer, terms.standby, terms.mode, terms.data_directory)
-        clock = Clock()
-        giver.check()
-        giver.checkpoint(terms.timeout)
-        clock.note("checkpoint")
-        wait_until(giver.standby_is_ready, time.monotonic() + MEET_SECONDS, f"{terms.standby} is ready", 0.1)
-        ends = time.monotonic() + terms.rest
-        window.open(terms.rest)
+    window = MaintenanceWindow(gateway, run, options.resources)
+    attributes = NodeAttributes(gateway, options.resource)
+    with _sessions(options) as (local, peer):
+        old_primary = OldPrimary(local, peer, options.standby, options.mode, options.data_directory)
+        clock = PhaseTimer()
+        old_primary.check()
+        old_primary.checkpoint(options.timeout)
+        clock.end_phase("checkpoint")
+        wait_until(old_primary.standby_is_ready, time.monotonic() + START_SECONDS, f"{options.standby} is ready", 0.1)
+        ends = time.monotonic() + options.maintenance_seconds
+        window.open(options.maintenance_seconds)
         try:
-            giver.checkpoint(terms.timeout)
+            old_primary.checkpoint(options.timeout)
             if ends - time.monotonic() < RESERVE_SECONDS:
                 raise PghaError(
                     "Nothing was stopped: the preparation used up most of the maintenance window.",
                     next_step="run the switchover again when there is less load",
                 )
-            held = interfaces(run, terms.addresses)
-            terms.poolers.pause()
-            giver.check()
-            clock.note("rest")
-            _hand_over(terms, giver, records, clock, run, held=held, ends=ends)
-            records.stopped(terms.primary)
+            held = interfaces(run, options.addresses)
+            options.poolers.pause()
+            old_primary.check()
+            clock.end_phase("rest")
+            _hand_over(options, old_primary, attributes, clock, run, held=held, ends=ends)
+            attributes.mark_stopped(options.primary)
         except PghaError:
-            terms.poolers.resume()
-            _unguard(terms, records)
+            options.poolers.resume()
+            _remove_lock_if_safe(options, attributes)
             window.close()
             raise
     # The new primary ends maintenance mode. If it has died, this node does.
     try:
         wait_until(lambda: not window.is_open(), ends, "maintenance mode has ended", 0.5)
     except PghaError:
-        terms.poolers.resume()
+        options.poolers.resume()
         window.close()
     return clock.phases
 
 
 def _hand_over(
-    terms: Terms,
-    giver: OldPrimary,
-    records: Records,
-    clock: Clock,
+    options: Options,
+    old_primary: OldPrimary,
+    attributes: NodeAttributes,
+    clock: PhaseTimer,
     run: Runner,
     *,
     held: Mapping[str, str],
     ends: float,
 ) -> None:
-    giver.stop()
+    old_primary.stop()
     stopped, informed = 0.0, False
 
     def promoted() -> bool:
         nonlocal stopped, informed
         # Only the local CIB counts: in a partitioned cluster the standby's update does not arrive here.
         with suppress(PghaError):
-            informed = informed or records.is_behind(terms.primary)
-        if giver.standby_is_promoted(informed):
+            informed = informed or attributes.is_disconnected(options.primary)
+        if old_primary.standby_is_promoted(informed):
             return True
-        if giver.has_stopped():
+        if old_primary.has_stopped():
             stopped = stopped or time.monotonic()
-            # Timed from our own stop: the standby promotes at most PROOF_SECONDS after it last received WAL.
+            # Timed from our own stop: the standby promotes at most FINAL_WAL_SECONDS after it last received WAL.
             if time.monotonic() - stopped > PROMOTED_SECONDS:
-                raise _not_promoted(terms)
+                raise _not_promoted(options)
         return False
 
     try:
         wait_until(promoted, ends - RESERVE_SECONDS / 2, "")
     except PghaError as late:
-        raise _not_promoted(terms) from late
-    clock.note("handover")
-    give_up(run, terms.addresses, held)
+        raise _not_promoted(options) from late
+    clock.end_phase("handover")
+    release(run, options.addresses, held)
     # The other side waits for this, so that two nodes never hold the same VIP.
-    giver.leave()
-    clock.note("addresses")
+    old_primary.leave()
+    clock.end_phase("addresses")
     # The last WAL record has arrived; only WAL archiving may still be running here.
-    wait_until(giver.has_stopped, ends, "PostgreSQL has stopped", 0.05)
-    clock.note("end")
+    wait_until(old_primary.has_stopped, ends, "PostgreSQL has stopped", 0.05)
+    clock.end_phase("end")
     # Clean shutdown: this node has no WAL that the new primary lacks.
-    lock_file(terms.state_directory).unlink(missing_ok=True)
+    lock_file(options.state_directory).unlink(missing_ok=True)
 
 
-def _not_promoted(terms: Terms) -> PghaError:
+def _not_promoted(options: Options) -> PghaError:
     return PghaError(
-        f"Gave up waiting until {terms.standby} was promoted.",
+        f"Gave up waiting until {options.standby} was promoted.",
         next_step="Pacemaker now chooses the primary; run the status playbook",
     )
 
 
-def _unguard(terms: Terms, records: Records) -> None:
+def _remove_lock_if_safe(options: Options, attributes: NodeAttributes) -> None:
     """Remove PGSQL.lock so that Pacemaker can restart this node, if it shut down and the standby was not promoted.
 
     The standby marks this node DISCONNECT before it promotes, and times out before this node does.
     """
-    latest = records.is_latest(terms.primary)
-    stopped = not (terms.data_directory / "postmaster.pid").exists()
+    latest = attributes.is_latest(options.primary)
+    stopped = not (options.data_directory / "postmaster.pid").exists()
     if stopped and latest:
-        lock_file(terms.state_directory).unlink(missing_ok=True)
+        lock_file(options.state_directory).unlink(missing_ok=True)
 
 
-def take(terms: Terms, run: Runner) -> dict[str, int]:
+def run_candidate(options: Options, run: Runner) -> dict[str, int]:
     """Run the candidate's side."""
-    terms.poolers.check()
+    options.poolers.check()
     gateway = Gateway(run)
-    records = Records(gateway, terms.resource)
-    window = Window(gateway, run, terms.resources)
+    attributes = NodeAttributes(gateway, options.resource)
+    window = MaintenanceWindow(gateway, run, options.resources)
     # Read before the primary can see this node, and therefore before it starts maintenance mode.
-    before = window.written()
-    with _sessions(terms) as (local, peer):
-        taker = Candidate(local, terms.data_directory, terms.bin_directory, run)
-        wait_until(taker.old_primary_is_connected, time.monotonic() + MEET_SECONDS, f"{terms.primary} is ready", 0.1)
-        _wait_for_the_stop(terms, taker, peer)
-        clock = Clock()
-        recorded = in_background(lambda: records.behind(terms.primary, window, before))
+    before = window.stored_end()
+    with _sessions(options) as (local, peer):
+        candidate = Candidate(local, options.data_directory, options.bin_directory, run)
+        wait_until(
+            candidate.old_primary_is_connected, time.monotonic() + START_SECONDS, f"{options.primary} is ready", 0.1
+        )
+        _wait_for_shutdown(options, candidate, peer)
+        clock = PhaseTimer()
+        recorded = in_background(lambda: attributes.mark_disconnected(options.primary, window, before))
         try:
-            _wait_for_the_proof(terms, taker, recorded)
-            clock.note("stop")
+            _wait_for_final_wal(options, candidate, recorded)
+            clock.end_phase("stop")
         except PghaError as unproven:
-            terms.poolers.resume()
+            options.poolers.resume()
             recorded()
-            records.latest(terms.primary)
-            if not gateway.is_member(terms.primary):
+            attributes.mark_latest(options.primary)
+            if not gateway.is_member(options.primary):
                 # The old primary is dead and cannot end maintenance mode.
                 window.close()
-            raise _kept(unproven) from unproven
+            raise _promotion_refused(unproven) from unproven
         # Before the promotion: from then on, only a clean shutdown leaves this node's data safe to restart.
-        begin(terms.state_directory, OWNER)
-        taker.promote(time.monotonic() + PROOF_SECONDS)
-        clock.note("promotion")
+        write_primary_files(options.state_directory, OWNER)
+        candidate.promote(time.monotonic() + FINAL_WAL_SECONDS)
+        clock.end_phase("promotion")
         with suppress(PghaError):
             wait_until(
-                lambda: not taker.old_primary_is_connected(),
+                lambda: not candidate.old_primary_is_connected(),
                 time.monotonic() + RELEASE_SECONDS,
                 "the VIPs are free",
             )
-        take_on(run, terms.addresses)
-        terms.poolers.resume()
-        clock.note("addresses")
-        _settle_in(terms, taker, records)
-    _wait_for_the_old_one(terms, records)
+        acquire(run, options.addresses)
+        options.poolers.resume()
+        clock.end_phase("addresses")
+        _finish_promotion(options, candidate, attributes)
+    _wait_for_old_primary(options, attributes)
     window.close()
     return clock.phases
 
 
-def _kept(unproven: PghaError) -> PghaError:
+def _promotion_refused(unproven: PghaError) -> PghaError:
     return PghaError(
         f"Not promoted: {unproven.message}",
         expected="the old primary's shutdown checkpoint as the last WAL record",
@@ -269,45 +285,45 @@ def _kept(unproven: PghaError) -> PghaError:
     )
 
 
-def _wait_for_the_stop(terms: Terms, taker: Candidate, peer: Session) -> None:
+def _wait_for_shutdown(options: Options, candidate: Candidate, peer: Session) -> None:
     """Wait until the primary starts to shut down, which closes our connection. Tracks WAL streaming meanwhile."""
 
     def begun() -> bool:
-        if peer.has_pending_input() or taker.stream_has_ended():
+        if peer.has_pending_input() or candidate.stream_has_ended():
             return True
-        if not taker.old_primary_is_connected():
-            raise PghaError(f"{terms.primary} aborted before it stopped.", next_step="see that node's error message")
+        if not candidate.old_primary_is_connected():
+            raise PghaError(f"{options.primary} aborted before it stopped.", next_step="see that node's error message")
         return False
 
-    wait_until(begun, time.monotonic() + 2 * terms.timeout + terms.rest, f"{terms.primary} stops")
+    wait_until(begun, time.monotonic() + 2 * options.timeout + options.maintenance_seconds, f"{options.primary} stops")
 
 
-def _wait_for_the_proof(terms: Terms, taker: Candidate, recorded: Callable[[], None]) -> None:
+def _wait_for_final_wal(options: Options, candidate: Candidate, recorded: Callable[[], None]) -> None:
     """Wait until all of the old primary's WAL has arrived, and its CIB marks it DISCONNECT."""
-    wait_until(taker.stream_has_ended, time.monotonic() + terms.timeout, f"{terms.primary} has stopped")
-    deadline = taker.streamed_at + PROOF_SECONDS
-    wait_until(taker.has_shutdown_checkpoint, deadline, f"the shutdown checkpoint of {terms.primary} has arrived")
+    wait_until(candidate.stream_has_ended, time.monotonic() + options.timeout, f"{options.primary} has stopped")
+    deadline = candidate.streamed_at + FINAL_WAL_SECONDS
+    wait_until(candidate.has_shutdown_checkpoint, deadline, f"the shutdown checkpoint of {options.primary} has arrived")
     recorded()
 
     def informed() -> bool:
         # After a longer stall on this side, the old primary may have stopped waiting.
-        return time.monotonic() < deadline and taker.old_primary_is_informed()
+        return time.monotonic() < deadline and candidate.old_primary_is_informed()
 
-    wait_until(informed, deadline, f"{terms.primary} has confirmed its demotion")
+    wait_until(informed, deadline, f"{options.primary} has confirmed its demotion")
 
 
-def _settle_in(terms: Terms, taker: Candidate, records: Records) -> None:
+def _finish_promotion(options: Options, candidate: Candidate, attributes: NodeAttributes) -> None:
     """Create the slots and set the node attributes, as the resource agent does when it promotes."""
-    taker.make_slots(list(terms.slots))
-    records.latest(terms.standby)
-    records.primary(terms.standby)
+    candidate.make_slots(list(options.slots))
+    attributes.mark_latest(options.standby)
+    attributes.mark_primary(options.standby)
 
 
-def _wait_for_the_old_one(terms: Terms, records: Records) -> None:
+def _wait_for_old_primary(options: Options, attributes: NodeAttributes) -> None:
     """Wait until the old primary has stopped: Pacemaker would treat one that is still stopping as failed."""
 
     deadline = time.monotonic() + PROMOTED_SECONDS
     try:
-        wait_until(lambda: not records.is_primary(terms.primary), deadline, f"{terms.primary} has stopped", 0.2)
+        wait_until(lambda: not attributes.is_primary(options.primary), deadline, f"{options.primary} has stopped", 0.2)
     except PghaError:
-        records.stopped(terms.primary)
+        attributes.mark_stopped(options.primary)

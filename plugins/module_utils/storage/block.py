@@ -22,7 +22,7 @@ from ..common.runner import Runner
 from .device import Action, Decision, Device, parse_signatures, preparation
 
 MIB = 1024 * 1024
-READ_WHOLE = 1024 * MIB
+MAX_BLANK_CHECK_BYTES = 1024 * MIB
 """A device up to this size is read completely to prove that it is blank. A larger one gets a full sync instead."""
 _BLKGETSIZE64 = 0x80081272
 
@@ -72,7 +72,7 @@ class Block:
             raise PghaError(f"{self.path} could not be examined.", ran=argv, said=done.stderr)
         return parse_signatures(done.stdout)
 
-    def read_now(self, start: int, length: int) -> bytes:
+    def read_direct(self, start: int, length: int) -> bytes:
         """Read without the page cache. O_DIRECT needs a page-aligned buffer."""
         with self._open(os.O_RDONLY | self.uncached) as handle, mmap.mmap(-1, length) as buffer:
             got = os.preadv(handle, [buffer], start)
@@ -92,7 +92,7 @@ class Block:
         :param end: the offset at which the data ends and the metadata begins; None for the whole device.
         """
         last = self.size() if end is None else end
-        return 0 < last <= READ_WHOLE and self._zero(0, last)
+        return 0 < last <= MAX_BLANK_CHECK_BYTES and self._zero(0, last)
 
     def keep_copy(self, place: str) -> int:
         """Copy the device, including metadata, to a new file; return its size. Never overwrites a file."""
@@ -157,23 +157,23 @@ def prepare(
     decision: Decision,
     overwrite: str,
     *,
-    look: Callable[[], Device],
+    probe: Callable[[], Device],
     make: Callable[[], None],
     refuse: Callable[[Decision], PghaError],
 ) -> None:
     """Prepare a device as decided, and verify the result.
 
-    :param look: inspects the device again.
+    :param probe: inspects the device again.
     :param make: writes the cluster's metadata or file system.
     :param refuse: returns the error for a device that turns out to hold other data.
     """
     if decision.clear:
         disk.clear()
         # Clearing may expose another signature, which the operator has not allowed to be overwritten.
-        again = preparation(look(), overwrite)
+        again = preparation(probe(), overwrite)
         if again.action is not Action.CREATE or again.clear:
             raise refuse(again)
     make()
-    left = preparation(look(), overwrite)
+    left = preparation(probe(), overwrite)
     if left.action is not Action.KEEP:
         raise PghaError(f"{disk.path} was prepared, and cannot be read back: {left.message}")

@@ -2,31 +2,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Cluster membership and quorum with corosync
+    short_description: Cluster membership and quorum with Corosync
     description:
-      - Installs corosync, places its key and configuration, joins the vote host, and puts a changed configuration in
-        force by reload where corosync can and by restarting one server after another where it cannot.
+      - Installs Corosync with its key and configuration, and connects it to the witness. Applies a changed configuration by
+        reload if possible, otherwise by restarting one node at a time.
     options:
       corosync_cluster_name:
         description: Name of the cluster.
         type: str
         required: true
       corosync_nodes:
-        description: The servers of the cluster, the same list on each of them.
+        description: The nodes of the cluster, the same list on every node.
         type: list
         elements: dict
         required: true
         options:
           name:
-            description: Name of the server, also for pacemaker.
+            description: Name of the node, also in Pacemaker.
             type: str
             required: true
           id:
-            description: Number of the server; never give it to another one.
+            description: The node ID. Never reuse it for another node.
             type: int
             required: true
           addresses:
-            description: Its address on each link, one to eight, in the same order for all servers.
+            description: Its address on each of one to eight links, in the same order for all nodes.
             type: list
             elements: str
             required: true
@@ -36,10 +36,10 @@ argument_specs:
         required: true
         no_log: true
       corosync_token_ms:
-        description: Milliseconds without a sign of a server after which it counts as lost. By default derived from the failure tolerance.
+        description: The token timeout in milliseconds, after which a node counts as lost. By default derived from the failure tolerance.
         type: int
       corosync_consensus_ms:
-        description: Milliseconds to agree on the new membership; 0 chooses by the number of servers.
+        description: Milliseconds to agree on a new membership; 0 chooses by the number of nodes.
         type: int
         default: 0
       corosync_crypto_cipher:
@@ -59,28 +59,28 @@ argument_specs:
         type: raw
         default: {}
       corosync_qdevice:
-        description: The vote host, or nothing.
+        description: The witness; empty for none.
         type: dict
         default: {}
         options:
           host:
-            description: Address of the vote host.
+            description: Address of the witness.
             type: str
       corosync_qdevice_delegate:
-        description: The name under which Ansible reaches the vote host.
+        description: The witness's inventory name.
         type: str
         default: ""
       corosync_qdevice_timeout_ms:
-        description: Milliseconds that corosync waits for a sign of life of its device daemon. By default derived from the failure tolerance.
+        description: Milliseconds that Corosync waits for a poll from corosync-qdevice. By default derived from the failure tolerance.
         type: int
       corosync_qdevice_sync_timeout_ms:
-        description: The same while the membership changes. By default derived from the failure tolerance.
+        description: The same timeout during a membership change. By default derived from the failure tolerance.
         type: int
       corosync_qdevice_heartbeat_ms:
-        description: Milliseconds between two greetings to the vote host, at least 500. By default derived from the failure tolerance.
+        description: Milliseconds between heartbeats to the witness, at least 500. By default derived from the failure tolerance.
         type: int
       corosync_wait:
-        description: Seconds that a restarted server may take to become a member of a cluster with quorum again.
+        description: Seconds that a restarted node may take to rejoin a quorate cluster.
         type: int
         default: 120
       corosync_timeouts:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: Cluster membership and quorum with corosync
+  description: Cluster membership and quorum with Corosync
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Nothing starts by being installed: the package would begin with a cluster of its own.
-- name: Install corosync
+# Services are not started at installation: the package would start its default one-node cluster.
+- name: Install Corosync
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
     __common_packages: "{{ __corosync_wanted }}"
@@ -11,12 +11,12 @@
     __corosync_install:
       changed: "{{ __common_install is changed }}"
 
-- name: Remove the device daemon of a cluster without vote host
+- name: Remove corosync-qdevice if there is no witness
   ansible.builtin.import_tasks: ../../common/tasks/remove_packages.yml
   vars:
     __common_packages: "{{ __corosync_qdevice_packages }}"
   when: not (__corosync_has_qdevice | bool)
 
-- name: Move away what the package's own cluster left
+- name: Move the state of the package's default cluster aside
   pgha.cluster.corosync_leftover:
   register: __corosync_left

@@ -1,9 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Know the platform
+- name: Load the platform variables
   ansible.builtin.import_tasks: platform.yml
 
-- name: Refuse a membership that corosync could not form
+- name: Validate the Corosync variables
   ansible.builtin.assert:
     that:
       - __corosync_packages is defined
@@ -17,7 +17,7 @@
       - not (__corosync_has_qdevice | bool) or corosync_qdevice.host | default('') | length > 0
       - corosync_qdevice_heartbeat_ms | int >= 500
     fail_msg: >-
-      Every server needs its own name and number (from 1), the same count of one to eight addresses, and a key of
-      128 to 4096 characters; a vote host needs an address, a name for Ansible, and a heartbeat of 500 ms or more;
-      the platform must be one that this role knows.
+      Every node needs a unique name and ID (from 1) and the same number of addresses (one to eight). corosync_key needs
+      128 to 4096 characters. A witness needs an address, an inventory name, and a heartbeat of at least 500 ms.
+      The platform must be one that this role supports.
     quiet: true

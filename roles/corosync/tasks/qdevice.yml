@@ -1,12 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Read the vote host's certificate authority
+- name: Read the witness's CA certificate
   pgha.cluster.qnetd_certificate:
     cluster_name: "{{ corosync_cluster_name }}"
   delegate_to: "{{ corosync_qdevice_delegate }}"
   register: __corosync_vote_host
 
-- name: See whether this server holds a certificate of it
+- name: Create a certificate request if this node needs one
   pgha.cluster.qdevice_certificate:
     ca: "{{ __corosync_vote_host.ca }}"
     cluster_name: "{{ corosync_cluster_name }}"
@@ -16,14 +16,14 @@
 - name: Exchange certificates
   when: __corosync_request.request | length > 0
   block:
-    - name: Let the vote host sign the request
+    - name: Sign the request on the witness
       pgha.cluster.qnetd_certificate:
         cluster_name: "{{ corosync_cluster_name }}"
         request: "{{ __corosync_request.request }}"
       delegate_to: "{{ corosync_qdevice_delegate }}"
       register: __corosync_signed
 
-    - name: Take the certificate in
+    - name: Import the signed certificate
       pgha.cluster.qdevice_certificate:
         ca: "{{ __corosync_vote_host.ca }}"
         cluster_name: "{{ corosync_cluster_name }}"

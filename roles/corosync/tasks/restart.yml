@@ -1,9 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One server on which the cluster runs nothing now: what corosync reads only when it starts. In check mode it still runs there.
+# Applies startup-only settings on one node that runs no resources. In check mode its resources are still running.
 #
-# Before anything is placed: a server that boots would read what the others have not taken.
-- name: Refuse what a running cluster cannot take
+# Before any file is written: a node that reboots would read a configuration that the others have not applied.
+- name: Check that the running cluster can apply the configuration
   pgha.cluster.corosync_apply:
     content: "{{ __corosync_file.content }}"
     node: "{{ inventory_hostname }}"
@@ -11,11 +11,11 @@
   changed_when: false
   when: not ansible_check_mode
 
-- name: Place the configuration
+- name: Write corosync.conf
   pgha.cluster.place:
     files: ["{{ __corosync_file }}"]
 
-- name: Restart corosync for what it reads only then
+- name: Restart Corosync to apply startup-only settings
   pgha.cluster.corosync_apply:
     content: "{{ __corosync_file.content }}"
     node: "{{ inventory_hostname }}"

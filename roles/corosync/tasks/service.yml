@@ -1,39 +1,39 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Run corosync
+- name: Run Corosync
   when: not (ansible_check_mode and __corosync_install is changed)
   block:
-    - name: Start corosync, now and at boot
+    - name: Start and enable Corosync
       ansible.builtin.systemd_service:
         name: corosync
         state: started
         enabled: true
       when: (__corosync_left | default({})) is changed or 'corosync.service' not in (host_running | default('')).split()
 
-    # Every server has its file by now: corosync reloads all of them at once. Never two servers restart together.
-    - name: Put a changed configuration in force
+    # Every node has the new file by now, as a reload affects all of them at once. Only one node restarts at a time.
+    - name: Apply the changed configuration
       pgha.cluster.corosync_apply:
         content: "{{ lookup('ansible.builtin.template', 'corosync.conf.j2') }}"
         qdevice_files: "{{ __corosync_qdevice_files if __corosync_has_qdevice | bool else [] }}"
         complete: "{{ inventory_hostname in __corosync_last }}"
         wait: "{{ corosync_wait }}"
       vars:
-        # Not corosync.conf: restarted while a server joins, the device daemon keeps corosync from completing the
-        # membership until sync_timeout is over, and no failover can begin before that.
+        # Not corosync.conf: if corosync-qdevice restarts while a node joins, Corosync cannot complete the membership until
+        # sync_timeout expires, and no failover can start before that.
         __corosync_qdevice_files:
           - "{{ __corosync_qdevice_defaults }}"
           - "{{ __corosync_qdevice_database }}"
       throttle: 1
       register: __corosync_applied
 
-    # A stop of corosync is one of pacemaker, too, and of its device daemon: what ran before may not run now.
-    - name: Hand on that it may have stopped
+    # Stopping Corosync also stops Pacemaker and corosync-qdevice, so the list of running units may be stale.
+    - name: Record that Corosync may have been restarted
       ansible.builtin.set_fact:
         corosync_moved: true
       when: (__corosync_left | default({})) is changed or __corosync_applied is changed
 
-    # Last: it asks corosync for its section of the configuration, and ends where none is in force.
-    - name: Start the device daemon, now and at boot
+    # Last: it reads its settings from the running Corosync, and exits if there are none.
+    - name: Start and enable corosync-qdevice
       ansible.builtin.systemd_service:
         name: corosync-qdevice
         state: started

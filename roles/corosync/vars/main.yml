@@ -9,5 +9,5 @@ __corosync_file:
   mode: "0644"
   content: "{{ lookup('ansible.builtin.template', 'corosync.conf.j2') }}"
   validate: corosync -t -c %s
-# The server of this play that takes a changed configuration last: only then do all know a server that joins.
+# The node of this play that applies a changed configuration last: only then do all nodes know a new node.
 __corosync_last: "{{ (ansible_play_hosts | select('in', corosync_nodes | map(attribute='name') | list) | list)[-1:] }}"

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: One block device on two servers with DRBD
+    short_description: A block device replicated between two nodes with DRBD
     description:
-      - Installs DRBD's tools, loads the kernel's module, places the configuration of one resource with one device, and
-        writes its metadata once, on a device that holds nothing. Pacemaker brings the device up, and not this role.
+      - Installs DRBD's tools, loads the kernel module, configures one resource with one device, and writes its metadata to an
+        empty backing device. Pacemaker, not this role, brings the device up.
     options:
       drbd_resource:
         description: Name of the resource, and of its file.
@@ -16,40 +16,40 @@ argument_specs:
         type: int
         default: 0
       drbd_port:
-        description: TCP port of the replication, the same on both servers.
+        description: TCP port for replication, the same on both nodes.
         type: int
         default: 7788
       drbd_servers:
-        description: Both servers, the same list on each of them.
+        description: Both nodes, the same list on each.
         type: list
         elements: dict
         required: true
         options:
           name:
-            description: What C(uname -n) says there.
+            description: The output of C(uname -n) on the node.
             type: str
             required: true
           address:
-            description: Its address in the network of the replication.
+            description: Its address on the replication network.
             type: str
             required: true
           disk:
-            description: Its backing device. The end of it holds the metadata.
+            description: Its backing device. The metadata is stored at its end.
             type: path
             required: true
           id:
-            description: Its number, from 0; never give it to another server.
+            description: Its node ID, from 0. Never reuse it for another node.
             type: int
             required: true
       drbd_secret:
-        description: What both servers prove to know before they connect, 20 to 63 letters and digits.
+        description: The shared secret for peer authentication, 20 to 63 letters and digits.
         type: str
         required: true
         no_log: true
       drbd_cluster:
         description: >-
-          Name of a new cluster. It refuses a disk on which DRBD has replicated something else than its own file system, whose
-          label is made of the name. Empty for a cluster that runs, and goes on with what is there.
+          Name of a new cluster. A DRBD disk is refused unless its file system has the label derived from this name.
+          Empty for an existing cluster, which keeps whatever is on its disk.
         type: str
         default: ""
       drbd_overwrite_signature:
@@ -58,30 +58,28 @@ argument_specs:
         default: ""
       drbd_fencing:
         description: >-
-          Whether a server that has lost the other one outdates or fences it, through pacemaker, before it goes on
-          writing.
+          Whether a node that has lost its peer outdates or fences it through Pacemaker before it resumes writing.
         type: bool
         default: true
       drbd_resync_max:
-        description: How much a resync may copy in a second.
+        description: The maximum resync rate, per second.
         type: str
         default: 100M
       drbd_resync_min:
-        description: How far a resync may be slowed down for clients' writes, in a second.
+        description: The minimum resync rate under client writes, per second.
         type: str
         default: 33M
       drbd_resync_fill:
-        description: How much of a resync is on its way at a time.
+        description: The amount of resync data in flight.
         type: str
         default: 1M
       drbd_hash:
-        description: What blocks are compared by, in a resync and in a verification.
+        description: The hash that compares blocks in a resync and a verification.
         type: str
         default: sha256
       drbd_verify_schedule:
         description: >-
-          When the server that is Primary compares its disk block by block with the other one's, as systemd writes times
-          (C(OnCalendar)). Empty for never.
+          When the Primary starts an online verification, as a systemd calendar expression (C(OnCalendar)). Empty for never.
         type: str
         default: Sun *-*-* 02:00
       drbd_timeouts:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: One block device on two servers with DRBD
+  description: A block device replicated between two nodes with DRBD
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

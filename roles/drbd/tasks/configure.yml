@@ -1,11 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# In check mode before the first deployment nothing can check the files.
-- name: Place DRBD's files
+# In check mode before the first deployment, drbdadm is not there to validate the files.
+- name: Configure DRBD
   when: not (ansible_check_mode and __drbd_install is changed)
   block:
-    # Alone in a file of its own, so that every other setting can be shown when it changes.
-    - name: Place the secret
+    # In a separate file, so that the diff of all other settings can be shown.
+    - name: Write the shared secret
       pgha.cluster.place:
         files:
           - path: /etc/drbd.d/global_common.conf
@@ -15,7 +15,7 @@
       diff: false
       no_log: true
 
-    - name: Place the resource, and what it calls when the disks lose each other
+    - name: Write the resource file and its handlers
       pgha.cluster.place:
         files:
           - {path: "{{ __drbd_helpers | dirname }}", state: directory, mode: "0755"}

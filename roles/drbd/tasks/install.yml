@@ -10,7 +10,7 @@
     __drbd_install:
       changed: "{{ __common_install is changed }}"
 
-- name: Load the module at boot
+- name: Load the DRBD kernel module at boot
   ansible.builtin.copy:
     content: |
       # {{ ansible_managed | default('Managed by pgha.cluster') }}
@@ -20,7 +20,7 @@
     group: root
     mode: "0644"
 
-- name: Load the module
+- name: Load the DRBD kernel module
   ansible.builtin.command:
     cmd: modprobe drbd
     creates: /proc/drbd

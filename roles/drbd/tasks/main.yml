@@ -12,10 +12,10 @@
   ansible.builtin.import_tasks: configure.yml
   tags: [drbd_configure]
 
-- name: Run
+- name: Prepare the device
   ansible.builtin.import_tasks: service.yml
   tags: [drbd_service]
 
-- name: Compare by the clock
+- name: Schedule the online verification
   ansible.builtin.import_tasks: timer.yml
   tags: [drbd_service]

@@ -1,10 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Hand the device to the cluster
+- name: Prepare the device for Pacemaker
   when: not (ansible_check_mode and __drbd_install is changed)
   block:
-    # Pacemaker brings the device up. Started at boot, it would wait for the other server before pacemaker starts.
-    - name: Keep the distribution from starting it
+    # Pacemaker brings the device up. At boot, this unit would wait for the peer before Pacemaker starts.
+    - name: Disable the distribution's DRBD unit
       ansible.builtin.systemd_service:
         name: "{{ __drbd_unit }}"
         enabled: false
@@ -18,7 +18,7 @@
       register: __drbd_prepared
       when: not (ansible_check_mode and __drbd_file is changed)
 
-    - name: Put a changed file in force where the device is up
+    - name: Apply a changed resource file to the running device
       pgha.cluster.drbd_resource:
         resource: "{{ drbd_resource }}"
         state: adjusted

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Place what compares the disks, and when
+- name: Write the verification service and timer
   pgha.cluster.place:
     files:
       - path: /etc/systemd/system/pgha-drbd-verify.service
@@ -11,14 +11,14 @@
         content: "{{ lookup('ansible.builtin.template', 'pgha-drbd-verify.timer.j2') }}"
   register: __drbd_verify
 
-# A timer that runs keeps the time it has read.
-- name: Compare the disks at their time
+# A running timer must be restarted to read a changed schedule.
+- name: Start and enable the verification timer
   pgha.cluster.daemon:
     name: pgha-drbd-verify.timer
     files: [/etc/systemd/system/pgha-drbd-verify.timer]
   when: drbd_verify_schedule != ''
 
-- name: Compare them no more
+- name: Stop and disable the verification timer
   ansible.builtin.systemd_service:
     name: pgha-drbd-verify.timer
     state: stopped

@@ -4,25 +4,24 @@ argument_specs:
   main:
     short_description: Fence agents and their credentials
     description:
-      - Installs the agents of the given devices and places their credentials, readable by root alone, on every server but
+      - Installs the fence agents of the given devices, and their credentials, readable only by root, on every node except
         the one that the device powers off.
       - Sets the fact C(fencing_primitives), a list with C(name), C(server), C(agent), C(level), C(params) and C(unfences) of
-        each device, as the cluster's configuration needs them. It holds no secret.
-      - Where a device takes the disk of this server away and not its power (C(fence_scsi)), a service restarts the server
-        when that has happened.
+        each device, as needed for the CIB. It contains no secret.
+      - For a node that is fenced from its disk (C(fence_scsi)), installs a service that reboots the node when that happens.
     options:
       fencing_devices:
-        description: The devices of all servers, the same list on each of them.
+        description: The fence devices of all nodes, the same list on every node.
         type: list
         elements: dict
         default: []
         options:
           name:
-            description: Name of the device, as in the cluster's configuration.
+            description: Name of the device, as in the CIB.
             type: str
             required: true
           server:
-            description: The server that it powers off.
+            description: The node that it fences.
             type: str
             required: true
           agent:
@@ -30,7 +29,7 @@ argument_specs:
             type: str
             required: true
           level:
-            description: Devices of one server are tried in the order of their levels.
+            description: The fencing level. The devices of a node are tried in the order of their levels.
             type: int
           off_seconds:
             description:
@@ -38,16 +37,16 @@ argument_specs:
               - The default is 3 for IPMI and C(fence_scsi), and 15 for every other fence agent.
             type: raw
           options:
-            description: Parameters of the agent, none of them secret.
+            description: Parameters of the fence agent that are not secret.
             type: dict
           secrets:
             description:
-              - Secret parameters of the agent; they stay out of the cluster's configuration.
-              - Agents can take C(password), C(passwd) and C(snmp_priv_passwd) in this way, and no others.
+              - Secret parameters of the fence agent, which are kept out of the CIB.
+              - Only C(password), C(passwd) and C(snmp_priv_passwd) are supported.
             type: dict
             no_log: true
       fencing_self:
-        description: Name of this server.
+        description: Name of this node.
         type: str
         required: true
       fencing_directory:
@@ -55,6 +54,6 @@ argument_specs:
         type: path
         default: /etc/pgha/fencing
       fencing_packages:
-        description: Packages of agents that this role does not know, agent to list.
+        description: A list of packages for each fence agent that this role does not know.
         type: dict
         default: {}

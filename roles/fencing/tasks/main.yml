@@ -12,7 +12,7 @@
   ansible.builtin.import_tasks: configure.yml
   tags: [fencing_configure]
 
-- name: Watch the disk
-  ansible.builtin.import_tasks: watch.yml
+- name: Set up the SCSI watchdog
+  ansible.builtin.import_tasks: scsi_watchdog.yml
   when: __fencing_reservation | length > 0
   tags: [fencing_configure]

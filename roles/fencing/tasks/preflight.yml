@@ -3,7 +3,7 @@
 - name: Load the platform variables
   ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
 
-- name: Refuse an agent whose package nobody named
+- name: Check that the packages of every fence agent are known
   ansible.builtin.assert:
     that: __fencing_agents is subset(__fencing_known.keys())
     fail_msg: >-
@@ -11,5 +11,5 @@
       in fencing_packages.
     quiet: true
 
-- name: Work out the devices
+- name: Validate the fence devices
   ansible.builtin.import_tasks: devices.yml

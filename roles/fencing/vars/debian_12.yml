@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One package for all agents, which does not pull in what each of them runs.
+# One package contains all fence agents, and does not depend on the tools that they run.
 __fencing_agent_packages:
   fence_ipmilan: [fence-agents, ipmitool]
   fence_idrac: [fence-agents, ipmitool]

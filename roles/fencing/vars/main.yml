@@ -13,7 +13,7 @@ __fencing_known: "{{ __fencing_agent_packages | ansible.builtin.combine(fencing_
 __fencing_wanted: >-
   {{ __fencing_known | ansible.builtin.dict2items | selectattr('key', 'in', __fencing_agents) | map(attribute='value')
   | flatten | unique }}
-# The device that bars this server from its disk; of several, each has the same key and the same disk.
+# The device that fences this node from its disk. If there are several, they have the same key and disk.
 __fencing_reservation: >-
   {{ fencing_primitives | selectattr('unfences') | selectattr('server', 'eq', fencing_self) | first | default({}) }}
 __fencing_watch: /usr/local/sbin/pgha-disk-watch

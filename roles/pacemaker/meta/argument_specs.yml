@@ -2,29 +2,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: The cluster resource manager
+    short_description: The Pacemaker cluster resource manager
     description:
-      - Installs pacemaker with the tools that its agents call, mends a crm_attribute that misreads a promotion score of
-        minus infinity, and starts pacemaker. What the cluster runs is configured elsewhere.
+      - Installs Pacemaker with the tools that its resource agents need, works around a crm_attribute that misparses a promotion
+        score of -INFINITY, and starts Pacemaker. It configures no resources.
     options:
       pacemaker_enabled:
-        description: Whether pacemaker starts at boot.
+        description: Whether Pacemaker starts at boot.
         type: bool
         default: true
       pacemaker_environment:
-        description: Settings of pacemaker's environment file, name to value.
+        description: Settings in Pacemaker's environment file, by name.
         type: dict
         default: {}
       pacemaker_upholds:
-        description: Units that systemd starts again, whoever has stopped them, as long as pacemaker runs.
+        description: Units that systemd restarts, however they were stopped, while Pacemaker runs.
         type: list
         elements: str
         default: []
       pacemaker_waits_for:
-        description: A command that has to succeed before pacemaker starts. It is tried every second, for as long as that takes.
+        description: A command that must succeed before Pacemaker starts. It is retried every second, indefinitely.
         type: str
         default: ""
       pacemaker_before_stop:
-        description: A command, with the full path of its program, that runs before pacemaker stops, for ten minutes at most.
+        description: A command, with an absolute path, that runs for at most ten minutes before Pacemaker stops.
         type: str
         default: ""

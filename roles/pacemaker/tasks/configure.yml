@@ -1,10 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Mend crm_attribute where it misreads a promotion score
-  pgha.cluster.crm_attribute_mend:
+- name: Work around the crm_attribute promotion score bug
+  pgha.cluster.crm_attribute_workaround:
 
-# Pacemaker reads these at its start only; they are for the next one, because a restart would stop what it runs.
-- name: Set pacemaker's environment
+# Pacemaker reads these only at startup. It is not restarted for them, because that would stop its resources.
+- name: Set Pacemaker's environment
   ansible.builtin.lineinfile:
     path: "{{ __pacemaker_defaults }}"
     regexp: "^{{ __pacemaker_setting.key | ansible.builtin.regex_escape }}="

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Nothing starts by being installed: pacemaker would begin before its cluster is configured.
-- name: Install pacemaker and what its agents call
+# Services are not started at installation: Pacemaker would start before its cluster is configured.
+- name: Install Pacemaker and the tools of its resource agents
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
     __common_packages: "{{ __pacemaker_packages }}"

@@ -12,6 +12,6 @@
   ansible.builtin.import_tasks: configure.yml
   tags: [pacemaker_configure]
 
-- name: Run
+- name: Start the services
   ansible.builtin.import_tasks: service.yml
   tags: [pacemaker_service]

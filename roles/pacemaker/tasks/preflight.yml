@@ -3,8 +3,8 @@
 - name: Load the platform variables
   ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
 
-- name: Refuse a platform that this role does not know
+- name: Check that the platform is supported
   ansible.builtin.assert:
     that: __pacemaker_packages is defined
-    fail_msg: "This role knows no packages for {{ ansible_facts['distribution'] }}."
+    fail_msg: "The pacemaker role has no package list for {{ ansible_facts['distribution'] }}."
     quiet: true

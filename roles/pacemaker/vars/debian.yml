@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Beside pacemaker itself: what its agents call and a minimal server lacks. IPaddr2 needs ip, the ping agent needs ping,
-# the PostgreSQL agent needs ps, the file system's needs fuser; send_arp comes with the agents.
+# Includes the tools that resource agents need and a minimal system lacks: ip for IPaddr2, ping for ping, ps for pgsql, and
+# fuser for Filesystem. send_arp comes with resource-agents.
 __pacemaker_packages:
   - pacemaker
   - pacemaker-cli-utils

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: A third vote for clusters of two servers
+    short_description: A Corosync witness for two-node clusters
     description:
       - Installs and runs corosync-qnetd with its own certificate authority. It may serve several clusters.
     options:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: A third vote for clusters of two servers
+  description: A Corosync witness for two-node clusters
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Set the options
+- name: Write the corosync-qnetd options
   pgha.cluster.place:
     files:
       - path: "{{ __vote_host_defaults }}"

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The package makes the certificate authority when there is none, and leaves one that exists alone.
+# The package creates the certificate authority if there is none, and keeps an existing one.
 - name: Install corosync-qnetd
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:

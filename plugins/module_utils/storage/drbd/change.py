@@ -20,7 +20,7 @@ from .plan import discard, promotion
 
 
 @dataclass(frozen=True)
-class Situation:
+class ResourceState:
     """The current state of the resource.
 
     :ivar resource: None when it is not up.
@@ -39,7 +39,7 @@ def _refused(what: str, verdict: Verdict) -> PghaError:
     )
 
 
-def _up(now: Situation) -> Resource:
+def _up(now: ResourceState) -> Resource:
     if now.resource is None:
         raise PghaError("The device is not up on this node.", next_step="bring it up first (state=up)")
     return now.resource
@@ -58,7 +58,7 @@ def _with_disks(one: Resource) -> Resource:
     return one
 
 
-def _virgin(now: Situation) -> tuple[str, ...] | None:
+def _first_sync_steps(now: ResourceState) -> tuple[str, ...] | None:
     """Return no steps if the initial sync is done, and None if both disks are fresh; refuse anything else."""
     one = _up(now)
     if one.disk is Disk.UP_TO_DATE:
@@ -75,17 +75,17 @@ def _virgin(now: Situation) -> tuple[str, ...] | None:
     )
 
 
-def _skip(now: Situation) -> tuple[str, ...]:
-    left = _virgin(now)
+def _skip(now: ResourceState) -> tuple[str, ...]:
+    left = _first_sync_steps(now)
     return ("skip_first_sync",) if left is None else left
 
 
-def _start(now: Situation) -> tuple[str, ...]:
-    left = _virgin(now)
+def _start(now: ResourceState) -> tuple[str, ...]:
+    left = _first_sync_steps(now)
     return ("force_primary", "secondary") if left is None else left
 
 
-def _connect(now: Situation) -> tuple[str, ...]:
+def _connect(now: ResourceState) -> tuple[str, ...]:
     one = _up(now)
     if one.connection == "StandAlone":
         # The remains of the old connection hold the port: "Local address(port) already in use".
@@ -93,14 +93,14 @@ def _connect(now: Situation) -> tuple[str, ...]:
     return () if one.connection in ("Connected", "Connecting") else ("connect",)
 
 
-def _promote(now: Situation) -> tuple[str, ...]:
+def _promote(now: ResourceState) -> tuple[str, ...]:
     verdict = promotion(now.resource)
     if verdict.blocks:
         raise _refused("promotion", verdict)
     return () if _up(now).role is Role.PRIMARY else ("primary",)
 
 
-def _vouch(now: Situation) -> tuple[str, ...]:
+def _force_up_to_date(now: ResourceState) -> tuple[str, ...]:
     """The operator has proven, or accepts, that no other node has written since this disk was UpToDate."""
     one = _up(now)
     if one.disk is Disk.UP_TO_DATE:
@@ -114,7 +114,7 @@ def _vouch(now: Situation) -> tuple[str, ...]:
     return ("force_primary", "secondary")
 
 
-def _discard(now: Situation) -> tuple[str, ...]:
+def _discard(now: ResourceState) -> tuple[str, ...]:
     if _up(now).connected:
         return ()
     verdict = discard(now.resource)
@@ -123,12 +123,12 @@ def _discard(now: Situation) -> tuple[str, ...]:
     return ("keep_copy", "disconnect", "discard")
 
 
-def _synchronize(now: Situation) -> tuple[str, ...]:
+def _synchronize(now: ResourceState) -> tuple[str, ...]:
     _with_disks(_up(now))
     return ()  # DRBD does it, and the caller waits
 
 
-def _invalidate(now: Situation) -> tuple[str, ...]:
+def _invalidate(now: ResourceState) -> tuple[str, ...]:
     one = _with_disks(_up(now))
     verdict = discard(one)
     if verdict.blocks or not one.connected:
@@ -137,7 +137,7 @@ def _invalidate(now: Situation) -> tuple[str, ...]:
     return () if running else ("invalidate",)
 
 
-def _repair(now: Situation) -> tuple[str, ...]:
+def _repair(now: ResourceState) -> tuple[str, ...]:
     """Blocks that a verification marked are resynced at the next connect, from the node that stayed Primary."""
     one = _up(now)
     if not one.differing:
@@ -152,7 +152,7 @@ def _repair(now: Situation) -> tuple[str, ...]:
     return ("disconnect", "connect")
 
 
-def _adjust(now: Situation) -> tuple[str, ...]:
+def _adjust(now: ResourceState) -> tuple[str, ...]:
     if any("detach" in one.split() for one in now.adjustments):
         raise PghaError(
             "The device was not adjusted to its resource file: DRBD would detach its backing disk.",
@@ -164,7 +164,7 @@ def _adjust(now: Situation) -> tuple[str, ...]:
     return ("adjust",) if now.resource is not None and now.adjustments else ()
 
 
-def _bring_up(now: Situation) -> tuple[str, ...]:
+def _bring_up(now: ResourceState) -> tuple[str, ...]:
     return ("up",) if now.resource is None else _adjust(now)
 
 
@@ -175,7 +175,7 @@ _STEPS = {
     "primary": _promote,
     "first_sync_skipped": _skip,
     "first_sync_started": _start,
-    "vouched": _vouch,
+    "vouched": _force_up_to_date,
     "synchronized": _synchronize,
     "discarding": _discard,
     "invalidated": _invalidate,
@@ -184,7 +184,7 @@ _STEPS = {
 STATES = tuple(_STEPS)
 
 
-def steps(state: str, now: Situation) -> tuple[str, ...]:
+def steps(state: str, now: ResourceState) -> tuple[str, ...]:
     """Return the steps to a state, or raise the refusal."""
     return _STEPS[state](now)
 

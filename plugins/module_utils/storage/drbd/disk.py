@@ -37,7 +37,7 @@ class Disk(Block):
         """The file system label by which the new cluster recognizes its disk."""
         return label_of(self.cluster) if self.cluster else ""
 
-    def look(self, gateway: Gateway) -> Device:
+    def probe(self, gateway: Gateway) -> Device:
         """Collect everything that decides whether metadata may be written."""
         place = Path(self.path)
         if not place.exists():
@@ -69,7 +69,7 @@ class Disk(Block):
         """Return whether a new cluster finds data that is not its own. DRBD 8.4 metadata names no cluster."""
         if not self.cluster:
             return False
-        found = head(self.read_now(0, HEAD))
+        found = head(self.read_direct(0, HEAD))
         if found is not None:
             return found.filesystem.label != self.label
         return any(one != METADATA for one in signatures)

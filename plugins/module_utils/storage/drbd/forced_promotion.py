@@ -18,12 +18,12 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 
 from ...pacemaker.cib import canonical, configuration, read, write
-from ...pacemaker.forced_promotion import outranking
+from ...pacemaker.forced_promotion import raise_admin_epoch
 
 PREFIX = "drbd-fence-by-handler"
 
 
-def _bar(resource: str, clone: str, node: str) -> ET.Element:
+def _constraint(resource: str, clone: str, node: str) -> ET.Element:
     """Return the constraint as `crm-fence-peer.sh` writes it: promotion is banned except on this node.
 
     It must match exactly: the handler fails on any difference, and DRBD then promotes nothing. The handler writes
@@ -37,25 +37,25 @@ def _bar(resource: str, clone: str, node: str) -> ET.Element:
     return location
 
 
-def barred_for(cib: ET.Element, resource: str, clone: str) -> str:
+def allowed_node(cib: ET.Element, resource: str, clone: str) -> str:
     """Return the only node whose disk may be promoted; empty if there is no such constraint."""
     where = f"./constraints/rsc_location[@id='{PREFIX}-{resource}-{clone}']/rule/expression[@attribute='#uname']"
     found = configuration(cib).find(where)
     return "" if found is None else found.get("value", "")
 
 
-def claim(text: str, resource: str, clone: str, node: str) -> str:
+def promotion_change(text: str, resource: str, clone: str, node: str) -> str:
     """Return the change as one XML document for `cibadmin --modify`; empty if nothing has to change.
 
     :param text: the CIB.
     :param clone: the promotable clone of the resource.
     :param node: the only node that may be promoted.
     """
-    cib, wanted = read(text), _bar(resource, clone, node)
+    cib, wanted = read(text), _constraint(resource, clone, node)
     there = configuration(cib).find(f"constraints/rsc_location[@id='{wanted.get('id')}']")
     if there is not None and canonical(there, keep_ids=True) == canonical(wanted, keep_ids=True):
         return ""
-    change = outranking(cib)
+    change = raise_admin_epoch(cib)
     constraints = ET.SubElement(ET.SubElement(change, "configuration"), "constraints")
     constraints.append(wanted)
     return write(change)

@@ -23,7 +23,7 @@ from . import parse
 from .model import Generations, Resource, Verified
 
 PROC = Path("/proc/drbd")
-AWAY_SECONDS = 600.0
+PEER_TIMEOUT_SECONDS = 600.0
 # The device has no connection configured, so there is nothing to disconnect.
 _NO_CONNECTION = "(162)"
 _NOT_CONFIGURED = ("(158)", "(127)", "No such resource", "unknown resource")
@@ -173,7 +173,7 @@ class Gateway:
         """
         found: list[Verified] = []
 
-        def look() -> bool:
+        def poll() -> bool:
             last = self.verified(minor)
             found[:] = [last] if last is not None and last != before else []
             return bool(found)
@@ -184,7 +184,7 @@ class Gateway:
                 next_step="see `journalctl --dmesg --grep=drbd` for the reason, then run this again to start over",
             )
 
-        look_until(look, time.monotonic() + wait, broken, 0.5, clock=time.monotonic, pause=self._pause)
+        look_until(poll, time.monotonic() + wait, broken, 0.5, clock=time.monotonic, pause=self._pause)
         return found[0]
 
     def until(self, reached: Callable[[Resource | None], bool], what: str, wait: float) -> Resource | None:
@@ -193,16 +193,17 @@ class Gateway:
         A resync may take a day, but the wait for a peer that has disconnected is limited to minutes.
         """
         last: list[Resource | None] = [None]
-        met = time.monotonic()
+        last_connected = time.monotonic()
 
-        def look() -> bool:
-            nonlocal met
+        def poll() -> bool:
+            nonlocal last_connected
             last[0] = self.status()
             if last[0] is None or last[0].connected:
-                met = time.monotonic()
-            elif time.monotonic() - met > AWAY_SECONDS and not reached(last[0]):
+                last_connected = time.monotonic()
+            elif time.monotonic() - last_connected > PEER_TIMEOUT_SECONDS and not reached(last[0]):
                 raise PghaError(
-                    f"{self.name} was not {what}: the peer has been disconnected for {AWAY_SECONDS / 60:g} minutes.",
+                    f"{self.name} was not {what}: the peer has been disconnected "
+                    f"for {PEER_TIMEOUT_SECONDS / 60:g} minutes.",
                     next_step="start the peer, or find out why DRBD cannot reach it; then run this again",
                 )
             return reached(last[0])
@@ -214,7 +215,7 @@ class Gateway:
                 next_step="see `cat /proc/drbd`, `drbdadm status` and `journalctl --dmesg --grep=drbd`",
             )
 
-        look_until(look, time.monotonic() + wait, late, 0.5, clock=time.monotonic, pause=self._pause)
+        look_until(poll, time.monotonic() + wait, late, 0.5, clock=time.monotonic, pause=self._pause)
         return last[0]
 
     def _must(self, argv: list[str], *, next_step: str | None = None) -> Completed:

@@ -92,8 +92,8 @@ class Resource:
     @property
     def differing(self) -> int:
         """Bytes that a verification marked out of sync. Both disks stay UpToDate, and no resync starts."""
-        whole = self.disk is Disk.UP_TO_DATE and self.peer_disk is Disk.UP_TO_DATE
-        return (self.out_of_sync or 0) if self.connected and whole else 0
+        up_to_date = self.disk is Disk.UP_TO_DATE and self.peer_disk is Disk.UP_TO_DATE
+        return (self.out_of_sync or 0) if self.connected and up_to_date else 0
 
     def as_result(self) -> dict[str, Any]:
         """Return plain data for a module's result."""

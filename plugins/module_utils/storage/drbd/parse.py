@@ -48,7 +48,7 @@ _RUNNING = {
 }
 _VERIFIED = re.compile(r"Online verify +done \(total (?P<seconds>\d+) sec;")
 _FOUND = re.compile(r"Online verify found (?P<blocks>\d+) (?P<kib>\d+)k blocks? out of sync")
-_GUESS_OF_NONE = 987654321
+_NO_ESTIMATE = 987654321
 _GENERATIONS = re.compile(r"^(?:[0-9A-Fa-f]{16}:){4}[01](?::[01])+:?$")
 
 
@@ -166,7 +166,7 @@ def parse_status(text: str, name: str) -> Resource | None:
             progress=_progress(
                 replication,
                 None if percent is None else float(percent),
-                None if left is None or int(left) >= _GUESS_OF_NONE else int(left),
+                None if left is None or int(left) >= _NO_ESTIMATE else int(left),
             ),
             suspended=bool(mine[0].get("suspended")),
         )
@@ -203,7 +203,7 @@ def parse_data_end(text: str) -> int | None:
     return None if match is None else int(match["offset"])
 
 
-def _kernel_said(text: str, minor: int, name: str) -> Iterator[tuple[float, str]]:
+def _kernel_messages(text: str, minor: int, name: str) -> Iterator[tuple[float, str]]:
     """Yield time and text of the kernel's messages about a device, from ``journalctl --output=json`` lines."""
     device = re.compile(rf"\bdrbd{minor}\b|\bdrbd {re.escape(name)}\b")
     for line in text.splitlines():
@@ -222,7 +222,9 @@ def parse_split_brain_time(text: str, minor: int, name: str) -> float | None:
     :return: a Unix time; None if there is no such entry.
     """
     # Take the newest: journalctl reverses its order with --grep and --lines.
-    times = [when for when, said in _kernel_said(text, minor, name) if "Split-Brain detected but unresolved" in said]
+    times = [
+        when for when, said in _kernel_messages(text, minor, name) if "Split-Brain detected but unresolved" in said
+    ]
     return max(times, default=None)
 
 
@@ -233,7 +235,7 @@ def parse_verified(text: str, minor: int, name: str) -> Verified | None:
     verification, and one that skipped blocks does not count either.
     """
     blocks = 0
-    for when, said in _kernel_said(text, minor, name):
+    for when, said in _kernel_messages(text, minor, name):
         found, done = _FOUND.search(said), _VERIFIED.search(said)
         if found is not None:
             blocks = int(found["blocks"]) * int(found["kib"]) * 1024

@@ -86,7 +86,7 @@ class Sync(enum.Enum):
 
 
 @dataclass(frozen=True)
-class Pristine:
+class BackingDevice:
     """One node's backing device before the initial sync.
 
     :ivar blank: every byte of the data area was read, and was zero.
@@ -119,7 +119,7 @@ class FirstSync:
         return {"action": self.action.value, "primary": self.primary, "reason": self.reason}
 
 
-def _takes_the_data(servers: Sequence[Pristine]) -> Iterator[Reason]:
+def _large_enough(servers: Sequence[BackingDevice]) -> Iterator[Reason]:
     needed = max((one.room or 0 for one in servers if one.used), default=0)
     small = [one for one in servers if not one.used and one.room is not None and one.room < needed]
     for one in small:
@@ -129,7 +129,7 @@ def _takes_the_data(servers: Sequence[Pristine]) -> Iterator[Reason]:
         yield safe("data_fits", "no disk is known to be too small for the data.")
 
 
-def _one_history(servers: Sequence[Pristine]) -> Iterator[Reason]:
+def _same_cluster(servers: Sequence[BackingDevice]) -> Iterator[Reason]:
     """Refuse a disk from another cluster: DRBD does not connect it, but may still report it as UpToDate."""
     used = [one for one in servers if one.used]
     known = [one.generations for one in used if one.generations is not None]
@@ -141,7 +141,7 @@ def _one_history(servers: Sequence[Pristine]) -> Iterator[Reason]:
         )
 
 
-def fit(servers: Sequence[Pristine], has_data: bool = False) -> Verdict:
+def fit(servers: Sequence[BackingDevice], has_data: bool = False) -> Verdict:
     """Decide whether the backing devices are compatible.
 
     DRBD uses the smaller size and wastes the remainder of the larger device, so two new devices must be equal. A new
@@ -153,7 +153,7 @@ def fit(servers: Sequence[Pristine], has_data: bool = False) -> Verdict:
     if any(one.size <= 0 for one in servers):
         return judge([unknown("size_unknown", f"a device's size is not known ({listed}).")])
     if any(one.used for one in servers):
-        return judge([*_one_history(servers), *_takes_the_data(servers)])
+        return judge([*_same_cluster(servers), *_large_enough(servers)])
     if has_data and all(one.generations for one in servers):
         lost = "If the disks with its data are lost, see docs/runbooks/disks.md."
         return judge([unsafe("no_data", f"this cluster has data, and both disks are new. {lost}")])
@@ -162,7 +162,7 @@ def fit(servers: Sequence[Pristine], has_data: bool = False) -> Verdict:
     return judge([safe("sizes_equal", f"the backing devices have the same size (bytes: {listed}).")])
 
 
-def first_sync(servers: Sequence[Pristine], primary: str) -> FirstSync:
+def first_sync(servers: Sequence[BackingDevice], primary: str) -> FirstSync:
     """Decide how the two devices are synchronized initially.
 
     The sync is skipped only if both are proven to be all zeros. Skipping it otherwise would leave differing blocks that

@@ -17,37 +17,40 @@ from typing import Any
 from ...common.verdict import Verdict, judge, safe, unknown, unsafe
 from .model import Disk
 
-WHOLE = Disk.UP_TO_DATE.value
+UP_TO_DATE = Disk.UP_TO_DATE.value
 
 
-def running(said: Mapping[str, Any]) -> bool:
+def running(resource: Mapping[str, Any]) -> bool:
     """Return whether a verification is running, whichever node started it."""
-    return (said.get("progress") or {}).get("kind") == "verify"
+    return (resource.get("progress") or {}).get("kind") == "verify"
 
 
-def verification(said: Mapping[str, Any]) -> Verdict:
+def verification(resource: Mapping[str, Any]) -> Verdict:
     """Decide whether a node's disk can be verified against its peer's now.
 
-    :param said: the resource as drbd_info returns it; empty if it is not up.
+    :param resource: the resource as drbd_info returns it; empty if it is not up.
     """
-    if not said:
+    if not resource:
         return judge([unknown("not_up", "the disk is not up.")])
     reasons = []
-    if said["connection"] != "Connected":
-        reasons.append(unsafe("not_connected", f"the disk is not connected to its peer ({said['connection']})."))
-    if (said["disk"], said["peer_disk"]) != (WHOLE, WHOLE):
+    if resource["connection"] != "Connected":
+        reasons.append(unsafe("not_connected", f"the disk is not connected to its peer ({resource['connection']})."))
+    if (resource["disk"], resource["peer_disk"]) != (UP_TO_DATE, UP_TO_DATE):
         reasons.append(
-            unsafe("not_up_to_date", f"the disks are not both {WHOLE} ({said['disk']}, the peer {said['peer_disk']}).")
+            unsafe(
+                "not_up_to_date",
+                f"the disks are not both {UP_TO_DATE} ({resource['disk']}, the peer {resource['peer_disk']}).",
+            )
         )
     if reasons:
         return judge(reasons)
-    if running(said):
+    if running(resource):
         return judge([safe("running", "a verification is already running.")])
-    if said["replication"] != "Established":
-        return judge([unsafe("busy", f"another DRBD operation is in progress ({said['replication']}).")])
-    return judge([safe("comparable", f"both disks are {WHOLE} and connected.")])
+    if resource["replication"] != "Established":
+        return judge([unsafe("busy", f"another DRBD operation is in progress ({resource['replication']}).")])
+    return judge([safe("comparable", f"both disks are {UP_TO_DATE} and connected.")])
 
 
-def steps(said: Mapping[str, Any]) -> tuple[str, ...]:
+def steps(resource: Mapping[str, Any]) -> tuple[str, ...]:
     """Return the steps of a permitted verification: none if one is already running."""
-    return () if running(said) else ("verify",)
+    return () if running(resource) else ("verify",)

@@ -87,9 +87,9 @@ class SharedDisk(Block):
         return identity(done.stdout) if done.rc == 0 else ""
 
     def _filesystem(self) -> FileSystem | None:
-        found = head(self.read_now(0, HEAD))
+        found = head(self.read_direct(0, HEAD))
         if found is None or not found.mark:
             return None if found is None else found.filesystem
-        return replace(found.filesystem, holder=holder(self.read_now(found.mark * found.block, found.block)))
+        return replace(found.filesystem, holder=holder(self.read_direct(found.mark * found.block, found.block)))
 
     look = probe  # old name

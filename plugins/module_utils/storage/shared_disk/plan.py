@@ -17,20 +17,20 @@ from ...common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from .model import DiskView, label_of
 
 
-def is_own(look: DiskView, cluster: str) -> bool:
+def is_own(view: DiskView, cluster: str) -> bool:
     """Return whether the disk has the file system that was created for this cluster."""
-    found = look.filesystem
+    found = view.filesystem
     return found is not None and found.protected and found.label == label_of(cluster)
 
 
 def differences(servers: Mapping[str, DiskView]) -> Iterator[Reason]:
     """Yield evidence that these are different disks. Identifiers of different kinds cannot be compared."""
-    sizes = ", ".join(f"{name} {look.size}" for name, look in servers.items())
-    if len({look.size for look in servers.values()}) > 1:
+    sizes = ", ".join(f"{name} {view.size}" for name, view in servers.items())
+    if len({view.size for view in servers.values()}) > 1:
         yield unsafe("sizes_differ", f"the nodes see disks of different size (bytes: {sizes}): it is not the same one.")
     known: dict[str, dict[str, str]] = {}
-    for name, look in servers.items():
-        kind, _equals, value = look.identity.partition("=")
+    for name, view in servers.items():
+        kind, _equals, value = view.identity.partition("=")
         if value:
             known.setdefault(kind, {})[name] = value
     for kind, values in known.items():
@@ -39,9 +39,9 @@ def differences(servers: Mapping[str, DiskView]) -> Iterator[Reason]:
             yield unsafe("identities_differ", f"the nodes see two different disks ({kind}: {listed}).")
 
 
-def _reads(name: str, look: DiskView, holder: str, held: DiskView) -> Reason:
+def _reads(name: str, view: DiskView, holder: str, held: DiskView) -> Reason:
     """Check that a node reads what the holder has written: the file system and its current MMP block."""
-    mine, other = look.filesystem, held.filesystem
+    mine, other = view.filesystem, held.filesystem
     if other is None or not other.protected:
         return unknown("not_protected", f"{holder} has no file system with multi-mount protection on the disk.")
     if mine is None or mine.uuid != other.uuid:
@@ -63,11 +63,11 @@ def same_disk(servers: Mapping[str, DiskView], holder: str = "") -> Verdict:
     """Decide whether all nodes see the same disk.
 
     :param holder: the node that has it mounted now. Without it, only sizes and identifiers are compared, which can
-    prove a difference but never identity.
+        prove a difference but never identity.
     """
-    unseen = {name: look for name, look in servers.items() if not look.seen}
+    unseen = {name: view for name, view in servers.items() if not view.seen}
     if unseen:
-        said = {name: look.problem or "the disk was not inspected" for name, look in unseen.items()}
+        said = {name: view.problem or "the disk was not inspected" for name, view in unseen.items()}
         return judge([unknown("not_seen", f"{name}: {why}.") for name, why in said.items()])
     reasons = list(differences(servers))
     if holder and holder not in servers:

@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import (
     REST,
     VERSIONS,
     FakePacemaker,
-    RestingPacemaker,
+    MaintenancePacemaker,
     bump,
     fixture,
 )
@@ -135,10 +135,10 @@ def test_restarts_are_predicted_after_the_probes_have_finished(cluster: FakePace
 def test_a_cluster_that_never_becomes_idle_may_be_changed(
     cluster: FakePacemaker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(crm_config, "_PATIENCE", 0.1)
+    monkeypatch.setattr(crm_config, "_IDLE_SECONDS", 0.1)
     warned: list[str] = []
     cluster.pending = 1000
-    plan = crm_config.look_at_rest(Gateway(cluster), configure.Wanted(TEXT, "demo"), warned.append)
+    plan = crm_config.plan_when_idle(Gateway(cluster), configure.Wanted(TEXT, "demo"), warned.append)
     assert not plan.empty
     assert ["did not become idle" in warning for warning in warned] == [True]
 
@@ -198,7 +198,7 @@ def _extra(**parameters: str) -> str:
 @pytest.mark.parametrize("version", VERSIONS)
 def test_parameters_that_need_no_restart_are_written_in_maintenance_mode(version: str) -> None:
     healthy = fixture(version, "cib-healthy.xml"), fixture(version, "crm_mon-healthy.xml")
-    cluster = RestingPacemaker(*healthy, wants=[("resources", _extra(servers="n1 n2"))])
+    cluster = MaintenancePacemaker(*healthy, wants=[("resources", _extra(servers="n1 n2"))])
     _run(cluster)
     assert not cluster.ran("crm_resource"), "a new resource needs no maintenance mode"
     cluster.wants = [("resources", _extra(servers="n1 n2 n3"))]
@@ -225,15 +225,15 @@ def test_a_concurrent_change_before_maintenance_mode_is_not_overwritten(
 ) -> None:
     """Maintenance mode changes the CIB, so it is read again; the write must still match the diff that was shown."""
     healthy = fixture(version, "cib-healthy.xml"), fixture(version, "crm_mon-healthy.xml")
-    cluster = RestingPacemaker(*healthy, wants=[("resources", _extra(servers="n1 n2"))])
+    cluster = MaintenancePacemaker(*healthy, wants=[("resources", _extra(servers="n1 n2"))])
     _run(cluster)
-    real = adopt.at_rest
+    real = adopt.write_in_maintenance
 
     def after_another(gateway: Gateway, run: Any, names: Sequence[str], write: Callable[[], None]) -> None:
         cluster.cib = cluster.cib.replace('value="n1 n2"', 'value="n1 n2 n9"')
         real(gateway, run, names, write)
 
-    monkeypatch.setattr(adopt, "at_rest", after_another)
+    monkeypatch.setattr(adopt, "write_in_maintenance", after_another)
     cluster.wants = [("resources", _extra(servers="n1 n2 n3"))]
     with pytest.raises(PghaError, match="CIB configuration changed"):
         _run(cluster, without_restart={"extra": ["servers"]})

@@ -43,8 +43,8 @@ def test_check_mode_change_and_idempotence(cluster: FakePacemaker, wanted: dict[
     assert _run(cluster, lifetime=lifetime, **wanted)["changed"]
     assert not _run(cluster, check_mode=True, lifetime=lifetime, **wanted)["changed"]
     assert not _run(cluster, lifetime=lifetime, **wanted)["changed"]
-    lasting, transient = parse.parse_attributes(cib.read(cluster.cib))[_first(cluster)]
-    assert lasting["pgha-data"] == "ready" and transient["connectivity"] == "100"
+    persistent, transient = parse.parse_attributes(cib.read(cluster.cib))[_first(cluster)]
+    assert persistent["pgha-data"] == "ready" and transient["connectivity"] == "100"
 
 
 def test_a_null_deletes(cluster: FakePacemaker) -> None:
@@ -60,7 +60,7 @@ def test_an_attribute_that_does_not_arrive_is_an_error(cluster: FakePacemaker, m
         _run(cluster, attributes={"k": "v"}, wait=1)
 
 
-class Forgetful(FakePacemaker):
+class Removing(FakePacemaker):
     """A cluster that supports node removal."""
 
     def _crm_node(self, argv: list[str], _stdin: str, _env: Mapping[str, str]) -> Completed:
@@ -72,19 +72,19 @@ class Forgetful(FakePacemaker):
         return Completed(0, "", "")
 
 
-def _with_a_node_that_left(version: str) -> Forgetful:
+def _with_a_node_that_left(version: str) -> Removing:
     text = fixture(version, "cib-healthy.xml").replace("<nodes>", '<nodes><node id="9" uname="n9"/>')
-    return Forgetful(text, fixture(version, "crm_mon-healthy.xml"))
+    return Removing(text, fixture(version, "crm_mon-healthy.xml"))
 
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_node_that_left_is_removed_once(version: str) -> None:
     cluster = _with_a_node_that_left(version)
     before = cluster.cib
-    foretold = _run(cluster, name="n9", state="absent", check_mode=True)
-    assert foretold["diff"] == {"before": "node n9\n", "after": ""}
+    predicted = _run(cluster, name="n9", state="absent", check_mode=True)
+    assert predicted["diff"] == {"before": "node n9\n", "after": ""}
     assert cluster.cib == before
-    assert _run(cluster, name="n9", state="absent") == foretold
+    assert _run(cluster, name="n9", state="absent") == predicted
     assert cluster.ran("crm_node") == [["crm_node", "--force", "--remove=n9"]]
     assert not _run(cluster, name="n9", state="absent")["changed"]
 

@@ -17,16 +17,16 @@ from ansible_collections.pgha.cluster.tests.support.modules import module_with
 pytestmark = pytest.mark.parametrize("version", VERSIONS)
 
 
-class Mending(FakePacemaker):
+class Recovering(FakePacemaker):
     """A cluster whose failure is gone after a cleanup, unless its cause persists."""
 
-    def __init__(self, version: str, *, lasting: bool = False) -> None:
+    def __init__(self, version: str, *, persistent: bool = False) -> None:
         super().__init__(fixture(version, "cib-failed.xml"), fixture(version, "crm_mon-failed.xml"))
         self.healthy = fixture(version, "cib-healthy.xml"), fixture(version, "crm_mon-healthy.xml")
-        self.lasting = lasting
+        self.persistent = persistent
 
     def __call__(self, argv: Any, **rest: Any) -> Any:
-        if argv[0] == "crm_resource" and not self.lasting:
+        if argv[0] == "crm_resource" and not self.persistent:
             self.cib, self.monitor = self.healthy
         return super().__call__(argv, **rest)
 
@@ -37,11 +37,11 @@ def _run(cluster: FakePacemaker, *, check_mode: bool = False, **params: Any) -> 
 
 
 def test_check_mode_change_and_idempotence(version: str) -> None:
-    cluster = Mending(version)
-    foretold = _run(cluster, check_mode=True, name="pair")
-    assert foretold["changed"] and [f["resource"] for f in foretold["failures"]] == ["ga"]
+    cluster = Recovering(version)
+    predicted = _run(cluster, check_mode=True, name="pair")
+    assert predicted["changed"] and [f["resource"] for f in predicted["failures"]] == ["ga"]
     assert cluster.ran("crm_resource") == []
-    assert _run(cluster, name="pair") == foretold
+    assert _run(cluster, name="pair") == predicted
     assert cluster.ran("crm_resource") == [["crm_resource", "--cleanup", "--resource=pair"]]
     assert not _run(cluster, check_mode=True, name="pair")["changed"]
     assert not _run(cluster, name="pair")["changed"]
@@ -50,12 +50,12 @@ def test_check_mode_change_and_idempotence(version: str) -> None:
 
 def test_a_failure_that_comes_back_fails(version: str) -> None:
     with pytest.raises(PghaError, match="cleaned up, but recurred") as caught:
-        _run(Mending(version, lasting=True))
+        _run(Recovering(version, persistent=True))
     assert "ga: asyncmon on" in str(caught.value.said)
 
 
 def test_another_resource_is_not_touched(version: str) -> None:
-    cluster = Mending(version, lasting=True)
+    cluster = Recovering(version, persistent=True)
     assert not _run(cluster, name="gb")["changed"]
     assert cluster.ran("crm_resource") == []
 
@@ -92,10 +92,10 @@ def _move(cluster: Moving, node: str = "", name: str = "pair", *, check_mode: bo
 
 def test_a_move_leaves_no_constraint_behind(version: str) -> None:
     cluster = Moving(version)
-    foretold = _move(cluster, check_mode=True)
-    assert foretold["changed"] and foretold["nodes"] == [cluster.taken]
+    predicted = _move(cluster, check_mode=True)
+    assert predicted["changed"] and predicted["nodes"] == [cluster.taken]
     assert cluster.ran("crm_resource") == []
-    assert _move(cluster) == foretold
+    assert _move(cluster) == predicted
     moved, cleared = cluster.ran("crm_resource")
     assert moved[1:4] == ["--move", "--resource=pair", f"--node={cluster.free}"]
     assert cleared[1:] == ["--clear", "--resource=pair", f"--node={cluster.free}"], "an operator's bans elsewhere stay"
@@ -126,7 +126,7 @@ def test_a_move_of_an_unknown_resource_or_to_an_unknown_node_is_refused(
 PROMOTED = {"2.1": "pm-b2", "3.0": "pm-t1"}
 
 
-class Looking(FakePacemaker):
+class Promoting(FakePacemaker):
     """A cluster that promotes a resource after enough monitor runs."""
 
     def __init__(self, version: str, looks: int) -> None:
@@ -141,37 +141,37 @@ class Looking(FakePacemaker):
         return super().__call__(argv, **rest)
 
 
-def _see_promoted(cluster: FakePacemaker, name: str, *, check_mode: bool = False) -> dict[str, Any]:
+def _wait_for_promotion(cluster: FakePacemaker, name: str, *, check_mode: bool = False) -> dict[str, Any]:
     gateway = Gateway(cluster, clock=iter(range(1000)).__next__, pause=lambda _seconds: None)
-    return crm_resource.see_promoted(module_with(check_mode, name=name, wait=20), gateway)
+    return crm_resource.wait_for_promotion(module_with(check_mode, name=name, wait=20), gateway)
 
 
 def test_the_monitor_runs_until_an_instance_is_promoted(version: str) -> None:
-    cluster = Looking(version, 3)
+    cluster = Promoting(version, 3)
     name, nodes = "postgresql", [PROMOTED[version]]
-    assert _see_promoted(cluster, name, check_mode=True) == {"changed": False, "nodes": []}
+    assert _wait_for_promotion(cluster, name, check_mode=True) == {"changed": False, "nodes": []}
     assert cluster.ran("crm_resource") == []
-    assert _see_promoted(cluster, name) == {"changed": False, "nodes": nodes}
+    assert _wait_for_promotion(cluster, name) == {"changed": False, "nodes": nodes}
     assert cluster.ran("crm_resource") == [["crm_resource", "--force-check", f"--resource={name}"]] * 3
-    assert _see_promoted(cluster, name)["nodes"] == nodes
+    assert _wait_for_promotion(cluster, name)["nodes"] == nodes
     assert len(cluster.ran("crm_resource")) == 3
 
 
 @pytest.mark.parametrize("state", ['role="Stopped"', 'role="Unpromoted" pending="Starting"'])
 def test_the_monitor_does_not_run_before_the_start_has_finished(version: str, state: str) -> None:
-    cluster = Looking(version, 1)
+    cluster = Promoting(version, 1)
     cluster.monitor = (cluster.monitor or "").replace('role="Unpromoted"', state)
     with pytest.raises(PghaError, match="was not promoted"):
-        _see_promoted(cluster, "postgresql")
+        _wait_for_promotion(cluster, "postgresql")
     assert cluster.ran("crm_resource") == []
 
 
 def test_a_pending_promotion_does_not_count(version: str) -> None:
-    cluster = Looking(version, 1000)
+    cluster = Promoting(version, 1000)
     cluster.monitor = cluster.promoted.replace('role="Promoted"', 'role="Promoted" pending="Promoting"')
-    assert _see_promoted(cluster, "postgresql", check_mode=True)["nodes"] == []
+    assert _wait_for_promotion(cluster, "postgresql", check_mode=True)["nodes"] == []
 
 
 def test_waiting_for_a_promotion_times_out(version: str) -> None:
     with pytest.raises(PghaError, match="was not promoted on any node within 20 seconds"):
-        _see_promoted(Looking(version, 1000), "postgresql")
+        _wait_for_promotion(Promoting(version, 1000), "postgresql")

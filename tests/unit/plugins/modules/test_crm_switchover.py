@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover import Terms
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover import Options
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 
 ADDRESS = {"resource": "write-address", "ip": "10.0.0.100", "prefix": 24}
@@ -44,7 +44,7 @@ def test_a_side_that_does_not_exist_is_refused(tmp_path: Path) -> None:
 
 
 def test_the_certificate_of_the_peer_is_verified(tmp_path: Path) -> None:
-    terms = Terms.of(
+    options = Options.of(
         {
             **arguments(tmp_path, "give"),
             "port": 5432,
@@ -54,6 +54,6 @@ def test_the_certificate_of_the_peer_is_verified(tmp_path: Path) -> None:
         }
         | {"slots": ["pgha_n1"], "rest": 90, "timeout": 300, "poolers": []}
     )
-    assert (terms.peer["host"], terms.peer["sslmode"]) == ("10.0.1.12", "verify-ca")
-    assert "password" not in terms.peer
-    assert terms.resources == ["postgresql", "write-address"]
+    assert (options.peer["host"], options.peer["sslmode"]) == ("10.0.1.12", "verify-ca")
+    assert "password" not in options.peer
+    assert options.resources == ["postgresql", "write-address"]

@@ -6,14 +6,17 @@
 from __future__ import annotations
 
 import json
+import subprocess
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import label_of
 from ansible_collections.pgha.cluster.plugins.modules import drbd_device
-from ansible_collections.pgha.cluster.tests.support.drbd import MIB, Server
+from ansible_collections.pgha.cluster.tests.support.drbd import MIB, FileDisk, Server
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 
 
@@ -132,3 +135,101 @@ def test_a_missing_device_is_named(server: Server) -> None:
     assert server.calls() == []
     result = run_module("drbd_device", {"device": str(server.device)})
     assert "is not a block device" in result["msg"]
+
+
+OURS = label_of("orders")
+PARAMS = {"overwrite_signature": ""}
+
+
+@pytest.fixture(name="used")
+def _used(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Server:
+    """A node whose disk DRBD has used; the disk's last byte simulates whether the metadata exists."""
+    used = Server(tmp_path, monkeypatch)
+    used.shows("ahead-n1")
+    last = f"dd if=/dev/stdin of={used.device} bs=1 seek={40 * MIB - 1} conv=notrunc status=none"
+    used.answers(
+        f"""get-gi*) tail -c 1 {used.device} | grep -q x && cat {used.generations};;
+        create-md*) printf x | {last};;"""
+    )
+    cleared = "echo '{\"signatures\": []}'"
+    used.programs.add("wipefs", f"tail -c 1 {used.device} | grep -q x && cat {used.signatures} || {cleared}")
+    with used.device.open("r+b") as device:
+        device.seek(-1, 2)
+        device.write(b"x")
+    return used
+
+
+def holds(used: Server, label: str | None, *signatures: str) -> None:
+    """Give the disk a file system, and what ``wipefs`` finds."""
+    if label is not None:
+        argv = ["/usr/sbin/mke2fs", "-q", "-F", "-t", "ext4", "-L", label, str(used.device), "38M"]
+        subprocess.run(argv, check=True, capture_output=True)
+    found = {"signatures": [{"type": one} for one in signatures]}
+    used.signatures.write_text(json.dumps(found))
+
+
+def prepare_for(used: Server, cluster: str = "orders", **changes: str) -> dict[str, Any]:
+    """Run the module's work."""
+    disk = FileDisk(run, str(used.device), cluster)
+    return drbd_device.work({**PARAMS, **changes}, used.gateway, disk, False)
+
+
+@pytest.mark.parametrize(
+    ("label", "signatures", "cluster"),
+    [
+        (OURS, ("drbd", "ext4"), "orders"),
+        # Interrupted before there was a file system.
+        (None, ("drbd",), "orders"),
+        # An existing cluster accepts whatever is on its disk.
+        ("", ("drbd", "ext4"), ""),
+        (label_of("invoices"), ("drbd", "ext4"), ""),
+    ],
+)
+def test_data_of_the_same_cluster_is_kept(
+    used: Server, label: str | None, signatures: tuple[str, ...], cluster: str
+) -> None:
+    holds(used, label, *signatures)
+    kept = prepare_for(used, cluster=cluster)
+    assert (kept["changed"], kept["decision"], kept["label"]) == (False, "keep", OURS if cluster else "")
+    assert used.calls() == []
+
+
+@pytest.mark.parametrize(
+    ("label", "signatures"),
+    [("", ("drbd", "ext4")), (label_of("invoices"), ("drbd", "ext4")), (None, ("drbd", "xfs"))],
+)
+def test_a_new_cluster_refuses_data_of_another_cluster(
+    used: Server, label: str | None, signatures: tuple[str, ...]
+) -> None:
+    holds(used, label, *signatures)
+    before = used.device.read_bytes()
+    with pytest.raises(PghaError, match="holds data: drbd") as caught:
+        prepare_for(used)
+    assert "drbd_overwrite_signature" in str(caught.value.next_step)
+    assert OURS in str(caught.value.next_step)
+    assert used.device.read_bytes() == before
+    assert used.calls() == []
+
+
+def test_foreign_data_is_detected_before_anything_is_configured(used: Server) -> None:
+    """Otherwise it would be refused at the end of a deploy, with everything installed."""
+    used.answers("sh-resources) ;; get-gi*) exit 1;;")
+    holds(used, "old", "drbd", "ext4")
+    with pytest.raises(PghaError, match="holds data: drbd"):
+        prepare_for(used)
+
+
+def test_foreign_data_is_overwritten_if_the_operator_allows_it(used: Server) -> None:
+    holds(used, "old", "drbd")
+    created = prepare_for(used, overwrite_signature="drbd")
+    assert (created["changed"], created["decision"], created["server"]["blank"]) == (True, "create", False)
+    assert used.calls() == ["create-md pgha"]
+    assert prepare_for(used)["decision"] == "keep"
+
+
+def test_a_disk_that_is_in_use_is_not_cleared(used: Server) -> None:
+    holds(used, "old", "drbd")
+    disk = FileDisk(run, str(used.device), "orders")
+    disk.held = ("drbd0",)
+    with pytest.raises(PghaError, match="in use: drbd0"):
+        drbd_device.work({**PARAMS, "overwrite_signature": "drbd"}, used.gateway, disk, False)

@@ -147,7 +147,7 @@ def test_a_reconnect_without_a_resync_is_not_a_repair(server: Server) -> None:
 
 
 def test_the_wait_for_a_dead_peer_is_limited(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(gateway, "AWAY_SECONDS", 0.1)
+    monkeypatch.setattr(gateway, "PEER_TIMEOUT_SECONDS", 0.1)
     server.shows("wfconnection-n1")
     with pytest.raises(PghaError, match="the peer has been disconnected"):
         bring(server, "synchronized", wait=86400)

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import canonical
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import _bar
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import _constraint
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from jinja2 import Environment
 
@@ -69,7 +69,7 @@ def test_a_primary_that_loses_its_disk_bans_the_peer_that_left_earlier(tmp_path:
     subprocess.run(["/bin/sh", str(tmp_path / "script")], env=environment, check=True)
     assert (tmp_path / "written").exists() is bars
     if bars:
-        expected = _bar("pgha", "disk-clone", os.uname().nodename)
+        expected = _constraint("pgha", "disk-clone", os.uname().nodename)
         assert canonical(ET.fromstring((tmp_path / "written").read_text()), keep_ids=True) == canonical(
             expected, keep_ids=True
         )

@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.corosync.certificates
     Membership,
     NssDatabase,
     pem_body,
-    why_join,
+    renewal_reason,
 )
 
 _CA = "Certificate:\n  Data\n-----BEGIN CERTIFICATE-----\nQUJD\nREVG\n-----END CERTIFICATE-----\n"
@@ -40,7 +40,7 @@ def test_pem_body_ignores_line_breaks() -> None:
     ],
 )
 def test_reason_for_a_new_certificate(current: Membership, reason: str) -> None:
-    assert (reason in why_join(current, _CA, "demo")) if reason else (why_join(current, _CA, "demo") == "")
+    assert (reason in renewal_reason(current, _CA, "demo")) if reason else (renewal_reason(current, _CA, "demo") == "")
 
 
 class FakeTools:

@@ -10,7 +10,7 @@ import hashlib
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
-from ansible_collections.pgha.cluster.plugins.module_utils.corosync.leftover import judge_leftover, package_checksum
+from ansible_collections.pgha.cluster.plugins.module_utils.corosync.leftover import check_leftover, package_checksum
 
 _CONFIG = b"nodelist { node { name: node1 } }\n"
 _SUM = hashlib.md5(_CONFIG, usedforsecurity=False).hexdigest()
@@ -25,16 +25,16 @@ def _cib(nodes: str = "", resources: str = "", constraints: str = "") -> str:
 
 
 def test_the_default_cluster_is_removable() -> None:
-    assert judge_leftover(_CONFIG, _SUM, _cib('<node id="1" uname="node1"/>'), _PACKAGE_NODES).removable
+    assert check_leftover(_CONFIG, _SUM, _cib('<node id="1" uname="node1"/>'), _PACKAGE_NODES).removable
 
 
 def test_a_changed_configuration_is_not_removable() -> None:
-    assert not judge_leftover(_CONFIG + b"\n", _SUM, _cib(), _PACKAGE_NODES).removable
+    assert not check_leftover(_CONFIG + b"\n", _SUM, _cib(), _PACKAGE_NODES).removable
 
 
 @pytest.mark.parametrize("checksum", ["", "newconffile"])
 def test_nothing_is_removable_without_the_package_checksum(checksum: str) -> None:
-    assert not judge_leftover(_CONFIG, checksum, _cib(), _PACKAGE_NODES).removable
+    assert not check_leftover(_CONFIG, checksum, _cib(), _PACKAGE_NODES).removable
 
 
 @pytest.mark.parametrize(
@@ -46,14 +46,14 @@ def test_nothing_is_removable_without_the_package_checksum(checksum: str) -> Non
     ],
 )
 def test_a_cib_with_other_content_is_kept(cib: str, reason: str) -> None:
-    found = judge_leftover(_CONFIG, _SUM, cib, _PACKAGE_NODES)
+    found = check_leftover(_CONFIG, _SUM, cib, _PACKAGE_NODES)
     assert not found.removable
     assert reason in found.foreign
 
 
 def test_an_invalid_cib_is_an_error() -> None:
     with pytest.raises(ParseError):
-        judge_leftover(_CONFIG, _SUM, "<cib>", _PACKAGE_NODES)
+        check_leftover(_CONFIG, _SUM, "<cib>", _PACKAGE_NODES)
 
 
 def test_the_checksum_is_parsed_from_dpkg_conffiles() -> None:

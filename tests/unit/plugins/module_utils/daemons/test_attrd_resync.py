@@ -8,7 +8,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.daemons.attrd_resync import MARK, Members, forget, main, step
+from ansible_collections.pgha.cluster.plugins.module_utils.daemons.attrd_resync import (
+    MARK,
+    Members,
+    main,
+    purge_removed_nodes,
+    step,
+)
 
 STATE = (
     '<node_state id="1" uname="n1"><transient_attributes id="1"><instance_attributes id="status-1">{}'
@@ -60,7 +66,7 @@ def test_a_removed_node_is_purged(situation: str, nodes: str, listed: str, forgo
         called.append(list(argv))
         return {"cibadmin": nodes, "corosync-cmapctl": listed}.get(argv[0], "")
 
-    assert forget("n1", command) == forgotten, situation
+    assert purge_removed_nodes("n1", command) == forgotten, situation
     assert called[2:] == [["crm_node", "--force", f"--remove={name}"] for name in forgotten]
 
 

@@ -14,11 +14,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.postmaster_watch import (
-    Pulse,
+    DiskProbe,
     Watch,
-    failed,
+    fail_command,
     main,
-    owner_of,
+    pid_of,
 )
 
 SECONDS = 30
@@ -36,7 +36,7 @@ SECONDS = 30
     ],
 )
 def test_pid_file_parsing(lock: str, owner: int | None) -> None:
-    assert owner_of(lock) == owner
+    assert pid_of(lock) == owner
 
 
 @pytest.fixture
@@ -118,7 +118,7 @@ def test_nothing_is_watched_without_data_or_postmaster(tmp_path: Path, data: Pat
 
 
 def test_the_failure_command() -> None:
-    assert failed("postgresql", "n1") == ["crm_resource", "--fail", "--resource", "postgresql", "--node", "n1"]
+    assert fail_command("postgresql", "n1") == ["crm_resource", "--fail", "--resource", "postgresql", "--node", "n1"]
 
 
 def test_invalid_arguments(caplog: pytest.LogCaptureFixture) -> None:
@@ -132,7 +132,7 @@ def test_a_hung_disk_is_reported_once_and_a_failing_one_is_not(tmp_path: Path) -
     mark = tmp_path / "mark"
     (tmp_path / "sound").touch()
     for name in ("sound", "nowhere"):
-        Pulse(tmp_path / name, mark, lambda: told.append("no reason"), 5).once()
+        DiskProbe(tmp_path / name, mark, lambda: told.append("no reason"), 5).once()
     assert not told
     pipe = tmp_path / "pipe"
     os.mkfifo(pipe)
@@ -143,6 +143,6 @@ def test_a_hung_disk_is_reported_once_and_a_failing_one_is_not(tmp_path: Path) -
         # End the hang.
         os.close(os.open(pipe, os.O_RDWR | os.O_NONBLOCK))
 
-    Pulse(pipe, mark, hangs, 0.2).once()
+    DiskProbe(pipe, mark, hangs, 0.2).once()
     assert told == ["hangs"]
     assert not mark.exists()

@@ -5,36 +5,38 @@
 
 from __future__ import annotations
 
+import re
 import threading
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.daemons import promotion_guard
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.promotion_guard import (
     Guard,
-    Server,
+    Node,
     View,
     ask,
+    denial_reason,
+    has_no_synchronous_standby,
     is_current,
     is_quorate,
-    is_void,
     listen,
     main,
+    must_clear_current,
     view_of,
-    waits_for_nobody,
-    why_not_alone,
 )
 from hypothesis import given
 from hypothesis import strategies as st
 
 FIXTURES = Path(__file__).parents[4] / "fixtures"
-NOBODY = "synchronous_standby_names = ''\n"
+NO_STANDBY = "synchronous_standby_names = ''\n"
 
 
-def server(name: str, **changed: bool) -> Server:
+def server(name: str, **changed: bool) -> Node:
     usual: dict[str, Any] = {"member": True, "gone": False, "latest": False, "primary": False, "current": False}
-    return Server(name, **{**usual, **changed})
+    return Node(name, **{**usual, **changed})
 
 
 LOST = server("n2", member=False)
@@ -42,8 +44,8 @@ OFF = server("n2", member=False, gone=True)
 LAST = server("n1", latest=True)
 
 
-def view(*servers: Server, quorate: bool = True, waits: bool = True, proof: bool = False) -> View:
-    return View(quorate, servers, waits, proof)
+def view(*servers: Node, quorate: bool = True, synchronous: bool = True, needs_fencing: bool = False) -> View:
+    return View(quorate, servers, synchronous, needs_fencing)
 
 
 @pytest.mark.parametrize(
@@ -54,7 +56,9 @@ def view(*servers: Server, quorate: bool = True, waits: bool = True, proof: bool
         pytest.param(view(server("n1"), OFF), True, False, id="back alone, and it was not the last primary"),
         pytest.param(view(LAST, OFF), True, True, id="the last primary, which ran without a standby"),
         pytest.param(view(LAST, OFF), False, False, id="the last primary, whose standby may have been promoted"),
-        pytest.param(view(LAST, OFF, waits=False), True, False, id="the last primary, with asynchronous replication"),
+        pytest.param(
+            view(LAST, OFF, synchronous=False), True, False, id="the last primary, with asynchronous replication"
+        ),
         pytest.param(view(LAST, OFF, quorate=False), True, False, id="no quorum"),
         pytest.param(view(server("n1"), server("n2"), quorate=False), False, False, id="both, and no quorum"),
         pytest.param(view(server("n1"), server("n2"), server("n3", member=False)), False, True, id="two of three"),
@@ -79,8 +83,8 @@ def test_whose_cib_is_current(seen: View, alone: bool, current: bool) -> None:
     ],
     ids=["a standby that is cut off", "a standby with quorum", "attribute not set", "a primary"],
 )
-def test_which_node_clears_pgha_current(mine: Server, quorate: bool, void: bool) -> None:
-    assert is_void(view(mine, LOST, quorate=quorate), "n1") is void
+def test_which_node_clears_pgha_current(mine: Node, quorate: bool, void: bool) -> None:
+    assert must_clear_current(view(mine, LOST, quorate=quorate), "n1") is void
 
 
 @pytest.mark.parametrize(
@@ -88,14 +92,14 @@ def test_which_node_clears_pgha_current(mine: Server, quorate: bool, void: bool)
     [
         pytest.param(view(LAST, LOST), "", id="the witness is in this partition"),
         pytest.param(view(LAST, LOST, quorate=False), "no quorum", id="the witness is in the other partition"),
-        pytest.param(view(LAST, LOST, proof=True), "n2 has not been fenced", id="no witness, not fenced"),
-        pytest.param(view(LAST, OFF, proof=True), "", id="no witness, fenced"),
-        pytest.param(view(LAST, server("n2"), proof=True), "", id="the standby is a member"),
+        pytest.param(view(LAST, LOST, needs_fencing=True), "n2 has not been fenced", id="no witness, not fenced"),
+        pytest.param(view(LAST, OFF, needs_fencing=True), "", id="no witness, fenced"),
+        pytest.param(view(LAST, server("n2"), needs_fencing=True), "", id="the standby is a member"),
         pytest.param(view(LOST), "not in the resource's node_list", id="it is not known"),
     ],
 )
 def test_which_primary_may_drop_its_synchronous_standby(seen: View, why: str) -> None:
-    found = why_not_alone(seen, "n1")
+    found = denial_reason(seen, "n1")
     assert (why in found) if why else not found
 
 
@@ -121,8 +125,8 @@ def test_a_primary_never_drops_a_standby_that_may_be_promoted(
             for name in ("n1", "n2")
         ]
         seen[me] = view(*servers, quorate=not cut or me == holder)
-    alone = cut and not why_not_alone(seen[primary], primary)
-    keeps = remembers and not is_void(seen[other], other)
+    alone = cut and not denial_reason(seen[primary], primary)
+    keeps = remembers and not must_clear_current(seen[other], other)
     assert not (alone and (keeps or is_current(seen[other], other, alone=False)))
 
 
@@ -171,7 +175,7 @@ CARRIES = (
         (ONLINE.format(1, "true", "online", CARRIES.format("postgresql-status", "HS:sync")), server("n1")),
     ],
 )  # fmt: skip
-def test_node_state_parsing(states: str, expected: Server) -> None:
+def test_node_state_parsing(states: str, expected: Node) -> None:
     assert view_of(cib(states), "postgresql", "").servers[0] == expected
 
 
@@ -190,12 +194,12 @@ def test_quorum_parsing(version: str) -> None:
 
 @pytest.mark.parametrize(
     ("text", "nobody"),
-    [(NOBODY, True), (NOBODY.replace("''", "'\"n2\"'"), False), ("", False), (f"# {NOBODY}", False)],
+    [(NO_STANDBY, True), (NO_STANDBY.replace("''", "'\"n2\"'"), False), ("", False), (f"# {NO_STANDBY}", False)],
 )
 def test_an_empty_synchronous_standby_names_is_recognized(tmp_path: Path, text: str, nobody: bool) -> None:
     (tmp_path / "mode").write_text(text)
-    assert waits_for_nobody(tmp_path / "mode") is nobody
-    assert waits_for_nobody(tmp_path / "none") is False
+    assert has_no_synchronous_standby(tmp_path / "mode") is nobody
+    assert has_no_synchronous_standby(tmp_path / "none") is False
 
 
 class Cluster:
@@ -225,9 +229,9 @@ CURRENT = CARRIES.format("pgha-current", "yes")
     [
         (Cluster(BOTH), None, [["--name", "pgha-current", "--update", "yes"]]),
         (Cluster(ALONE), None, []),
-        (Cluster(ALONE, status="LATEST"), NOBODY, [["--name", "pgha-current", "--update", "yes"]]),
+        (Cluster(ALONE, status="LATEST"), NO_STANDBY, [["--name", "pgha-current", "--update", "yes"]]),
         (Cluster(ALONE, status="LATEST"), "synchronous_standby_names = '\"n2\"'\n", []),
-        (Cluster(ALONE, status="LATEST", mode="async"), NOBODY, []),
+        (Cluster(ALONE, status="LATEST", mode="async"), NO_STANDBY, []),
         (Cluster(BOTH.replace("></node_state", f">{CURRENT}</node_state", 1)), None, []),
         (
             Cluster(ALONE.replace("></node_state", f">{CURRENT}</node_state"), quorate=False),
@@ -298,3 +302,114 @@ def test_no_answer_is_a_denial(tmp_path: Path) -> None:
 
 def test_invalid_arguments() -> None:
     assert main(["serve"]) == 2
+
+
+TWO_NODE_CIB = """<cib epoch="7" admin_epoch="0">
+    <configuration><resources><clone id="c"><primitive id="postgresql"><instance_attributes id="i">
+    <nvpair id="l" name="node_list" value="n1 n2"/></instance_attributes></primitive></clone>{}</resources>
+    <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes></configuration>
+    <status><node_state id="1" in_ccm="true" crmd="online" join="member"/></status></cib>"""
+TWO = (FIXTURES / "corosync/3.1.7/quorum-two-servers.txt").read_text("utf-8")
+DEVICE = '<primitive id="fence-n2" class="stonith" type="fence_ipmilan"/>'
+
+
+@pytest.mark.parametrize(
+    ("quorum", "device", "answer"),
+    [
+        (TWO, DEVICE, "n2 has not been fenced or shut down cleanly"),
+        (TWO, "", "yes"),
+        (TWO.replace("2Node ", ""), DEVICE, "yes"),
+    ],
+    ids=["two nodes that fence each other", "no fence devices", "a witness"],
+)
+def test_fencing_is_required_when_both_partitions_have_quorum(
+    tmp_path: Path, quorum: str, device: str, answer: str
+) -> None:
+    """A witness can be added or removed while the guard runs; Corosync is reconfigured before the guard is."""
+    assert request_permission(tmp_path, quorum, device) == answer
+
+
+def request_permission(
+    place: Path, quorum: str, device: str = "", kept: str = '<cib admin_epoch="0" epoch="7" num_updates="0">'
+) -> str:
+    """Ask whether the primary may drop its synchronous standby."""
+    said = {"corosync-quorumtool": quorum, "cibadmin": TWO_NODE_CIB.format(device)}
+    asks = Guard("postgresql", "n1", place / "mode", command=lambda argv: said.get(argv[0], ""))
+    asks.copy = place / "cib.xml"
+    asks.copy.write_text(f'<?xml version="1.0"?>\n{kept}\n')
+    return asks.answer()
+
+
+def test_permission_requires_that_the_cib_is_written_to_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """After a full disk Pacemaker stops writing the CIB; after a power loss the lost standby would look current."""
+    monkeypatch.setattr(promotion_guard, "CIB_WRITE_SECONDS", 0.1)
+    quorum = TWO.replace("2Node ", "")
+    assert "no longer writes" in request_permission(tmp_path, quorum, kept='<cib admin_epoch="0" epoch="6">')
+    assert request_permission(tmp_path, quorum) == "yes"
+
+
+PRIMARY_CIB = """<cib epoch="7" admin_epoch="0">
+    <configuration><resources><primitive id="postgresql"><instance_attributes id="i">
+    <nvpair id="l" name="node_list" value="n1 n2"/></instance_attributes></primitive></resources>
+    <nodes><node id="1" uname="n1"><instance_attributes id="a"><nvpair id="r" name="pgha-rank" value=""/>
+    </instance_attributes></node><node id="2" uname="n2"/></nodes></configuration>
+    <status><node_state id="2" in_ccm="true" crmd="online" join="member"/>
+    <node_state id="1" in_ccm="true" crmd="online" join="member"><transient_attributes id="1">
+    <instance_attributes id="s"><nvpair id="p" name="postgresql-status" value="PRI"/></instance_attributes>
+    </transient_attributes></node_state></status></cib>"""
+
+
+class PersistentCluster:
+    """A CIB that is written to disk at every change except one of admin_epoch alone."""
+
+    def __init__(self, place: Path) -> None:
+        self.cib, self.quorum, self.disk, self.ranks = PRIMARY_CIB, "Quorate: Yes\n", place / "cib.xml", list[str]()
+        self.guard = Guard("postgresql", "n1", place / "mode", command=self)
+        self.guard.copy = self.disk
+
+    def __call__(self, argv: Sequence[str]) -> str:
+        if argv[0] == "corosync-quorumtool":
+            return self.quorum
+        if "--modify" in argv:
+            self.ranks.append(argv[-1].split('"')[1])
+            self.cib = re.sub(r'admin_epoch="\d+"', f'admin_epoch="{self.ranks[-1]}"', self.cib)
+        elif argv[0] == "crm_attribute":
+            assert argv[1:7] == ["--type", "nodes", "--node", "n1", "--name", "pgha-rank"]
+            self.cib = re.sub(r'(name="pgha-rank" value=)"\d*"', rf'\1"{argv[-1]}"', self.cib)
+            self.disk.write_text(self.cib)
+        return self.cib
+
+
+def test_a_primary_raises_admin_epoch(tmp_path: Path) -> None:
+    """Once at its promotion, even if the guard restarts, and at each permission; the CIB is on disk by then."""
+    cluster = PersistentCluster(tmp_path)
+    cluster.cib = PRIMARY_CIB.replace("PRI", "HS:sync")
+    cluster.guard.step()
+    assert cluster.ranks == [], "a standby does not raise admin_epoch"
+    cluster.cib = PRIMARY_CIB
+    for guard in (cluster.guard, cluster.guard, Guard("postgresql", "n1", tmp_path / "mode", command=cluster)):
+        guard.step()
+    assert cluster.ranks == ["1"]
+    assert cluster.guard.answer() == "yes"
+    assert cluster.ranks == ["1", "2"]
+    assert 'admin_epoch="2"' in cluster.disk.read_text()
+    cluster.guard.step()
+    assert len(cluster.ranks) == 2
+
+
+def test_a_lost_node_raises_admin_epoch_with_asynchronous_replication(tmp_path: Path) -> None:
+    """The primary asks for no permission in that mode."""
+    cluster = PersistentCluster(tmp_path)
+    cluster.guard.step()
+    cluster.cib = cluster.cib.replace('<node_state id="2" in_ccm="true"', '<node_state id="2" in_ccm="false"')
+    cluster.guard.step()
+    cluster.guard.step()
+    assert cluster.ranks == ["1", "2"]
+
+
+def test_a_denied_primary_does_not_raise_admin_epoch(tmp_path: Path) -> None:
+    cluster = PersistentCluster(tmp_path)
+    cluster.quorum = "Quorate: No\n"
+    cluster.guard.step()
+    assert cluster.guard.answer() != "yes"
+    assert cluster.ranks == []

@@ -48,7 +48,7 @@ def test_sg_persist_parsing(keys: str, reservation: str, said: Registrations) ->
     ],
 )
 def test_only_a_reservation_without_the_own_key_means_fenced(said: Registrations | None, out: bool) -> None:
-    assert scsi_watchdog.is_barred(said, OWN) is out
+    assert scsi_watchdog.is_fenced(said, OWN) is out
 
 
 @pytest.mark.parametrize(
@@ -88,12 +88,12 @@ def test_the_disk_is_opened_read_only_and_a_failed_query_is_no_answer(
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     keys, held = TWO_KEYS.replace("\n", "\\n"), HELD.format(OWN).replace("\n", "\\n")
     programs.add("sg_persist", f"case $* in *--readonly*--read-keys*) printf '{keys}';; *) printf '{held}';; esac")
-    assert scsi_watchdog.ask("/dev/disk") == BOTH
+    assert scsi_watchdog.query("/dev/disk") == BOTH
     programs.add("sg_persist", "exit 6")
-    assert scsi_watchdog.ask("/dev/disk") is None
+    assert scsi_watchdog.query("/dev/disk") is None
     programs.add("sg_persist", "exec sleep 5")
     monkeypatch.setattr(scsi_watchdog, "ANSWER_SECONDS", 0.1)
-    assert scsi_watchdog.ask("/dev/disk") is None
+    assert scsi_watchdog.query("/dev/disk") is None
 
 
 def test_a_transport_error_does_not_count_as_a_missing_key(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -104,7 +104,7 @@ def test_a_transport_error_does_not_count_as_a_missing_key(tmp_path: Path, monke
     )
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     programs.add("sg_persist", f"case $* in *--read-keys*) {broken};; *) echo '{HELD.format(OTHER)}';; esac")
-    assert not scsi_watchdog.is_barred(scsi_watchdog.ask("/dev/disk"), OWN)
+    assert not scsi_watchdog.is_fenced(scsi_watchdog.query("/dev/disk"), OWN)
 
 
 def test_the_reboot_does_not_wait_for_the_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

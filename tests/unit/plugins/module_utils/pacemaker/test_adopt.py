@@ -55,7 +55,7 @@ def test_only_parameters_that_the_agent_rereads_need_no_restart(before: str, aft
 
 def test_the_simulation_omits_the_avoided_restart() -> None:
     changed = plan(TWO, clone(most=3, node_list="n1 n2 n3", pgport="5432"))
-    foretold = cib.write(adopt.without(changed, ["postgresql"]).desired)
-    assert 'value="n1 n2"' in foretold
-    assert 'name="clone-max" value="3"' in foretold
+    simulated = cib.write(adopt.without(changed, ["postgresql"]).desired)
+    assert 'value="n1 n2"' in simulated
+    assert 'name="clone-max" value="3"' in simulated
     assert 'value="n1 n2 n3"' in cib.write(changed.desired), "the plan itself stays what it was"

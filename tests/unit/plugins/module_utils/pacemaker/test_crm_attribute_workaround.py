@@ -13,11 +13,11 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crm_attribute_workaround import (
-    MendGateway,
     Reading,
     State,
     Step,
-    plan_mend,
+    WorkaroundGateway,
+    plan_workaround,
 )
 
 # The tools' output for the resource agent's call, captured on Debian 12 (Pacemaker 2.1.5) and 13 (3.0.0).
@@ -47,16 +47,16 @@ class FakeServer:
         return run(argv, timeout=timeout, stdin=stdin, env=env)
 
 
-def _server(tmp_path: Path, text: str) -> tuple[MendGateway, FakeServer]:
+def _server(tmp_path: Path, text: str) -> tuple[WorkaroundGateway, FakeServer]:
     tool = tmp_path / "crm_attribute"
     tool.write_text(text + _SAYS)
     tool.chmod(0o755)
     server = FakeServer(tool)
-    return MendGateway(server, str(tool)), server
+    return WorkaroundGateway(server, str(tool)), server
 
 
-def _mend(gateway: MendGateway) -> list[Step]:
-    steps = list(plan_mend(gateway.state()))
+def _apply(gateway: WorkaroundGateway) -> list[Step]:
+    steps = list(plan_workaround(gateway.state()))
     for step in steps:
         gateway.take(step)
         assert gateway.installed
@@ -66,23 +66,23 @@ def _mend(gateway: MendGateway) -> list[Step]:
 def test_an_affected_tool_is_wrapped_once(tmp_path: Path) -> None:
     gateway, server = _server(tmp_path, _BROKEN)
     assert gateway.reading() is Reading.WRONG
-    assert _mend(gateway) == [Step.DIVERT, Step.KEEP_REAL, Step.WRAP]
+    assert _apply(gateway) == [Step.DIVERT, Step.KEEP_REAL, Step.WRAP]
     assert server.diverted
     assert gateway.reading() is Reading.RIGHT
-    assert _mend(gateway) == []
+    assert _apply(gateway) == []
 
 
 def test_a_correct_tool_is_left_alone(tmp_path: Path) -> None:
     gateway, server = _server(tmp_path, _RIGHT)
-    assert _mend(gateway) == []
+    assert _apply(gateway) == []
     assert not server.diverted
 
 
 def test_the_workaround_is_removed_after_an_upgrade_to_a_correct_tool(tmp_path: Path) -> None:
     gateway, server = _server(tmp_path, _BROKEN)
-    _mend(gateway)
+    _apply(gateway)
     (tmp_path / "crm_attribute.pgha-real").write_text(_RIGHT + _SAYS)
-    assert _mend(gateway) == [Step.UNWRAP, Step.UNDIVERT]
+    assert _apply(gateway) == [Step.UNWRAP, Step.UNDIVERT]
     assert not server.diverted
     assert server.tool.read_text() == _RIGHT + _SAYS
     assert gateway.reading() is Reading.RIGHT
@@ -91,11 +91,11 @@ def test_the_workaround_is_removed_after_an_upgrade_to_a_correct_tool(tmp_path: 
 @pytest.mark.parametrize("done", [1, 2])
 def test_an_interrupted_run_is_completed(tmp_path: Path, done: int) -> None:
     gateway, _tool = _server(tmp_path, _BROKEN)
-    for step in plan_mend(gateway.state())[:done]:
+    for step in plan_workaround(gateway.state())[:done]:
         gateway.take(step)
-    _mend(gateway)
+    _apply(gateway)
     assert gateway.reading() is Reading.RIGHT
-    assert plan_mend(gateway.state()) == ()
+    assert plan_workaround(gateway.state()) == ()
 
 
 def test_unexpected_output_is_an_error(tmp_path: Path) -> None:
@@ -106,7 +106,7 @@ def test_unexpected_output_is_an_error(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("diverted", "kept", "wrapped"), list(product([True, False], repeat=3)))
 def test_every_state_has_a_plan_that_ends(diverted: bool, kept: bool, wrapped: bool) -> None:
-    wrong = plan_mend(State(Reading.WRONG, diverted, kept, wrapped))
+    wrong = plan_workaround(State(Reading.WRONG, diverted, kept, wrapped))
     assert (wrong == ()) == (diverted and kept and wrapped)
-    right = plan_mend(State(Reading.RIGHT, diverted, kept, wrapped))
+    right = plan_workaround(State(Reading.RIGHT, diverted, kept, wrapped))
     assert (right == ()) == (not diverted and not kept)

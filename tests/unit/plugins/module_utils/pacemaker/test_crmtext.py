@@ -5,15 +5,22 @@
 
 from __future__ import annotations
 
+import shutil
+from pathlib import Path
+
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib, configure
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crmtext import (
-    complaints,
+    SETS,
+    error_messages,
     is_secret,
     parse_text,
     secret_values,
     without_secrets,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -92,7 +99,7 @@ def test_a_crmsh_4_error_gets_its_line() -> None:
         '\x1b[31mERROR\x1b[0m: write: required parameter "ip" not defined\n'
         "ERROR: 9: syntax: Unknown command near <x> parsing 'location near write 100: n1'\n"
     )
-    assert complaints(said, parse_text(TEXT)) == (
+    assert error_messages(said, parse_text(TEXT)) == (
         'line 5 (primitive write): required parameter "ip" not defined',
         "line 9 (location near): syntax: Unknown command near <x> parsing 'location near write 100: n1'",
     )
@@ -103,11 +110,62 @@ def test_an_unknown_agent_is_found_by_its_name_and_a_traceback_left_out() -> Non
         "ERROR: ocf:heartbeat:IPaddr2: no such resource agent\n"
         "Traceback (most recent call last):\n  File x\nKeyError: 'y'\n"
     )
-    assert complaints(said, parse_text(TEXT)) == (
+    assert error_messages(said, parse_text(TEXT)) == (
         "line 5 (primitive write): ocf:heartbeat:IPaddr2: no such resource agent",
         "KeyError: 'y'",
     )
 
 
 def test_a_name_does_not_match_inside_a_longer_name() -> None:
-    assert complaints("ERROR: near-by is odd\n", parse_text(TEXT)) == ("near-by is odd",)
+    assert error_messages("ERROR: near-by is odd\n", parse_text(TEXT)) == ("near-by is odd",)
+
+
+UNUSUAL_TEXT = """\
+property "stonith-enabled=false" $own:no-quorum-policy=ignore
+primitive id=a ocf:pacemaker:Dummy
+PRIMITIVE "b" ocf:pacemaker:Dummy description="x y=z"
+primitive long-\\
+  name ocf:pacemaker:Dummy params passwd=a"b c"
+# a comment that goes on \\
+primitive commented ocf:pacemaker:Dummy
+tag t1: a b
+tag t2 a
+collocation together inf: a b
+"""
+
+
+@pytest.fixture
+def live(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    if not shutil.which("crm"):
+        pytest.skip("NOT RUN: needs the package crmsh (tools/prerequisites)")
+    path = tmp_path / "cib.xml"
+    path.write_text(run(["cibadmin", "--empty"], timeout=60).stdout)
+    monkeypatch.setenv("CIB_file", str(path))
+    return path
+
+
+def test_crmsh_creates_the_objects_that_we_parse(live: Path) -> None:
+    wanted = configure.Wanted(UNUSUAL_TEXT, "test")
+    plan = configure.read_and_plan(Gateway(run), wanted)
+    named = {one.name for one in wanted.statements if one.kind not in SETS}
+    assert named == {"a", "b", "long-name", "t1", "t2", "together"}
+    assert {change.key.id for change in plan.changes if change.key.section != "crm_config"} == named
+    properties = plan.desired.iterfind(".//cluster_property_set[@id='cib-bootstrap-options']/nvpair")
+    assert wanted.statements[0].pairs == {pair.get("name") for pair in properties}
+    assert {pair.get("value") for pair in cib.secrets(plan.desired)} == {"ab c"} <= secret_values(UNUSUAL_TEXT)
+    live.write_text(cib.write(plan.desired))
+    assert configure.read_and_plan(Gateway(run), wanted).changes == ()
+
+
+def test_an_unclosed_quote_is_refused_with_its_line() -> None:
+    with pytest.raises(ParseError, match=r"quotation mark is not closed.* line 2"):
+        parse_text('group g a\nprimitive a Dummy description="x\n')
+
+
+def test_another_notation_of_an_ipv6_address_changes_no_resource(live: Path) -> None:
+    text = "property stonith-enabled=false\nprimitive vip ocf:heartbeat:IPaddr2 params ip={}\n"
+    live.write_text(
+        cib.write(configure.read_and_plan(Gateway(run), configure.Wanted(text.format("FD00::0100"), "test")).desired)
+    )
+    assert configure.read_and_plan(Gateway(run), configure.Wanted(text.format("fd00::100"), "test")).changes == ()
+    assert configure.read_and_plan(Gateway(run), configure.Wanted(text.format("fd00::101"), "test")).changes

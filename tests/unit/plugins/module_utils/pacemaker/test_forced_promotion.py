@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import read
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.forced_promotion import claim
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.forced_promotion import promotion_change
 
 CIB = """<cib admin_epoch="3"><configuration><nodes>
   <node id="1" uname="n1"><instance_attributes id="nodes-1">
@@ -18,7 +18,7 @@ CIB = """<cib admin_epoch="3"><configuration><nodes>
 
 
 def test_only_one_node_is_marked_latest() -> None:
-    change = read(claim(CIB.format("LATEST"), "postgresql", "n2"))
+    change = read(promotion_change(CIB.format("LATEST"), "postgresql", "n2"))
     assert change.get("admin_epoch") == "1003"
     found = {
         node.get("id"): {one.get("name"): one.get("value") for one in node.iter("nvpair")}
@@ -37,9 +37,9 @@ def test_nothing_changes_if_already_recorded() -> None:
         '<node id="2" uname="n2"><instance_attributes id="nodes-2"><nvpair id="y" name="postgresql-data-status" '
         'value="DISCONNECT"/></instance_attributes></node>',
     )
-    assert not claim(text, "postgresql", "n1")
+    assert not promotion_change(text, "postgresql", "n1")
 
 
 def test_an_unknown_node_is_refused() -> None:
     with pytest.raises(PghaError, match="no node n3"):
-        claim(CIB.format("LATEST"), "postgresql", "n3")
+        promotion_change(CIB.format("LATEST"), "postgresql", "n3")

@@ -16,9 +16,10 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import switchover, switchover_steps
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import maintenance, pgsql_state, switchover, vips
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import APPLICATION, INFORMED
 from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import FakePacemaker, fixture
 
 STANDBY_STATE = (False, "streaming", "sync", 0, 0)
@@ -81,14 +82,14 @@ class Cluster(FakePacemaker):
 
 
 @pytest.fixture
-def terms(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Terms:
+def options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Options:
     # Shorten the timeouts that these tests let expire. The others keep their values, as the machine may be busy.
     for name in ("PROMOTED_SECONDS", "RELEASE_SECONDS"):
         monkeypatch.setattr(switchover, name, 0.2)
-    monkeypatch.setattr(switchover_steps.Window, "is_open", lambda _window: True)
-    monkeypatch.setattr(switchover_steps.Window, "has_begun", lambda _window, _before: True)
-    (tmp_path / switchover_steps.LOCK).touch()
-    return switchover.Terms(
+    monkeypatch.setattr(maintenance.MaintenanceWindow, "is_open", lambda _window: True)
+    monkeypatch.setattr(maintenance.MaintenanceWindow, "has_begun", lambda _window, _before: True)
+    (tmp_path / pgsql_state.LOCK_FILE).touch()
+    return switchover.Options(
         primary="pm-t1",
         standby="pm-t2",
         mode="sync",
@@ -96,9 +97,9 @@ def terms(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Terms:
         bin_directory=Path("/bin"),
         state_directory=tmp_path,
         resource="postgresql",
-        addresses=(switchover_steps.Address("write-address", "10.0.0.100", 24),),
+        addresses=(vips.Vip("write-address", "10.0.0.100", 24),),
         slots=("pgha_n1",),
-        rest=60,
+        maintenance_seconds=60,
         timeout=60,
         socket={"host": "local"},
         peer={"host": "peer"},
@@ -106,13 +107,13 @@ def terms(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Terms:
     )
 
 
-def meet(monkeypatch: pytest.MonkeyPatch, local: Session, peer: Session) -> None:
+def connect(monkeypatch: pytest.MonkeyPatch, local: Session, peer: Session) -> None:
     monkeypatch.setattr(switchover, "Session", lambda **given: local if given["host"] == "local" else peer)
 
 
 @pytest.mark.parametrize(("record", "guarded"), [("LATEST", False), ("DISCONNECT", True)])
 def test_a_primary_whose_standby_dies_restarts_only_if_the_standby_was_never_promoted(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch, record: str, guarded: bool
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch, record: str, guarded: bool
 ) -> None:
     """The standby marks the primary DISCONNECT before it promotes."""
 
@@ -120,52 +121,52 @@ def test_a_primary_whose_standby_dies_restarts_only_if_the_standby_was_never_pro
         raise PghaError("no answer")
 
     local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
-    meet(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
+    connect(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
     pids = [4711]
     monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
     signals: list[int] = []
     monkeypatch.setattr("os.kill", lambda pid, _sign: signals.append(pid))
     cluster = Cluster(record)
     with pytest.raises(PghaError, match="until pm-t2 was promoted"):
-        switchover.give(terms, cluster)
+        switchover.run_old_primary(options, cluster)
     assert signals == [4711]
-    assert (terms.state_directory / switchover_steps.LOCK).exists() is guarded
+    assert (options.state_directory / pgsql_state.LOCK_FILE).exists() is guarded
     assert cluster.ran("crm_resource"), "the resources were not refreshed"
 
 
 def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Clients wait for the VIPs. A server that is still stopping has not yet shut down cleanly."""
     local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
-    meet(monkeypatch, local, Session({"pg_is_in_recovery": lambda: (False,)}))
+    connect(monkeypatch, local, Session({"pg_is_in_recovery": lambda: (False,)}))
     cluster = Cluster("LATEST")
     cluster.printed = "2: eth0    inet 10.0.0.100/24 scope global eth0"
     seen: list[tuple[bool, bool]] = []
 
     def pid(_directory: Path) -> int | None:
         given_up = any(argv[:3] == ["ip", "address", "delete"] for argv in cluster.calls)
-        seen.append((given_up, (terms.state_directory / switchover_steps.LOCK).exists()))
+        seen.append((given_up, (options.state_directory / pgsql_state.LOCK_FILE).exists()))
         return 4711 if len(seen) < 4 else None
 
     monkeypatch.setattr(pgdata, "postmaster_pid", pid)
     monkeypatch.setattr("os.kill", lambda *_given: None)
-    monkeypatch.setattr(switchover_steps.Window, "is_open", lambda _window: False)
-    phases = switchover.give(terms, cluster)
+    monkeypatch.setattr(maintenance.MaintenanceWindow, "is_open", lambda _window: False)
+    phases = switchover.run_old_primary(options, cluster)
     assert seen == [(False, True), (True, True), (True, True), (True, True)]
-    assert not (terms.state_directory / switchover_steps.LOCK).exists()
+    assert not (options.state_directory / pgsql_state.LOCK_FILE).exists()
     assert list(phases) == ["checkpoint", "rest", "handover", "addresses", "end"]
 
 
 def test_a_primary_that_fails_the_final_check_does_not_stop(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
-    meet(monkeypatch, local, Session({}))
+    connect(monkeypatch, local, Session({}))
     monkeypatch.setattr("os.kill", lambda *_given: pytest.fail("the primary was stopped"))
     with pytest.raises(PghaError, match="pm-t2 is not a synchronous standby"):
-        switchover.give(terms, Cluster("LATEST"))
+        switchover.run_old_primary(options, Cluster("LATEST"))
 
 
 def watching(*, streams: int) -> dict[str, Callable[[], Any]]:
@@ -180,54 +181,54 @@ def watching(*, streams: int) -> dict[str, Callable[[], Any]]:
 
 
 def test_a_standby_without_the_shutdown_checkpoint_does_not_promote(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(switchover, "PROOF_SECONDS", 0.2)
+    monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.2)
     local = Session(watching(streams=3))
-    meet(monkeypatch, local, Session({}))
+    connect(monkeypatch, local, Session({}))
     cluster = Cluster("LATEST")
     cluster.printed = COMMIT
     with pytest.raises(PghaError, match="Not promoted"):
-        switchover.take(terms, cluster)
+        switchover.run_candidate(options, cluster)
     assert not [statement for statement in local.asked if "pg_promote" in statement]
     assert cluster.record("pm-t1") == "LATEST", "the old primary may have to restart"
     assert not [argv for argv in cluster.calls if argv[0] == "sh"]
 
 
 def test_a_standby_whose_primary_aborts_does_not_promote(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     there = iter([True, True, False])
     local = Session({**watching(streams=100000), "client_addr IS NOT NULL": lambda: (next(there),)})
-    meet(monkeypatch, local, Session({}))
+    connect(monkeypatch, local, Session({}))
     cluster = Cluster("LATEST")
     with pytest.raises(PghaError, match="pm-t1 aborted before it stopped"):
-        switchover.take(terms, cluster)
+        switchover.run_candidate(options, cluster)
     assert cluster.record("pm-t1") == "LATEST"
 
 
 def test_the_old_primary_is_marked_disconnect_before_the_promotion(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster = Cluster("LATEST")
     cluster.printed = SHUTDOWN
     recorded: list[str] = []
-    monkeypatch.setattr(switchover_steps, "acting_as", lambda _user: nullcontext())
+    monkeypatch.setattr(pgsql_state, "acting_as", lambda _user: nullcontext())
 
     def promote() -> Any:
         recorded.append(cluster.record("pm-t1"))
         return (True,)
 
     local = Session({**watching(streams=3), "pg_promote": promote, "pg_is_in_recovery": lambda: (not recorded,)})
-    meet(monkeypatch, local, Session({}))
-    phases = switchover.take(terms, cluster)
+    connect(monkeypatch, local, Session({}))
+    phases = switchover.run_candidate(options, cluster)
     assert recorded == ["DISCONNECT"]
     assert cluster.record("pm-t2") == "LATEST"
     assert list(phases) == ["stop", "promotion", "addresses"]
-    assert (terms.state_directory / switchover_steps.LOCK).exists()
+    assert (options.state_directory / pgsql_state.LOCK_FILE).exists()
 
 
-def pooled(terms: switchover.Terms, said: list[str]) -> switchover.Terms:
+def pooled(options: switchover.Options, said: list[str]) -> switchover.Options:
     """Return the options with a PgBouncer that records its commands."""
 
     class Console(Session):
@@ -235,23 +236,23 @@ def pooled(terms: switchover.Terms, said: list[str]) -> switchover.Terms:
             said.append(statement)
             return []
 
-    return replace(terms, poolers=Poolers(({"host": "pool"},), lambda **_login: Console({})))
+    return replace(options, poolers=Poolers(({"host": "pool"},), lambda **_login: Console({})))
 
 
 def test_poolers_pause_just_before_the_stop_and_resume_after_an_abort(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said: list[str] = []
     rows = iter([STANDBY_STATE, (False, "streaming", "async", 0, 0)])
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
-    meet(monkeypatch, local, Session({}))
+    connect(monkeypatch, local, Session({}))
     with pytest.raises(PghaError, match="not a synchronous standby"):
-        switchover.give(pooled(terms, said), Cluster("LATEST"))
+        switchover.run_old_primary(pooled(options, said), Cluster("LATEST"))
     assert said == ["SHOW VERSION", "PAUSE", "RESUME"]
 
 
 def test_the_old_primary_resumes_poolers_if_the_new_one_dies(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said: list[str] = []
 
@@ -259,41 +260,105 @@ def test_the_old_primary_resumes_poolers_if_the_new_one_dies(
         raise PghaError("no answer")
 
     local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
-    meet(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
+    connect(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
     pids = [4711]
     monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
     monkeypatch.setattr("os.kill", lambda *_given: None)
     with pytest.raises(PghaError, match="until pm-t2 was promoted"):
-        switchover.give(pooled(terms, said), Cluster("LATEST"))
+        switchover.run_old_primary(pooled(options, said), Cluster("LATEST"))
     assert said == ["SHOW VERSION", "PAUSE", "RESUME"]
 
 
 @pytest.mark.parametrize("printed", [SHUTDOWN, COMMIT])
 def test_the_standby_resumes_poolers_whether_or_not_it_was_promoted(
-    terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch, printed: str
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch, printed: str
 ) -> None:
     said: list[str] = []
     if printed == COMMIT:
-        monkeypatch.setattr(switchover, "PROOF_SECONDS", 0.2)
+        monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.2)
     cluster = Cluster("LATEST")
     cluster.printed = printed
-    monkeypatch.setattr(switchover_steps, "acting_as", lambda _user: nullcontext())
+    monkeypatch.setattr(pgsql_state, "acting_as", lambda _user: nullcontext())
     promoted = iter([True, *[False] * 9])
     local = Session({**watching(streams=3), "pg_promote": lambda: (True,), "in_recovery": lambda: (next(promoted),)})
-    meet(monkeypatch, local, Session({}))
+    connect(monkeypatch, local, Session({}))
     with contextlib.suppress(PghaError):
-        switchover.take(pooled(terms, said), cluster)
+        switchover.run_candidate(pooled(options, said), cluster)
     assert said == ["SHOW VERSION", "RESUME"]
 
 
-def test_interrupted_streaming_is_not_a_shutdown(terms: switchover.Terms, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_interrupted_streaming_is_not_a_shutdown(options: switchover.Options, monkeypatch: pytest.MonkeyPatch) -> None:
     """The primary is in its first checkpoint, which may take minutes. Marked DISCONNECT, it would be demoted."""
-    monkeypatch.setattr(switchover_steps.Window, "has_begun", lambda _window, _before: False)
-    meet(monkeypatch, Session({"application_name": lambda: (True,)}), Session({}, ended=True))
-    taker = "ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover.Candidate"
+    monkeypatch.setattr(maintenance.MaintenanceWindow, "has_begun", lambda _window, _before: False)
+    connect(monkeypatch, Session({"application_name": lambda: (True,)}), Session({}, ended=True))
+    candidate = "ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover.Candidate"
     for name in ("old_primary_is_connected", "stream_has_ended"):
-        monkeypatch.setattr(f"{taker}.{name}", lambda _taker: True)
+        monkeypatch.setattr(f"{candidate}.{name}", lambda _taker: True)
     cluster = Cluster("LATEST")
     with pytest.raises(PghaError, match="before its shutdown had started"):
-        switchover.take(terms, cluster)
+        switchover.run_candidate(options, cluster)
     assert cluster.record("pm-t1") == "LATEST"
+
+
+def test_no_promotion_before_the_old_primary_has_the_cib_update(
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Corosync's packets are lost and PostgreSQL's are not, so the CIB update never reaches the other node."""
+
+    class Uninformed(Session):
+        def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]:
+            if values == (INFORMED,):
+                return [(False,)]
+            return super().ask(statement, values, seconds=seconds)
+
+    monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.5)
+    local = Uninformed(watching(streams=3))
+    connect(monkeypatch, local, Session({}))
+    cluster = Cluster("LATEST")
+    cluster.printed = SHUTDOWN
+    with pytest.raises(PghaError, match="has confirmed its demotion"):
+        switchover.run_candidate(options, cluster)
+    assert not [statement for statement in local.asked if "pg_promote" in statement]
+
+
+@pytest.mark.parametrize("record", ["LATEST", "DISCONNECT"])
+def test_the_old_primary_reports_whether_its_cib_has_the_update(
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch, record: str
+) -> None:
+    told: list[Any] = []
+
+    class Peer(Session):
+        def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]:
+            told.extend(values)
+            return [(len(told) < 2,)]
+
+    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
+    connect(monkeypatch, local, Peer({}))
+    pids = [4711]
+    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
+    monkeypatch.setattr("os.kill", lambda *_given: None)
+    monkeypatch.setattr(maintenance.MaintenanceWindow, "is_open", lambda _window: False)
+    switchover.run_old_primary(options, Cluster(record))
+    assert told == 2 * [APPLICATION if record == "LATEST" else INFORMED]
+
+
+@pytest.mark.parametrize("members", [("pm-t1", "pm-t2"), ("pm-t2",)])
+def test_a_standby_ends_maintenance_mode_if_its_primary_is_dead(
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch, members: tuple[str, ...]
+) -> None:
+    """Otherwise failover waits until the window expires. A primary that is alive may still have to stop."""
+    monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.2)
+    connect(monkeypatch, Session(watching(streams=3)), Session({}))
+    cluster = Cluster("LATEST")
+    cluster.members = members
+    with pytest.raises(PghaError, match="Not promoted"):
+        switchover.run_candidate(options, cluster)
+    assert bool(cluster.ran("crm_resource")) is (len(members) == 1)
+
+
+def test_an_error_in_the_background_is_not_lost() -> None:
+    def fail() -> None:
+        raise PghaError("no quorum")
+
+    with pytest.raises(PghaError, match="no quorum"):
+        switchover.in_background(fail)()

@@ -11,17 +11,22 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.change import STATES, Situation, reached, steps
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.change import (
+    STATES,
+    ResourceState,
+    reached,
+    steps,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.model import Disk, Progress, Role
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.parse import parse_generations, parse_proc
 
 _OLD = Path(__file__).parents[5] / "fixtures" / "drbd" / "8.4.11"
 
 
-def _now(state: str, *adjustments: str) -> Situation:
+def _now(state: str, *adjustments: str) -> ResourceState:
     resource = parse_proc((_OLD / f"{state}.txt").read_text(), 0)
     generations = (_OLD / f"{state}.gi").read_text()
-    return Situation(resource, parse_generations(generations) if resource else None, adjustments)
+    return ResourceState(resource, parse_generations(generations) if resource else None, adjustments)
 
 
 _DOWN = "wfconnection-n2"
@@ -155,10 +160,10 @@ def test_repair_is_refused_without_a_primary_peer_or_during_a_verification(chang
     resource = _now("differs-n2").resource
     assert resource is not None
     with pytest.raises(PghaError, match="cannot be resynced now"):
-        steps("repaired", Situation(replace(resource, **changed), None))
+        steps("repaired", ResourceState(replace(resource, **changed), None))
 
 
-def _alone(disk: Disk, **changed: Any) -> Situation:
+def _alone(disk: Disk, **changed: Any) -> ResourceState:
     now = _now("wfconnection-n1")
     assert now.resource is not None
     return replace(now, resource=replace(now.resource, disk=disk, peer_role=Role.UNKNOWN, **changed))
@@ -180,7 +185,7 @@ def test_a_disconnected_disk_can_be_forced_to_up_to_date() -> None:
         _alone(Disk.CONSISTENT, connection="Connected"),
     ],
 )
-def test_an_inconsistent_or_connected_disk_cannot_be_forced(now: Situation) -> None:
+def test_an_inconsistent_or_connected_disk_cannot_be_forced(now: ResourceState) -> None:
     with pytest.raises(PghaError, match="cannot be forced to UpToDate"):
         steps("vouched", now)
 

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.block import READ_WHOLE
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.block import MAX_BLANK_CHECK_BYTES
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.disk import Disk
 from ansible_collections.pgha.cluster.tests.support.drbd import MIB, FileDisk
 
@@ -62,7 +62,7 @@ def test_a_disk_that_the_next_boot_would_mount_is_in_use(tmp_path: Path, line: s
 
 
 def test_what_is_too_large_to_be_read_is_not_blank(tmp_path: Path) -> None:
-    assert not _disk(tmp_path, READ_WHOLE + 1).is_blank()
+    assert not _disk(tmp_path, MAX_BLANK_CHECK_BYTES + 1).is_blank()
 
 
 def test_a_disk_that_shrinks_under_the_reader_is_not_zero(tmp_path: Path) -> None:

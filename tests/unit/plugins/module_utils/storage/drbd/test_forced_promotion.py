@@ -8,7 +8,10 @@ from __future__ import annotations
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import canonical, read
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import barred_for, claim
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import (
+    allowed_node,
+    promotion_change,
+)
 from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES
 
 # As DRBD's fence-peer handler wrote it for n1.
@@ -22,7 +25,7 @@ def cib(barred: str = "", rank: int = 0) -> str:
 
 
 def claimed(text: str, node: str = "n2") -> str:
-    return claim(text, "pgha", "disk-clone", node)
+    return promotion_change(text, "pgha", "disk-clone", node)
 
 
 @pytest.mark.parametrize("barred", ["", "n1"])
@@ -30,7 +33,7 @@ def claimed(text: str, node: str = "n2") -> str:
 def test_one_change_bans_the_peer_and_raises_admin_epoch(barred: str, rank: int) -> None:
     change = read(claimed(cib(barred, rank)))
     assert change.attrib == {"admin_epoch": str(rank + 1000)}
-    assert barred_for(change, "pgha", "disk-clone") == "n2"
+    assert allowed_node(change, "pgha", "disk-clone") == "n2"
 
 
 def test_the_constraint_matches_that_of_the_handler_exactly() -> None:
@@ -47,8 +50,8 @@ def test_nothing_changes_if_the_constraint_exists() -> None:
 
 
 def test_a_constraint_of_another_resource_is_ignored() -> None:
-    assert barred_for(read(cib(barred="n1")), "other", "disk-clone") == ""
-    assert barred_for(read(cib(barred="n1")), "pgha", "other-clone") == ""
+    assert allowed_node(read(cib(barred="n1")), "other", "disk-clone") == ""
+    assert allowed_node(read(cib(barred="n1")), "pgha", "other-clone") == ""
 
 
 def test_an_invalid_cib_is_refused() -> None:

@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.model import Disk, Generations, Resource, Role
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.parse import parse_generations, parse_proc
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.plan import (
-    Pristine,
+    BackingDevice,
     Sync,
     discard,
     first_sync,
@@ -96,9 +96,9 @@ def test_only_a_secondary_may_discard_its_data() -> None:
     assert discard(None).value is Value.UNKNOWN
 
 
-def _pair(first: str, second: str, blank: tuple[bool, bool] = (True, True)) -> list[Pristine]:
+def _pair(first: str, second: str, blank: tuple[bool, bool] = (True, True)) -> list[BackingDevice]:
     named = zip(("n1", "n2"), (first, second), blank, strict=True)
-    return [Pristine(name, 100, zero, _generations(one) if one else None) for name, one, zero in named]
+    return [BackingDevice(name, 100, zero, _generations(one) if one else None) for name, one, zero in named]
 
 
 @pytest.mark.parametrize(
@@ -113,7 +113,7 @@ def _pair(first: str, second: str, blank: tuple[bool, bool] = (True, True)) -> l
         (_pair("fresh-n1", "fresh-n2")[:1], Sync.NONE),
     ],
 )
-def test_the_initial_sync_is_skipped_only_if_both_disks_are_blank(servers: list[Pristine], action: Sync) -> None:
+def test_the_initial_sync_is_skipped_only_if_both_disks_are_blank(servers: list[BackingDevice], action: Sync) -> None:
     decided = first_sync(servers, "n1")
     assert decided.action is action
     assert decided.primary == ("n1" if action is Sync.FULL else "")

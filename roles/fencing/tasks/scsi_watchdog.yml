@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A power switch ends a server. A reservation takes only its disk, and the server itself has to do the rest.
+# Power fencing stops a node. A reservation only revokes its disk access, so the node has to reboot itself.
 - name: Install the SCSI watchdog
   pgha.cluster.node_code:
     programs: "{{ {__fencing_watch: 'daemons.scsi_watchdog'} }}"
@@ -12,7 +12,7 @@
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'pgha-disk-watch.service.j2') }}"
 
-- name: Watch the disk, now and at boot
+- name: Start and enable the SCSI watchdog
   pgha.cluster.daemon:
     name: pgha-disk-watch.service
     files:

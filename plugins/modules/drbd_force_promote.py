@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: drbd_claim
+module: drbd_force_promote
 short_description: Ban the peer's DRBD disk from promotion until it has resynced
 version_added: 0.1.0
 author:
@@ -41,7 +41,7 @@ options:
 
 EXAMPLES = r"""
 - name: Keep the lost node from taking the service back
-  pgha.cluster.drbd_claim:
+  pgha.cluster.drbd_force_promote:
     clone: disk-clone
     node: "{{ inventory_hostname }}"
 """
@@ -63,7 +63,7 @@ from ..module_utils.common.runner import run
 from ..module_utils.pacemaker.cib import read
 from ..module_utils.pacemaker.gateway import Gateway as Pacemaker
 from ..module_utils.pacemaker.parse import parse_attributes
-from ..module_utils.storage.drbd.forced_promotion import barred_for, claim
+from ..module_utils.storage.drbd.forced_promotion import allowed_node, promotion_change
 from ..module_utils.storage.drbd.gateway import Gateway as Drbd
 from ..module_utils.storage.drbd.model import Disk, Resource
 
@@ -72,8 +72,8 @@ def _device(drbd: Drbd) -> Resource:
     """Return the device; refuse one whose disk cannot be promoted."""
     device = drbd.status()
     if device is not None:
-        whole_once = device.disk in (Disk.CONSISTENT, Disk.OUTDATED)
-        if device.disk is Disk.UP_TO_DATE or (whole_once and not device.connected):
+        consistent = device.disk in (Disk.CONSISTENT, Disk.OUTDATED)
+        if device.disk is Disk.UP_TO_DATE or (consistent and not device.connected):
             return device
     raise PghaError(
         f"This node's disk cannot be promoted: it is {'down' if device is None else device.disk.value}.",
@@ -88,16 +88,16 @@ def work(params: dict[str, Any], drbd: Drbd, pacemaker: Pacemaker, check_mode: b
     device, before = _device(drbd), pacemaker.query_cib()
     cib = read(before)
     lost = next((name for name in parse_attributes(cib) if name != node), node)
-    counts = node if device.disk is Disk.UP_TO_DATE else lost
+    allowed = node if device.disk is Disk.UP_TO_DATE else lost
     # DRBD learns nothing about the data of a diskless peer.
     known = device.connected and device.peer_disk is Disk.UP_TO_DATE
-    change = "" if known else claim(before, resource, clone, counts)
+    change = "" if known else promotion_change(before, resource, clone, allowed)
     if change and not check_mode:
         pacemaker.modify(change)
-    barred = counts if change else barred_for(cib, resource, clone)
+    only = allowed if change else allowed_node(cib, resource, clone)
     return {
         "changed": bool(change),
-        "barred_for": barred,
+        "barred_for": only,
         "diff": {"before": "", "after": f"{change}\n" if change else ""},
     }
 

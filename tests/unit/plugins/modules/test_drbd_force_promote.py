@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.modules import drbd_claim
+from ansible_collections.pgha.cluster.plugins.modules import drbd_force_promote
 from ansible_collections.pgha.cluster.tests.support.drbd import Server
 
 NODES = '<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>'
@@ -52,7 +52,7 @@ def alone(server: Server, disk: str) -> None:
 def claim(server: Server, cluster: Cluster, *, check_mode: bool = False) -> dict[str, Any]:
     """Run the module's work."""
     params = {"resource": "pgha", "clone": "disk-clone", "node": "n2"}
-    return drbd_claim.work(params, server.gateway, Gateway(cluster), check_mode)
+    return drbd_force_promote.work(params, server.gateway, Gateway(cluster), check_mode)
 
 
 def test_a_disconnected_disk_bans_its_peer_once(server: Server) -> None:

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: crm_claim
+module: crm_force_promote
 short_description: Mark a node's data as the latest in the CIB, for a forced promotion
 version_added: 0.1.0
 description:
@@ -42,7 +42,7 @@ author:
 
 EXAMPLES = r"""
 - name: Mark this node's data as the latest
-  pgha.cluster.crm_claim:
+  pgha.cluster.crm_force_promote:
     node: "{{ inventory_hostname }}"
 """
 
@@ -55,13 +55,13 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker.forced_promotion import claim
+from ..module_utils.pacemaker.forced_promotion import promotion_change
 from ..module_utils.pacemaker.gateway import Gateway
 
 
 def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str, Any]:
     """Read the CIB and apply the change atomically."""
-    change = claim(gateway.query_cib(), params["resource"], params["node"])
+    change = promotion_change(gateway.query_cib(), params["resource"], params["node"])
     if change and not check_mode:
         gateway.modify(change)
     return {"changed": bool(change), "diff": {"before": "", "after": f"{change}\n" if change else ""}}

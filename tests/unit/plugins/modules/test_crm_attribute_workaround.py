@@ -34,16 +34,16 @@ def _tool(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def test_check_mode_change_and_idempotence(tool: Path) -> None:
     arguments = {"path": str(tool)}
-    planned = run_module("crm_attribute_mend", arguments, check_mode=True)
+    planned = run_module("crm_attribute_workaround", arguments, check_mode=True)
     assert (planned["changed"], planned["real_tool"]) == (True, "wrong")
     assert tool.read_text() == _BROKEN
-    assert run_module("crm_attribute_mend", arguments)["steps"] == planned["steps"]
+    assert run_module("crm_attribute_workaround", arguments)["steps"] == planned["steps"]
     assert tool.read_text() != _BROKEN
-    assert run_module("crm_attribute_mend", arguments)["changed"] is False
-    assert run_module("crm_attribute_mend", arguments, check_mode=True)["changed"] is False
+    assert run_module("crm_attribute_workaround", arguments)["changed"] is False
+    assert run_module("crm_attribute_workaround", arguments, check_mode=True)["changed"] is False
 
 
 def test_a_node_without_the_tool(tmp_path: Path) -> None:
     arguments = {"path": str(tmp_path / "none")}
-    assert run_module("crm_attribute_mend", arguments, check_mode=True)["real_tool"] == "missing"
-    assert "install pacemaker-cli-utils" in run_module("crm_attribute_mend", arguments)["msg"]
+    assert run_module("crm_attribute_workaround", arguments, check_mode=True)["real_tool"] == "missing"
+    assert "install pacemaker-cli-utils" in run_module("crm_attribute_workaround", arguments)["msg"]

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: crm_attribute_mend
+module: crm_attribute_workaround
 short_description: Work around a crm_attribute that misparses the promotion score -INFINITY
 version_added: 0.1.0
 author:
@@ -31,7 +31,7 @@ options:
 
 EXAMPLES = r"""
 - name: Work around the crm_attribute bug if this version has it
-  pgha.cluster.crm_attribute_mend:
+  pgha.cluster.crm_attribute_workaround:
 """
 
 RETURN = r"""
@@ -53,21 +53,21 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker.crm_attribute_workaround import MendGateway, Reading, plan_mend
+from ..module_utils.pacemaker.crm_attribute_workaround import Reading, WorkaroundGateway, plan_workaround
 
 
-def _mend(module: AnsibleModule) -> dict[str, Any]:
-    gateway = MendGateway(run, module.params["path"])
+def _apply(module: AnsibleModule) -> dict[str, Any]:
+    gateway = WorkaroundGateway(run, module.params["path"])
     if not gateway.installed:
         if module.check_mode:
             return {"changed": False, "real_tool": "missing", "steps": []}
         raise PghaError(f"{module.params['path']} is not installed.", next_step="install pacemaker-cli-utils")
     state = gateway.state()
-    steps = plan_mend(state)
+    steps = plan_workaround(state)
     if not module.check_mode:
         for step in steps:
             gateway.take(step)
-        if plan_mend(gateway.state()) or gateway.reading() is not Reading.RIGHT:
+        if plan_workaround(gateway.state()) or gateway.reading() is not Reading.RIGHT:
             raise PghaError(
                 "crm_attribute still misparses the promotion score -INFINITY with the workaround in place.",
                 next_step=f"inspect {module.params['path']} and `dpkg-divert --list '*crm_attribute*'`",
@@ -87,7 +87,7 @@ def main() -> None:
         argument_spec={"path": {"type": "path", "default": "/usr/sbin/crm_attribute"}},
         supports_check_mode=True,
     )
-    finish(module, lambda: _mend(module))
+    finish(module, lambda: _apply(module))
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
-from ansible_collections.pgha.cluster.plugins.modules.crm_claim import work
+from ansible_collections.pgha.cluster.plugins.modules.crm_force_promote import work
 
 CIB = '<cib><configuration><nodes><node id="1" uname="n1"/></nodes></configuration></cib>'
 
