@@ -63,12 +63,18 @@
   become: false
   gather_facts: false
   vars_files: [vars/cluster.yml]
+  vars:
+    pgha_compared: "{{ hostvars[pgha_verify.server]['stack_drbd_compared']['verified'] }}"
   tasks:
     - name: Check that the disks are identical
       ansible.builtin.assert:
         that: pgha_compared.bytes_out_of_sync == 0
-        success_msg: "The disks are identical. All blocks were compared in {{ pgha_compared.seconds }} seconds."
+        quiet: true
         fail_msg: "{{ pgha_compared.bytes_out_of_sync }} bytes of the disks differ. The status above shows the next command."
-      vars:
-        pgha_compared: "{{ hostvars[pgha_verify.server]['stack_drbd_compared']['verified'] }}"
+      when: not ansible_check_mode
+
+    - name: Show the result
+      ansible.builtin.debug:
+        msg:
+          - "The disks are identical. All blocks were compared in {{ pgha_compared.seconds }} seconds."
       when: not ansible_check_mode

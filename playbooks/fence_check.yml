@@ -44,14 +44,20 @@
     - name: Check that every node can be fenced
       ansible.builtin.assert:
         that: item.value.verdict == 'safe'
-        success_msg: >-
-          The fence device of {{ item.key }} responds to another node and belongs to {{ item.key }}.
-          To test that it switches the power, add -e pgha_fence_test={{ item.key }}
+        quiet: true
         fail_msg: "{{ item.key }}: {{ item.value.verdict }}: {{ item.value.reasons | map(attribute='message') | join('; ') }}"
       loop: "{{ pgha_status.report.fencing | dict2items }}"
       loop_control:
         label: "{{ item.key }}"
       # A fence test has its own checks before and after. Other devices that are still unverified must not block it.
+      when: __pgha_fence_test == ''
+
+    - name: Show the result
+      ansible.builtin.debug:
+        msg:
+          - "The fence device of {{ item }} responds to another node and belongs to {{ item }}."
+          - "To test that it switches the power, add -e pgha_fence_test={{ item }}"
+      loop: "{{ pgha_status.report.fencing | list }}"
       when: __pgha_fence_test == ''
 
 - name: Run the fence test, if requested

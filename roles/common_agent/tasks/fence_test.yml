@@ -37,7 +37,7 @@
 - name: Check that the standby was rebooted
   ansible.builtin.assert:
     that: __common_agent_started_before.stdout != __common_agent_started_after.stdout
-    success_msg: "{{ __common_agent_input_fence_test }} was power-cycled by its fence device and has rejoined."
+    quiet: true
     fail_msg: >-
       The fence device reported {{ __common_agent_input_fence_test }} as off, but the node did not reboot: the device controls another
       machine. Correct pgha_fence_devices of {{ __common_agent_input_fence_test }} now. Until then, a failover can create two primaries.
@@ -49,3 +49,9 @@
     attributes:
       pgha-fence-tested: "{{ __common_agent_tested.fencing[__common_agent_input_fence_test].fingerprint }}"
   when: __common_agent_tested.fencing[__common_agent_input_fence_test].fingerprint | length > 0
+
+- name: Show the result of the fence test
+  ansible.builtin.debug:
+    msg:
+      - "{{ __common_agent_input_fence_test }} was power-cycled by its fence device and has rejoined."
+  when: not ansible_check_mode

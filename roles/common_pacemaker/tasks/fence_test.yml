@@ -36,7 +36,7 @@
 - name: Check that the standby was rebooted
   ansible.builtin.assert:
     that: __common_pacemaker_started_before.stdout != __common_pacemaker_started_after.stdout
-    success_msg: "{{ __common_pacemaker_input_fence_test }} was power-cycled by its fence device and has rejoined."
+    quiet: true
     fail_msg: >-
       Pacemaker reported {{ __common_pacemaker_input_fence_test }} as fenced, but the node did not reboot: the device controls another
       machine. Correct pgha_fence_devices of {{ __common_pacemaker_input_fence_test }} now. Until then, a failover can create two primaries.
@@ -48,3 +48,9 @@
     attributes:
       pgha-fence-tested: "{{ __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint }}"
   when: __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint | length > 0
+
+- name: Show the result of the fence test
+  ansible.builtin.debug:
+    msg:
+      - "{{ __common_pacemaker_input_fence_test }} was power-cycled by its fence device and has rejoined."
+  when: not ansible_check_mode

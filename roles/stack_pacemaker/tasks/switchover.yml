@@ -33,7 +33,8 @@
 
 - name: Show the duration of each phase
   ansible.builtin.debug:
-    msg: "{{ __stack_pacemaker_switched.phases.items() | map('join', ': ') | map('regex_replace', '$', ' ms') | list }}"
+    msg:
+      - "{{ inventory_hostname }}: {{ __stack_pacemaker_switched.phases.items() | map('join', ' ') | join(' ms, ') }} ms"
   when: not ansible_check_mode
 
 - name: Wait until the old primary streams from the new one
