@@ -13,12 +13,12 @@ import pytest
 import testinfra
 from ansible_collections.pgha.cluster.tests.runner import plugin
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, SUCCEEDED
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 from testinfra.host import Host
 
-FAULT_LOGS: list[Book] = []
+FAULT_LOGS: list[FaultLog] = []
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -43,15 +43,15 @@ def cluster(work: Path) -> Cluster:
 @pytest.fixture(scope="session")
 def clients(cluster: Cluster) -> Cluster:
     """The cluster, with a database that clients can use."""
-    cluster.wait_whole()
+    cluster.wait_healthy()
     cluster.prepare_clients()
     return cluster
 
 
 @pytest.fixture(scope="session")
-def book(work: Path) -> Book:
+def fault_log(work: Path) -> FaultLog:
     """The log of all faults injected in this session."""
-    log = Book(work / "faults.json")
+    log = FaultLog(work / "faults.json")
     FAULT_LOGS.append(log)
     return log
 
@@ -61,8 +61,8 @@ def healed(cluster: Cluster) -> Iterator[None]:
     """Undo all faults in the lab after the test, even if it failed in the middle of one."""
     yield
     cluster.lab.heal()
-    for server in cluster.servers() if cluster.stack.back else ():
-        server.ssh(cluster.stack.back.format(server.name))
+    for server in cluster.servers() if cluster.stack.reset_command else ():
+        server.ssh(cluster.stack.reset_command.format(server.name))
 
 
 def host_of(server: Server) -> Host:

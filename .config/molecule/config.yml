@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What all scenarios have in common: the inventory that a person uses too, on a lab of its own. PGHA_STACK chooses
-# the inventory, PGHA_LAB, PGHA_PREFIX and PGHA_RELEASE another lab, so that several runs stand side by side.
+# Settings for all scenarios. Each uses a shipped lab inventory, selected by PGHA_STACK. PGHA_LAB, PGHA_PREFIX and
+# PGHA_RELEASE select the lab, so that several runs can exist side by side.
 prerun: false
 shared_state: true
 driver:

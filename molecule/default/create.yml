@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make the lab
+- name: Create the lab
   ansible.builtin.import_playbook: pgha.cluster.lab
   vars:
     lab_state: present

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Take the lab away
+- name: Remove the lab
   ansible.builtin.import_playbook: pgha.cluster.lab
   vars:
     lab_state: absent

@@ -1,15 +1,15 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Look at the servers
+- name: Verify the lab nodes
   hosts: pgha_database:pgha_vote
   gather_facts: false
   tasks:
-    - name: Read the hardware identity
+    - name: Read the system UUID
       ansible.builtin.slurp:
         src: /sys/class/dmi/id/product_uuid
       register: __verify_identity
 
-    - name: Ask the management controller for its own
+    - name: Read the GUID of the BMC
       ansible.builtin.command:
         argv:
           - ipmitool
@@ -32,4 +32,4 @@
     - name: Compare the two
       ansible.builtin.assert:
         that: (__verify_identity.content | b64decode | trim) in __verify_guid.stdout
-        fail_msg: "{{ inventory_hostname }} and its management controller do not belong together."
+        fail_msg: "The BMC of {{ inventory_hostname }} reports the UUID of another machine."

@@ -1,8 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The drbd stack on two lab servers with kernels of their own: a deploy, a second one that changes nothing, switchovers and
-# faults under load, and what only a disk can have: one that fails, one that is still catching up, two that have parted.
-# The rest is in drbd_operations. PGHA_STACK=drbd has to be set for it, as `make molecule-drbd` does.
+# The drbd stack on two nodes with their own kernels: deploy, idempotence, switchovers and faults under load, disk errors,
+# resyncs and split brain. The rest is in drbd_operations. Needs PGHA_STACK=drbd, which `make molecule-drbd` sets.
 ansible:
   executor:
     args:
@@ -23,10 +22,10 @@ verifier:
   name: testinfra
   env:
     PGHA_STACK: drbd
-    # A login takes such a kernel two seconds.
+    # An SSH login takes two seconds under User-mode Linux.
     PGHA_TEST_PATIENCE: "3"
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

@@ -1,8 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What people do to a cluster of the stack drbd, and what strikes it rarely: deploys that are refused or die in the middle, settings,
-# restarts, comparisons, other disks, a new machine, one fault during another. PGHA_STACK=drbd has to be set for it, as
-# `make molecule-drbd_operations` does.
+# Operations and rare faults on the drbd stack: refused and interrupted deploys, settings, restarts, verification, replaced
+# disks and nodes, and double faults. Needs PGHA_STACK=drbd, which `make molecule-drbd_operations` sets.
 scenario:
   test_sequence:
     - create
@@ -14,10 +13,10 @@ verifier:
   name: testinfra
   env:
     PGHA_STACK: drbd
-    # A login takes such a kernel two seconds.
+    # An SSH login takes two seconds under User-mode Linux.
     PGHA_TEST_PATIENCE: "3"
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

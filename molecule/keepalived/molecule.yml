@@ -1,8 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The keepalived stack on lab servers: the tests of every stack, those of the stacks with the failover agent, and what
-# VRRP does when it is cut or killed. PGHA_STACK=keepalived has to be set for it, as `make molecule-keepalived` does: the
-# scenario that makes and destroys labs takes the inventory from there.
+# The keepalived stack: the tests for all stacks, those for pgha-agent, and VRRP faults. Needs PGHA_STACK=keepalived, which
+# `make molecule-keepalived` sets, because the default scenario takes the lab's inventory from it.
 ansible:
   executor:
     args:
@@ -24,7 +23,7 @@ verifier:
   env:
     PGHA_STACK: keepalived
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

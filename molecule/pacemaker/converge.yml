@@ -3,10 +3,10 @@
 - name: Deploy
   ansible.builtin.import_playbook: pgha.cluster.deploy
   vars:
-    # Run a second time, it has to find nothing to change by looking.
+    # The idempotence step must find nothing to change without relying on the deploy record.
     pgha_thorough: true
-    # The observers have to reach a server over every cable that is left.
+    # The observers must reach a node over any remaining network.
     pgha_client_networks: "{{ pgha_networks.values() | list }}"
-    # What a rebuild has to bring back, too.
+    # A rebuild must restore these, too.
     postgresql_tablespace_directories: [/var/lib/postgresql/far]
     postgresql_archive_directory: /var/lib/postgresql/archive

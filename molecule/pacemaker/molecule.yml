@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The pacemaker stack on lab servers: deploys that die in the middle, the deploy that completes, a second one that changes
-# nothing, behaviour, then every fault (PGHA_FAULTS=short: the most telling ones). PGHA_RELEASE chooses Debian 12 or 13.
+# The pacemaker stack: interrupted deploys, a complete deploy, idempotence, operations and every fault
+# (PGHA_FAULTS=short: the most important ones). PGHA_RELEASE selects Debian 12 or 13.
 scenario:
   test_sequence:
     - create
@@ -15,7 +15,7 @@ verifier:
   env:
     PGHA_STACK: pacemaker
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

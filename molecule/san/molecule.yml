@@ -1,8 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The drbd stack with one disk over iSCSI that knows persistent reservations: deploy, a second one that changes nothing, and
-# what only such a disk can do: bar a server that nobody can power off. PGHA_STACK=san, the name of the inventory, has to be
-# set for it, as `make molecule-san` does.
+# The drbd stack on an iSCSI disk with persistent reservations: deploy, idempotence, and fencing by reservation of a node
+# that cannot be powered off. Needs PGHA_STACK=san, the name of the inventory, which `make molecule-san` sets.
 ansible:
   executor:
     args:
@@ -22,10 +21,10 @@ verifier:
   name: testinfra
   env:
     PGHA_STACK: san
-    # A login takes such a kernel two seconds.
+    # An SSH login takes two seconds under User-mode Linux.
     PGHA_TEST_PATIENCE: "3"
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

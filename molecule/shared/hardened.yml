@@ -1,18 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Servers as a company's hardening leaves them: accounts of services have no shell, and nobody sees the processes of others.
-- name: Harden the servers
+# Typical corporate hardening: service accounts have no shell, and users cannot see each other's processes.
+- name: Harden the nodes
   hosts: pgha_database
   gather_facts: false
   tasks:
-    - name: Have PostgreSQL's user before its packages
+    - name: Create the user postgres before its packages do
       ansible.builtin.user:
         name: postgres
         system: true
         home: /var/lib/postgresql
         create_home: false
 
-    - name: Give it a shell that runs nothing
+    - name: Set its shell to nologin
       ansible.builtin.command:
         argv: [usermod, --shell, /usr/sbin/nologin, postgres]
       changed_when: false

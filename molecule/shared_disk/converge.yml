@@ -6,7 +6,7 @@
 - name: Deploy
   ansible.builtin.import_playbook: pgha.cluster.deploy
   vars:
-    # Run a second time, it has to find nothing to change by looking.
+    # The idempotence step must find nothing to change without relying on the deploy record.
     pgha_thorough: true
-    # The observers have to reach a server over every cable that is left.
+    # The observers must reach a node over any remaining network.
     pgha_client_networks: "{{ pgha_networks.values() | list }}"

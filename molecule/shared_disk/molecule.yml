@@ -1,8 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The drbd stack with one disk that both lab servers reach: deploy, a second one that changes nothing, faults under load,
-# and what only such a disk can have: a second mount, and a server that is not proven off. PGHA_STACK=shared, the name of
-# the inventory, has to be set for it, as `make molecule-shared_disk` does.
+# The drbd stack on a shared disk: deploy, idempotence, faults under load, a second mount, and a node that is not proven
+# off. Needs PGHA_STACK=shared, the name of the inventory, which `make molecule-shared_disk` sets.
 ansible:
   executor:
     args:
@@ -22,10 +21,10 @@ verifier:
   name: testinfra
   env:
     PGHA_STACK: shared
-    # A login takes such a kernel two seconds.
+    # An SSH login takes two seconds under User-mode Linux.
     PGHA_TEST_PATIENCE: "3"
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

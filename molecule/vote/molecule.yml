@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The vote stack on lab servers: the tests of every stack, those of the stacks with the failover agent, and a vote host that
-# is down, slow or cut off. The deploy logs in as a user with sudo, the tests as root. PGHA_STACK=vote has to be set for it, as
-# `make molecule-vote` does: the scenario that makes and destroys labs takes the inventory from there.
+# The vote stack: the tests for all stacks, those for pgha-agent, and witness faults. The deploy logs in as a user with
+# sudo, the tests as root. Needs PGHA_STACK=vote, which `make molecule-vote` sets, because the default scenario takes the
+# lab's inventory from it.
 ansible:
   executor:
     args:
@@ -25,7 +25,7 @@ verifier:
   env:
     PGHA_STACK: vote
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

@@ -3,9 +3,9 @@
 - name: Deploy
   ansible.builtin.import_playbook: pgha.cluster.deploy
   vars:
-    # Run a second time, it has to find nothing to change by looking.
+    # The idempotence step must find nothing to change without relying on the deploy record.
     pgha_thorough: true
-    # As in tests/after/test_web.py. The directory is the one that the package serves.
+    # As in ../tests/service/test_web.py. The directory is the package's document root.
     pgha_service:
       unit: nginx
       packages: [nginx-light]

@@ -1,8 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The drbd stack with a web server in PostgreSQL's place, which has pages before: a deploy that is refused, one that ends, a
-# second one that changes nothing, and the service moves with what it serves. PGHA_STACK=drbd has to be set for it, as
-# `make molecule-web` does.
+# The drbd stack with nginx and existing pages in place of PostgreSQL: refused deploys, a complete deploy, idempotence, and
+# moving the service with its content. Needs PGHA_STACK=drbd, which `make molecule-web` sets.
 ansible:
   executor:
     args:
@@ -23,10 +22,10 @@ verifier:
   name: testinfra
   env:
     PGHA_STACK: drbd
-    # A login takes such a kernel two seconds.
+    # An SSH login takes two seconds under User-mode Linux.
     PGHA_TEST_PATIENCE: "3"
     PYTHONPATH: ${MOLECULE_PROJECT_DIRECTORY}/.collections
-    # Not under options: molecule hands numbers on as numbers there, and fails over them.
+    # Not under options: Molecule passes numbers on unconverted there and then fails on them.
     PYTEST_ADDOPTS: --maxfail=6 --durations=15
   options:
     v: true

@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commits per second of one PostgreSQL on a replicated disk, on the disk alone, and with a synchronous standby.
+"""Commits per second of one PostgreSQL on DRBD, on the bare disk, and with a synchronous standby.
 
-What differs is what is below it, or beside: settings, file system, servers and `pgbench` are the same. The cluster ends
-with it, as its disks are overwritten. The servers share the processors and the disk of one machine: a second copy costs
-more here than between two that share nothing.
+Settings, file system, nodes and `pgbench` are the same in all three. This destroys the cluster, because its disks are
+overwritten. The nodes share the CPUs and the disk of one machine, so a second copy costs more here than between
+separate machines.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ DATABASE = "bench"
 SECONDS = 20
 LONG_SECONDS = 300
 POSTGRES = "cd / && runuser -u postgres --"
-# In this order the manager leaves while corosync still carries it, and nobody is fenced.
+# In this order Pacemaker leaves while Corosync still runs, and no node is fenced.
 STOP = "systemctl stop pgha-watch pacemaker corosync-qdevice corosync"
-# As the role stack_drbd makes and mounts it. What the kernel leaves for later of a new file system is long written on
-# DRBD's, and would be measured here.
+# As the role stack_drbd creates and mounts it. Lazy initialization has long finished on the DRBD file system, and would
+# distort the measurement here.
 MAKE = """set -e
 disk=$(drbdadm sh-ll-dev pgha)
 mkfs.ext4 -q -F -E lazy_itable_init=0,lazy_journal_init=0 $disk
@@ -44,7 +44,7 @@ _RATE = re.compile(r"^tps = (?P<rate>[0-9.]+) \(without initial connection time\
 def rate_of(output: str) -> float:
     """Return the commits per second that `pgbench` counted.
 
-    :raises ValueError: it counted none.
+    :raises ValueError: the output has no rate.
     """
     found = _RATE.search(output)
     if found is None:
@@ -52,10 +52,10 @@ def rate_of(output: str) -> float:
     return float(found["rate"])
 
 
-class Place:
-    """Two servers with PostgreSQL's programs and settings, and with a disk each that is DRBD's first.
+class Setup:
+    """Two nodes with PostgreSQL's programs and settings, each with a disk that initially belongs to DRBD.
 
-    :ivar primary: where `pgbench` runs, from the first to the last.
+    :ivar primary: the node on which `pgbench` runs throughout.
     """
 
     def __init__(self, cluster: Cluster) -> None:
@@ -67,7 +67,7 @@ class Place:
         self.mount = f"/var/lib/postgresql/{self.version}"
 
     def rates(self, runs: int) -> list[float]:
-        """Return how many commits a second there are, so many times."""
+        """Return the commits per second of each run."""
         server, pgbench = self.primary, f"{POSTGRES} {self.programs}/pgbench"
         statements = f"DROP DATABASE IF EXISTS {DATABASE};\nCREATE DATABASE {DATABASE};"
         self.cluster.must_sql(server, statements, timeout=LONG_SECONDS)
@@ -80,16 +80,16 @@ class Place:
         return found
 
     def end_cluster(self) -> None:
-        """Stop the cluster on both servers, on the primary last, so that nothing moves before."""
+        """Stop the cluster on both nodes, the primary last, so that the service does not move."""
         for server in (self.standby, self.primary):
             server.must(f"{STOP} && {{ drbdadm down pgha; ! grep ' ro:' /proc/drbd; }}", timeout=LONG_SECONDS)
 
     def take_disk(self, server: Server) -> None:
-        """Make a file system on a server's own disk, without DRBD, where PostgreSQL looks for its data."""
+        """Create a file system on a node's bare disk and mount it at PostgreSQL's data path."""
         server.must(MAKE.format(mount=self.mount), timeout=LONG_SECONDS)
 
     def start_alone(self) -> None:
-        """Make an empty database on the disk alone and start it."""
+        """Create an empty database on the bare disk and start it."""
         self.take_disk(self.primary)
         initialise = INITIALISE.format(programs=self.programs, mount=self.mount)
         self.primary.must(f"{POSTGRES} {initialise}", timeout=LONG_SECONDS)
@@ -97,7 +97,7 @@ class Place:
         wait_until(lambda: self.cluster.sql(self.primary, "SELECT 1") == "1", 60, "PostgreSQL answers")
 
     def follow(self) -> None:
-        """Let the other server follow over the replication network, on its own disk."""
+        """Make the other node a streaming standby on its own bare disk."""
         self.take_disk(self.standby)
         rules = raw.HBA.format(prefix=self.cluster.prefix)
         self.primary.must(f"cat >> /etc/postgresql/{self.version}/main/pg_hba.conf <<'END'\n{rules}\nEND")
@@ -107,12 +107,12 @@ class Place:
         wait_until(self.waits, 60, "commits wait for the standby")
 
     def waits(self) -> bool:
-        """Tell whether commits wait until the standby has them, too."""
-        return any(one.endswith(" streaming sync") for one in self.cluster.followers(self.primary))
+        """Return whether the standby is synchronous."""
+        return any(one.endswith(" streaming sync") for one in self.cluster.standbys(self.primary))
 
 
-def measured(place: Place, runs: int) -> Iterator[tuple[str, list[float]]]:
-    """Measure all three; the cluster is over after the first."""
+def measured(place: Setup, runs: int) -> Iterator[tuple[str, list[float]]]:
+    """Measure all three setups; the cluster is destroyed after the first."""
     yield REPLICATED, place.rates(runs)
     place.end_cluster()
     place.start_alone()

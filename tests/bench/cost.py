@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the failover agent itself costs on a server on which nothing happens.
+"""The CPU and memory use of pgha-agent on an idle node.
 
-Counted are its main process and every program that it starts: those that have ended are in the times of their children
-that Linux keeps for each process. The memory is the main process's alone, the programs live for an instant.
+CPU time covers the main process and all its children; Linux adds those that have exited to their parent's child times.
+Memory covers only the main process, because the children are short-lived.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.tests.support.lab import Server
 
 SECONDS = 60.0
 KILOBYTE = 2**10
-LOOK = """
+SAMPLE = """
 pid=$(systemctl show --property MainPID --value pgha-agent.service)
 echo $pid $(getconf CLK_TCK) $(cut -d ' ' -f 1 /proc/uptime) $(awk '$1 == "VmRSS:" {print $2}' /proc/$pid/status)
 cat /proc/[0-9]*/stat 2>/dev/null || true
@@ -27,11 +27,11 @@ cat /proc/[0-9]*/stat 2>/dev/null || true
 
 
 @dataclass(frozen=True)
-class Look:
-    """One look at the agent of a server.
+class Sample:
+    """One sample of a node's pgha-agent.
 
-    :ivar at: seconds since the server's boot.
-    :ivar used: seconds of processor time since the agent's start.
+    :ivar at: seconds since the node booted.
+    :ivar used: CPU seconds since the agent started.
     :ivar resident: megabytes.
     """
 
@@ -50,14 +50,14 @@ class Cost:
 
 
 def ticks(stats: str, first: int) -> int:
-    """Return the processor time of a process and all below it, those that have ended too.
+    """Return the CPU time of a process and all its descendants, including those that have exited.
 
     :param stats: the lines of ``/proc/<pid>/stat`` of all processes.
     :raises ValueError: the process is not among them.
     """
     parents, times = {}, {}
     for line in stats.splitlines():
-        # The name stands in brackets and may hold anything, also brackets.
+        # The name is in parentheses and may contain anything, including parentheses.
         head, _bracket, tail = line.rpartition(") ")
         fields, pid = tail.split(), int(head.split()[0])
         parents[pid], times[pid] = int(fields[1]), sum(int(field) for field in fields[11:15])
@@ -70,8 +70,8 @@ def ticks(stats: str, first: int) -> int:
     return sum(times[pid] for pid in family)
 
 
-def look_of(text: str) -> Look:
-    """Return what a server answered to `LOOK`.
+def sample_of(text: str) -> Sample:
+    """Parse the output of `SAMPLE`.
 
     :raises ValueError: no agent runs there.
     """
@@ -80,29 +80,29 @@ def look_of(text: str) -> Look:
     if len(words) != 4:
         raise ValueError(f"no agent runs: {heading!r}")
     pid = int(words[0])
-    return Look(pid, float(words[2]), ticks(stats, pid) / int(words[1]), int(words[3]) * KILOBYTE / MEGABYTE)
+    return Sample(pid, float(words[2]), ticks(stats, pid) / int(words[1]), int(words[3]) * KILOBYTE / MEGABYTE)
 
 
-def between(before: Look, after: Look) -> Cost:
-    """Return what the agent cost between two looks.
+def between(before: Sample, after: Sample) -> Cost:
+    """Return the agent's cost between two samples.
 
-    :raises ValueError: it was started anew in between.
+    :raises ValueError: it was restarted in between.
     """
     if before.pid != after.pid:
-        raise ValueError(f"the agent was started anew: process {before.pid}, then {after.pid}")
+        raise ValueError(f"the agent was restarted: process {before.pid}, then {after.pid}")
     return Cost(100 * (after.used - before.used) / (after.at - before.at), after.resident)
 
 
-def looks(servers: Sequence[Server]) -> dict[str, Look]:
-    """Look at all servers at once."""
+def samples(servers: Sequence[Server]) -> dict[str, Sample]:
+    """Sample all nodes in parallel."""
     with ThreadPoolExecutor() as pool:
-        answers = pool.map(lambda server: look_of(server.must(LOOK)), servers)
-        return {server.name: look for server, look in zip(servers, answers, strict=True)}
+        answers = pool.map(lambda server: sample_of(server.must(SAMPLE)), servers)
+        return {server.name: sample for server, sample in zip(servers, answers, strict=True)}
 
 
 def costs(servers: Sequence[Server], seconds: float = SECONDS) -> Mapping[str, Cost]:
-    """Let time go by and return what the agent of each server cost meanwhile."""
-    before = looks(servers)
+    """Return the cost of each node's agent over this many seconds."""
+    before = samples(servers)
     time.sleep(seconds)
-    after = looks(servers)
-    return {name: between(look, after[name]) for name, look in before.items()}
+    after = samples(servers)
+    return {name: between(sample, after[name]) for name, sample in before.items()}

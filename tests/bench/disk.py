@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `make bench` measures of a stack whose database is on one disk.
+"""`make bench` for the drbd stack.
 
-All of it on one cluster, as such servers are slow and a deploy takes minutes: for how long clients cannot write, what
-it costs a disk to catch up, and at last, as that ends the cluster, how many commits a second a replicated disk takes.
-Beside the outages stands no raw cost: what `raw` makes by hand is a pair that streams, which is something else.
+Everything runs on one cluster, because these nodes are slow and a deploy takes minutes: write outages, resyncs, and
+last, because it destroys the cluster, commits per second. The outages have no baseline, because the manual setup is a
+streaming pair and not comparable.
 """
 
 from __future__ import annotations
@@ -18,36 +18,36 @@ from ansible_collections.pgha.cluster.tests.bench.figures import HEADING, Row, r
 from ansible_collections.pgha.cluster.tests.bench.outage import outage
 from ansible_collections.pgha.cluster.tests.bench.resync import resynced
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import PATIENCE
 from ansible_collections.pgha.cluster.tests.support.stacks import Drbd
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 SLOW = "3"
-"""A login takes such a kernel two seconds."""
+"""An SSH login takes two seconds under User-mode Linux."""
 DISK_MEGABYTES = 1024
-"""For the database, the WAL that it keeps (wal_keep_size), and the most that is written while a disk is away."""
+"""Room for the database, its WAL (wal_keep_size), and the largest amount written while a disk is disconnected."""
 WRITTEN_MEGABYTES = (1, 16, 128)
 
 
-def outages(cluster: Cluster, book: Book, runs: int) -> str:
-    """Deploy, once, and measure for how long clients cannot write."""
+def outages(cluster: Cluster, fault_log: FaultLog, runs: int) -> str:
+    """Deploy once and measure the write outages."""
     rows = {
         "deploy": Row("first deploy [s]"),
-        "power": Row("no writes after a power cut [s]"),
-        "switchover": Row("no writes in a switchover [s]"),
+        "power": Row("write outage, power cut [s]"),
+        "switchover": Row("write outage, switchover [s]"),
     }
     rows["deploy"].ours.append(cluster.playbooks.must("deploy").seconds)
-    cluster.wait_whole()
+    cluster.wait_healthy()
     cluster.prepare_clients()
     for run in range(1, runs + 1):
         for name in ("power", "switchover"):
-            rows[name].ours.append(outage(cluster, book, name))
+            rows[name].ours.append(outage(cluster, fault_log, name))
             print(f"{name}, run {run} of {runs}: {rows[name].ours[-1]:.1f} s", flush=True)
     return "\n".join([HEADING, *(row.line() for row in rows.values())])
 
 
 def caught_up(cluster: Cluster, runs: int) -> str:
-    """Measure what catching up costs, over what was written."""
+    """Measure the cost of a resync for each amount written."""
     measured = []
     for run in range(1, runs + 1):
         for megabytes in WRITTEN_MEGABYTES:
@@ -59,23 +59,23 @@ def caught_up(cluster: Cluster, runs: int) -> str:
 
 
 def committed(cluster: Cluster, runs: int) -> str:
-    """Measure commits per second on the replicated disk, and on what it is compared with."""
-    cluster.wait_whole()
+    """Measure commits per second on DRBD and on the setups that it is compared with."""
+    cluster.wait_healthy()
     found = {}
-    for what, measured in commits.measured(commits.Place(cluster), runs):
+    for what, measured in commits.measured(commits.Setup(cluster), runs):
         print(f"commits per second, {what}: {shown(measured)}", flush=True)
         found[what] = measured
     return rates(found, commits.ALONE)
 
 
-def tables(cluster: Cluster, book: Book, runs: int) -> Iterator[str]:
-    """Measure, and return each table when it is known: what comes after it may fail."""
+def tables(cluster: Cluster, fault_log: FaultLog, runs: int) -> Iterator[str]:
+    """Yield each table as soon as it is complete, because a later measurement may fail."""
     os.environ.setdefault(PATIENCE, SLOW)
-    print(f"{cluster.stack.name}: making the lab, deploying", flush=True)
+    print(f"{cluster.stack.name}: creating the lab and deploying", flush=True)
     cluster.playbooks.variables = {**cluster.playbooks.variables, "lab_disk_megabytes": DISK_MEGABYTES}
     raw.fresh(cluster)
-    yield outages(cluster, book, runs)
-    # A disk that both servers reach is in no second place.
+    yield outages(cluster, fault_log, runs)
+    # A shared disk has no second copy.
     if cluster.stack.name == Drbd.name:
         yield caught_up(cluster, runs)
         yield committed(cluster, runs)

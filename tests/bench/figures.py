@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What was measured, and its medians as text; no server is needed for any of this."""
+"""Measurements and their medians as text; none of this needs a lab."""
 
 from __future__ import annotations
 
@@ -27,16 +27,16 @@ def columns(what: str, target: str, ours: str, by_hand: str, beside: str) -> str
     return f"{what:38} {target:>8} {ours:>24} {by_hand:>24}  {beside}".rstrip()
 
 
-HEADING = columns("", "target", "pgha.cluster", "raw", "")
+HEADING = columns("", "target", "pgha.cluster", "manual baseline", "")
 
 
 @dataclass
 class Row:
     """One line of the table of `make bench`.
 
-    :ivar target: what it should be at most, where that was ever said.
-    :ivar beside: what the raw cost is that of.
-    :ivar digits: how many of them after the point.
+    :ivar target: the intended maximum, if there is one.
+    :ivar beside: describes the baseline.
+    :ivar digits: decimal places.
     """
 
     what: str
@@ -47,15 +47,15 @@ class Row:
     raw: list[float] = field(default_factory=list)
 
     def line(self) -> str:
-        """Return it as text: target, median (least to most), and the same for the raw cost."""
+        """Return the row as text: the target, the median (min to max), and the same for the baseline."""
         ours, by_hand = shown(self.ours, self.digits), shown(self.raw, self.digits)
         return columns(self.what, self.target, ours, by_hand, self.beside)
 
 
 def listed(text: str) -> list[float]:
-    """Return the numbers of a list such as `0.1,1,4`, the least first.
+    """Return the numbers of a list such as `0.1,1,4` in ascending order.
 
-    :raises ValueError: it is no list of numbers greater than nothing.
+    :raises ValueError: it is not a list of positive numbers.
     """
     numbers = sorted({float(word) for word in text.split(",")})
     if numbers[0] <= 0:
@@ -65,13 +65,13 @@ def listed(text: str) -> list[float]:
 
 @dataclass(frozen=True)
 class Rebuild:
-    """One old primary that was brought back.
+    """One rebuild of an old primary.
 
     :ivar size: of the database, in gigabytes.
-    :ivar diverged: megabytes of WAL that it had written after the fork and that were undone; `CLONE` for a full copy.
-    :ivar seconds: as the module says.
-    :ivar received: megabytes that came in over the replication network while the module ran.
-    :ivar wal: megabytes of WAL files that the new primary had then.
+    :ivar diverged: megabytes of WAL past the divergence point that were undone; `CLONE` for a full clone.
+    :ivar seconds: as reported by the module.
+    :ivar received: megabytes received over the replication network while the module ran.
+    :ivar wal: megabytes of WAL files on the new primary at the time.
     """
 
     size: float
@@ -82,18 +82,18 @@ class Rebuild:
 
 
 def named(diverged: float) -> str:
-    """Return in words how it was brought back."""
+    """Return the label of a rebuild method."""
     return "full clone" if diverged == CLONE else f"rewind of {diverged:g} MB of WAL"
 
 
 def ways(measured: Sequence[Rebuild]) -> list[float]:
-    """Return every divergence that was measured, the least first, and the clone last."""
+    """Return the measured divergences in ascending order, and the clone last."""
     found = {one.diverged for one in measured}
     return sorted(found - {CLONE}) + sorted(found & {CLONE})
 
 
 def sizes(measured: Sequence[Rebuild]) -> list[float]:
-    """Return every size that was measured, the least first."""
+    """Return the measured sizes in ascending order."""
     return sorted({one.size for one in measured})
 
 
@@ -108,10 +108,8 @@ def line(measured: Sequence[Rebuild], diverged: float, quantity: str) -> list[tu
 
 
 def table(measured: Sequence[Rebuild]) -> str:
-    """Return all of it as text, one line for each size and way."""
-    lines = [
-        f"{'database':10} {'brought back by':24} {'time [s]':>24} {'received [MB]':>28} {'WAL of the primary [MB]':>28}"
-    ]
+    """Return the table, with one line for each size and method."""
+    lines = [f"{'database':10} {'method':24} {'time [s]':>24} {'received [MB]':>28} {'WAL of the primary [MB]':>28}"]
     for size in sizes(measured):
         for diverged in ways(measured):
             runs = [one for one in measured if (one.size, one.diverged) == (size, diverged)]
@@ -124,13 +122,13 @@ def table(measured: Sequence[Rebuild]) -> str:
 
 @dataclass(frozen=True)
 class Resync:
-    """One disk that was away and has caught up.
+    """One resync of a disk that was disconnected.
 
-    :ivar written: megabytes that were written into a file meanwhile.
-    :ivar lacking: megabytes that DRBD counted as different then: that file, and what file system and database wrote.
-    :ivar received: megabytes that came in over its server's replication network from the boot until it had caught up.
-    :ivar seconds: from the connection of the disks until they were alike.
-    :ivar back: seconds from power on until they were alike.
+    :ivar written: megabytes written to a file in the meantime.
+    :ivar lacking: megabytes out of sync according to DRBD: that file, plus file system and database writes.
+    :ivar received: megabytes received over the replication network from boot to the end of the resync.
+    :ivar seconds: from the connection until both disks were UpToDate.
+    :ivar back: seconds from power on until both disks were UpToDate.
     """
 
     written: float
@@ -141,7 +139,7 @@ class Resync:
 
 
 def resyncs(measured: Sequence[Resync]) -> str:
-    """Return as text what resyncs cost, a line for each amount that was written, the least first."""
+    """Return the table of resyncs, with one line for each amount written, in ascending order."""
     lines = [
         f"{'written':8} {'out of sync [MB]':>24} {'received [MB]':>24} {'resync [s]':>20} {'since power on [s]':>24}"
     ]
@@ -155,14 +153,14 @@ def resyncs(measured: Sequence[Resync]) -> str:
 
 
 def rates(measured: Mapping[str, Sequence[float]], against: str) -> str:
-    """Return as text how many commits a second there were on what.
+    """Return the table of commits per second.
 
-    :param against: the one whose median the others' are compared with.
+    :param against: the setup that the other medians are compared with.
     """
-    whole = statistics.median(measured[against])
+    reference = statistics.median(measured[against])
     lines = [f"{'PostgreSQL on':38} {'commits per second':>28} {'of the disk alone':>18}"]
     lines += [
-        f"{what:38} {shown(found):>28} {f'{100 * statistics.median(found) / whole:.0f} %':>18}"
+        f"{what:38} {shown(found):>28} {f'{100 * statistics.median(found) / reference:.0f} %':>18}"
         for what, found in measured.items()
     ]
     return "\n".join(lines)

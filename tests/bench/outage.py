@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A strike under traffic, and for how long no client could write because of it."""
+"""Measures the write outage that a fault causes under load."""
 
 from __future__ import annotations
 
@@ -11,30 +11,30 @@ from collections.abc import Callable, Iterator, Mapping
 
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.trial import Book, Trial
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, FaultRun
 
 OUTAGE_SECONDS = 120
 
 
 @contextlib.contextmanager
-def switched_over(trial: Trial) -> Iterator[None]:
-    """Exchange the roles."""
-    trial.cluster.playbooks.must("switchover")
+def switched_over(run: FaultRun) -> Iterator[None]:
+    """Run a switchover."""
+    run.cluster.playbooks.must("switchover")
     yield
 
 
-STRIKES: Mapping[str, Callable[[Trial], contextlib.AbstractContextManager[None]]] = {
-    "kill": lambda trial: faults.killed(trial.primary, "postgres"),
-    "power": lambda trial: faults.power_cut(trial.primary),
+FAULTS: Mapping[str, Callable[[FaultRun], contextlib.AbstractContextManager[None]]] = {
+    "kill": lambda run: faults.killed(run.primary, "postgres"),
+    "power": lambda run: faults.power_cut(run.primary),
     "switchover": switched_over,
 }
 
 
-def outage(cluster: Cluster, book: Book, name: str) -> float:
-    """Strike under traffic and return the longest time without a commit, until the cluster is whole again."""
-    with book.trial(cluster, name) as trial:
-        trial.strike()
-        with STRIKES[name](trial):
-            # Not since the strike: commits from before it took effect would count.
-            trial.traffic.wait_writes(time.monotonic(), OUTAGE_SECONDS, "clients commit again")
-    return trial.measured.write_outage
+def outage(cluster: Cluster, fault_log: FaultLog, name: str) -> float:
+    """Inject a fault under load and return the longest time without a commit until the cluster has recovered."""
+    with fault_log.run(cluster, name) as run:
+        run.mark_fault()
+        with FAULTS[name](run):
+            # Count from now, or commits from before the fault took effect would count.
+            run.traffic.wait_writes(time.monotonic(), OUTAGE_SECONDS, "clients commit again")
+    return run.measured.write_outage

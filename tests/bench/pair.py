@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A replicating pair made by hand, without a cluster manager, and the collection's modules that bring one of it back.
+"""A manually built streaming pair without a cluster manager, rebuilt with the collection's modules.
 
-What decides the cost of a rewind is set as the collection sets it: the WAL that a primary keeps, the rights of the role
-that reads its files, a slot for the standby.
+Everything that affects the cost of a rewind is set as the collection sets it: WAL retention, the privileges of the
+rewind role, and a slot for the standby.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ PASSWORDS = "/var/lib/postgresql/.pgpass"
 LONG_SECONDS = 900.0
 CHUNK = 256 * MEGABYTE
 ROW_BYTES = 653
-"""What a row of the table takes with its share of the page and of the index."""
+"""The size of a table row, including its share of the page and the index."""
 PREPARE = """
 CREATE ROLE {replication} LOGIN REPLICATION PASSWORD '{password}';
 CREATE ROLE {rewind} LOGIN PASSWORD '{password}';
@@ -41,7 +41,7 @@ FILL = "INSERT INTO filled (payload) SELECT gen_random_bytes(500) FROM generate_
 WRITE_WAL = """
 SELECT count(pg_logical_emit_message(true, 'bench', repeat('x', 1048576))) FROM generate_series(1, {megabytes})
 """
-# The row is picked before it is looked for: with random() in the condition each update would read the whole table.
+# The id is chosen first: with random() in the condition, each update would scan the whole table.
 DIVERGE = """
 DO $$
 DECLARE
@@ -61,7 +61,7 @@ END $$;
 
 
 def role_settings() -> dict[str, Any]:
-    """Return from the role postgresql what counts for a rewind: how much WAL is kept, and what its user may read."""
+    """Return the role postgresql's settings that affect a rewind: WAL retention and the rewind user's functions."""
     text = {name: (PROJECT / f"roles/postgresql/vars/{name}.yml").read_text("utf-8") for name in ("main", "debian")}
     return {
         "wal_keep_size": os.environ.get("PGHA_BENCH_WAL_KEEP")
@@ -71,7 +71,7 @@ def role_settings() -> dict[str, Any]:
 
 
 def result_of(output: str) -> dict[str, Any]:
-    """Return what a module answered, from the output of `ansible`: a line with the host's name, and JSON."""
+    """Return a module's result from the output of `ansible`, which is the host name followed by JSON."""
     _host, arrow, answer = output.partition(" => ")
     assert arrow, f"ansible printed no answer of a module:\n{output[-4000:]}"
     result: dict[str, Any] = json.JSONDecoder().raw_decode(answer)[0]
@@ -79,7 +79,7 @@ def result_of(output: str) -> dict[str, Any]:
 
 
 class Pair:
-    """Two servers that replicate; which of them is primary changes."""
+    """Two replicating nodes whose roles alternate."""
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
@@ -95,10 +95,10 @@ class Pair:
         """The directory of the configuration, on both."""
         return f"/etc/postgresql/{self.version}/main"
 
-    # Making it
+    # Setup
 
     def deploy(self) -> None:
-        """Make the pair on bare servers."""
+        """Set up the pair on bare nodes."""
         primary, standby = servers = self.cluster.servers()
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda server: raw.install(server, PACKAGES), servers))
@@ -115,7 +115,7 @@ class Pair:
         self.wait_replayed(primary)
 
     def _settings(self, server: Server) -> str:
-        """Return the shell commands that configure a server: as a standby of the other, should it be one."""
+        """Return the shell commands that configure a node for either role."""
         other = self.cluster.other(server)
         conninfo = (
             f"host={other.addresses['replication']} user={REPLICATION} passfile={PASSWORDS} sslmode=require"
@@ -127,9 +127,9 @@ class Pair:
             f"wal_keep_size = {role_settings()['wal_keep_size']}",
             f"primary_conninfo = '{conninfo}'",
             f"primary_slot_name = '{self.slot(server)}'",
-            # How many empty files lie ready for more WAL depends on what was written before, and they would be copied.
+            # The number of recycled WAL files depends on earlier writes, and they would be copied.
             "wal_recycle = off",
-            # Nothing but the bench writes, so that what differs is what it wrote.
+            # Only the benchmark may write, so that it alone determines the divergence.
             "autovacuum = off",
         ]
         network = f"{self.cluster.prefix}.1.0/24 scram-sha-256"
@@ -139,7 +139,7 @@ class Pair:
                 "set -e",
                 f"cat > {self.config}/conf.d/bench.conf <<'END'\n" + "\n".join(lines) + "\nEND",
                 f"cat >> {self.config}/pg_hba.conf <<'END'\n" + "\n".join(rules) + "\nEND",
-                # Of a password that nobody but this run knows, on servers that end with it.
+                # The password is unique to this run, and the nodes are removed with it.
                 f"install -m 600 -o postgres -g postgres /dev/null {PASSWORDS}",
                 f"echo '*:*:*:*:{self.cluster.password}' > {PASSWORDS}",
             ]
@@ -147,13 +147,13 @@ class Pair:
 
     @staticmethod
     def slot(server: Server) -> str:
-        """Return the slot in which the other server keeps WAL for this one."""
+        """Return the slot in which the other node retains WAL for this one."""
         return f"bench_{server.name}"
 
-    # Its servers
+    # Node control
 
     def sql(self, server: Server, statement: str) -> str:
-        """Run SQL that may take long and has to succeed."""
+        """Run SQL that may take long and must succeed."""
         return self.cluster.must_sql(server, statement, timeout=LONG_SECONDS)
 
     def start(self, server: Server) -> None:
@@ -166,14 +166,14 @@ class Pair:
         wait_until(lambda: server.ssh("pgrep -x postgres").rc == 1, 30, f"no process of PostgreSQL on {server.name}")
 
     def tidy(self, server: Server) -> None:
-        """Remove what earlier rebuilds have left beside the data directory; the disk is not endless."""
+        """Remove what earlier rebuilds have left beside the data directory, to save disk space."""
         server.must(f"rm -rf {self.data}.pgha-*", timeout=LONG_SECONDS)
 
     def wait_replayed(self, primary: Server) -> None:
         """Wait until the standby streams and has replayed all that the primary wrote."""
         standby = self.cluster.other(primary)
         wait_until(
-            lambda: any(line.startswith(f"{standby.name} streaming ") for line in self.cluster.followers(primary)),
+            lambda: any(line.startswith(f"{standby.name} streaming ") for line in self.cluster.standbys(primary)),
             LONG_SECONDS,
             f"{standby.name} streams from {primary.name}",
         )
@@ -184,10 +184,10 @@ class Pair:
         )
 
     def settle(self, primary: Server) -> None:
-        """Bring both servers to where a primary is that has been one for a while.
+        """Bring both nodes into the steady state of a long-running primary.
 
-        They have all the WAL that they keep, of which a fresh clone has none, and no files of earlier forks any more.
-        Both have just written a checkpoint: a rewind also undoes what stands between the last one and the fork.
+        They hold the full wal_keep_size, which a new clone does not, and no files of earlier timelines. Both have just
+        checkpointed, because a rewind also undoes the WAL between the last checkpoint and the divergence point.
         """
         keep = int(self.sql(primary, "SELECT pg_size_bytes(current_setting('wal_keep_size'))"))
         self.sql(primary, WRITE_WAL.format(megabytes=keep // MEGABYTE + 32))
@@ -197,17 +197,17 @@ class Pair:
         self.sql(self.cluster.other(primary), "CHECKPOINT")
 
     def received(self, server: Server) -> int:
-        """Return the bytes that came in over the server's replication network since it booted."""
+        """Return the bytes received over the node's replication network since boot."""
         return raw.received(server)
 
     def wal_bytes(self, server: Server) -> int:
         """Return the size of all WAL files of a running server."""
         return int(self.sql(server, "SELECT sum(size) FROM pg_ls_waldir()"))
 
-    # What is in it
+    # Data
 
     def fill(self, size: int) -> None:
-        """Fill the database to a size in bytes, on both servers, with rows that nothing can compress."""
+        """Fill the database on both nodes to a size in bytes, with incompressible rows."""
         primary = self.cluster.primary()
         while (missing := size - int(self.sql(primary, "SELECT pg_database_size('postgres')"))) > size // 100:
             print(f"  filling: {missing // MEGABYTE} of {size // MEGABYTE} MB to go", flush=True)
@@ -215,7 +215,7 @@ class Pair:
             self.wait_replayed(primary)
 
     def diverge(self, megabytes: float) -> Server:
-        """Promote the standby while the primary goes on to write so much WAL, and kill that; return it."""
+        """Promote the standby, write this much WAL on the old primary, kill it and return it."""
         old = self.cluster.primary()
         new = self.cluster.other(old)
         self.settle(old)
@@ -225,10 +225,10 @@ class Pair:
         self.kill(old)
         return old
 
-    # What the collection does
+    # The collection's modules
 
     def module(self, server: Server, name: str, **more: Any) -> dict[str, Any]:
-        """Run a module of the collection on a server as postgres; it has to succeed."""
+        """Run a module of the collection on a node as postgres; it must succeed."""
         arguments = {
             "data_directory": self.data,
             "bin_directory": f"/usr/lib/postgresql/{self.version}/bin",

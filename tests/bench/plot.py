@@ -25,7 +25,7 @@ STEPS = 4
 
 @dataclass(frozen=True)
 class Panel:
-    """Where a value is drawn.
+    """Maps values to coordinates.
 
     :ivar left: the panel's left edge.
     :ivar least: the smallest size.
@@ -39,13 +39,13 @@ class Panel:
     top: float
 
     def x(self, size: float) -> float:
-        """Return the place of a size, on a logarithmic scale."""
+        """Return the x coordinate of a size, on a logarithmic scale."""
         span = math.log(self.most / self.least)
         share = math.log(size / self.least) / span if span else 0.5
         return round(self.left + share * PANEL_WIDTH, 1)
 
     def y(self, value: float) -> float:
-        """Return the place of a value."""
+        """Return the y coordinate of a value."""
         return round(BOTTOM - value / self.top * (BOTTOM - TOP), 1)
 
 
@@ -100,9 +100,9 @@ def _legend(parent: ElementTree.Element, found: Sequence[float]) -> None:
 
 
 def drawn(measured: Sequence[Rebuild], title: str) -> str:
-    """Return the plot as SVG; of each size and way the median is drawn.
+    """Return the plot of the medians as SVG.
 
-    :param title: what a reader without eyes for the picture is told.
+    :param title: the accessible name of the image.
     """
     root = ElementTree.Element(
         "svg",

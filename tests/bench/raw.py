@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The raw cost: the same packages and the same two servers, by the few commands that have to be run in any case.
+"""The manual baseline: the same packages on the same two nodes, with only the unavoidable commands.
 
-No cluster manager is set up here and nobody has to detect anything: whoever strikes also acts at once. What a cluster
-adds to this is its price.
+There is no cluster manager and no failure detection: the benchmark reacts as soon as it has injected the fault. Any
+time beyond this baseline is the cluster's overhead.
 """
 
 from __future__ import annotations
@@ -22,20 +22,20 @@ from ansible_collections.pgha.cluster.tests.support.observer import TABLE as OBS
 from ansible_collections.pgha.cluster.tests.support.writer import TABLE as WRITTEN
 
 PLACE = {"PGHA_LAB": "bench", "PGHA_PREFIX": "10.84"}
-"""The lab of the benches, where the environment chooses no other; no other lab of this project is there."""
+"""The benchmarks' default lab; no other lab of this project uses this name or prefix."""
 INSTALL_SECONDS = 600
 HBA = "hostssl all all {prefix}.0.0/22 scram-sha-256\nhost replication all {prefix}.1.0/24 scram-sha-256"
 
 
 def fresh(cluster: Cluster) -> None:
-    """Make the lab anew; its image is kept, so that only the servers are."""
+    """Recreate the lab's nodes; the image is kept."""
     cluster.playbooks.must("lab", lab_state="absent")
     cluster.playbooks.must("lab")
 
 
 @contextlib.contextmanager
 def lab_removed(cluster: Cluster) -> Iterator[None]:
-    """Take the lab away in the end, also when a person breaks it off with Ctrl-C."""
+    """Remove the lab at the end, even after Ctrl-C."""
     try:
         yield
     finally:
@@ -48,7 +48,7 @@ def packages_of(server: Server) -> set[str]:
 
 
 def received(server: Server) -> int:
-    """Return the bytes that came in over a server's replication network since it booted."""
+    """Return the bytes received over a node's replication network since boot."""
     address = server.addresses["replication"]
     shown = json.loads(server.must(f"ip -json -statistics address show to {address}"))
     # Some versions print an empty entry for every interface without that address.
@@ -56,7 +56,7 @@ def received(server: Server) -> int:
 
 
 def install(server: Server, packages: set[str]) -> None:
-    """Install packages as a person does, with nothing started."""
+    """Install packages without starting their services."""
     server.must("printf '#!/bin/sh\\nexit 101\\n' > /usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d")
     apt = "DEBIAN_FRONTEND=noninteractive apt-get -qq"
     server.must(
@@ -66,7 +66,7 @@ def install(server: Server, packages: set[str]) -> None:
 
 
 def settings(cluster: Cluster, version: str, primary: Server, name: str) -> str:
-    """Return the shell commands that configure a primary that its standby may follow."""
+    """Return the shell commands that configure a node for streaming replication."""
     directory = f"/etc/postgresql/{version}/main"
     lines = [
         "listen_addresses = '*'",
@@ -83,7 +83,7 @@ def settings(cluster: Cluster, version: str, primary: Server, name: str) -> str:
 
 
 def deploy(cluster: Cluster, packages: dict[str, set[str]]) -> float:
-    """Make a replicating pair on bare servers and return how long it took."""
+    """Set up a streaming pair on bare nodes and return how long it took."""
     primary, standby = cluster.servers()
     began = time.monotonic()
     with ThreadPoolExecutor() as pool:
@@ -102,20 +102,20 @@ def deploy(cluster: Cluster, packages: dict[str, set[str]]) -> float:
 
 
 def follow(cluster: Cluster, version: str, primary: Server, standby: Server) -> None:
-    """Copy the primary's data, and let each of its commits wait for the standby from now on."""
+    """Clone the primary and make the clone its synchronous standby."""
     data = f"/var/lib/postgresql/{version}/main"
     copy = f"pg_basebackup -h {primary.addresses['replication']} -U {USER} -D {data} -R -c fast -X stream"
-    # The password is known to nobody but this run; a pair that lives for a minute needs no better place for it.
+    # The password is unique to this run, and the pair only lives for a minute.
     standby.must(f"cd / && rm -rf {data} && PGPASSWORD='{cluster.password}' runuser -u postgres -- {copy}", timeout=120)
     standby.must(f"pg_ctlcluster {version} main start")
-    wait_until(lambda: bool(cluster.followers(primary)), 30, "the standby follows")
-    # Only now: a commit that waits for a standby before there is one waits for ever.
+    wait_until(lambda: bool(cluster.standbys(primary)), 30, "the standby streams")
+    # Only now: without a standby, a synchronous commit would wait forever.
     cluster.must_sql(primary, "ALTER SYSTEM SET synchronous_standby_names = '*'")
     cluster.must_sql(primary, "SELECT pg_reload_conf()")
 
 
 def announce(cluster: Cluster, server: Server) -> None:
-    """Give a server the write address; a ping from it tells the network."""
+    """Add the write VIP on a node; a ping from it updates the neighbors' ARP caches."""
     server.must(
         f"ip address add {cluster.write}/24 dev eth0 && ping -q -c 1 -w 5 -I {cluster.write} {cluster.prefix}.0.1"
     )
@@ -126,10 +126,10 @@ def kill_outage(cluster: Cluster) -> float:
     primary = cluster.primary()
     version = primary.must("ls /usr/lib/postgresql")
     with cluster.traffic("raw-kill") as traffic:
-        struck = time.monotonic()
+        fault_time = time.monotonic()
         primary.must(f"pkill -KILL -o -x postgres; pg_ctlcluster {version} main start")
-        traffic.wait_writes(struck, 60, "clients commit again")
-        return traffic.outages(struck)[0]
+        traffic.wait_writes(fault_time, 60, "clients commit again")
+        return traffic.outages(fault_time)[0]
 
 
 def power_outage(cluster: Cluster) -> float:
@@ -137,12 +137,12 @@ def power_outage(cluster: Cluster) -> float:
     primary = cluster.primary()
     standby = cluster.other(primary)
     with cluster.traffic("raw-power") as traffic:
-        struck = time.monotonic()
+        fault_time = time.monotonic()
         primary.power_cut()
         cluster.must_sql(standby, "SELECT pg_promote(true)")
         announce(cluster, standby)
-        traffic.wait_writes(struck, 60, "clients commit again")
-        return traffic.outages(struck)[0]
+        traffic.wait_writes(fault_time, 60, "clients commit again")
+        return traffic.outages(fault_time)[0]
 
 
 def switchover_outage(cluster: Cluster) -> float:
@@ -152,7 +152,7 @@ def switchover_outage(cluster: Cluster) -> float:
     version = primary.must("ls /usr/lib/postgresql")
     with cluster.traffic("raw-switchover") as traffic:
         began = time.monotonic()
-        # Synchronous no more: the old primary is not there to wait for.
+        # Switch synchronous replication off: the old primary will not be there.
         cluster.must_sql(standby, "ALTER SYSTEM SET synchronous_standby_names = ''")
         cluster.must_sql(standby, "SELECT pg_reload_conf()")
         cluster.must_sql(primary, "CHECKPOINT")

@@ -1,18 +1,18 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make bench-rebuild`: a rewind costs as much as what diverged, and not as much as the database is large.
+"""`make bench-rebuild`: the cost of a rewind depends on the divergence and not on the size of the database.
 
-An old primary that went on to write after its standby was promoted is killed and brought back by a rewind; in each run
-also by a full clone. The roles are exchanged each time, and the next one starts from there.
+An old primary that kept writing after its standby was promoted is killed and rewound; once per run it is cloned
+instead. The roles swap each time, and the next measurement starts from there.
 
-pg_rewind copies what the diverged WAL touched, and besides all WAL files that the primary has, whatever diverged: the
-table's last column. Here that is the wal_keep_size that the role postgresql sets; a busy primary also has files that
-wait to be written, up to max_wal_size. PGHA_BENCH_WAL_KEEP sets another wal_keep_size, to see what it costs.
+pg_rewind copies the blocks that the diverged WAL touched, plus all of the primary's WAL files (the last column). Here
+that is the wal_keep_size of the role postgresql; a busy primary also has recycled files, up to max_wal_size.
+PGHA_BENCH_WAL_KEEP sets another wal_keep_size, to measure its cost.
 
-PGHA_BENCH_RUNS says how often each is measured (3), PGHA_BENCH_SIZES the sizes in gigabytes (0.1,1,4),
-PGHA_BENCH_DIVERGED the megabytes of WAL to undo (16,64,256), PGHA_RELEASE on which release, PGHA_LAB and PGHA_PREFIX
-where. While it is cloned the database is there three times: 4 GB take 15 GB of this machine's disk.
+PGHA_BENCH_RUNS sets the number of runs (3), PGHA_BENCH_SIZES the sizes in gigabytes (0.1,1,4), PGHA_BENCH_DIVERGED the
+megabytes of WAL to undo (16,64,256), PGHA_RELEASE the Debian release, and PGHA_LAB and PGHA_PREFIX the lab. During a
+clone the database exists three times, so 4 GB needs 15 GB of disk space.
 """
 
 from __future__ import annotations
@@ -41,10 +41,10 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 PLOT = PROJECT / "build" / "bench" / "rebuild.svg"
 
 
-def brought_back(pair: Pair, size: float, diverged: float, way: float) -> Rebuild:
-    """Let the servers diverge, bring the old primary back, and return what that took.
+def measure_rebuild(pair: Pair, size: float, diverged: float, way: float) -> Rebuild:
+    """Make the nodes diverge, rebuild the old primary, and return the cost.
 
-    :param way: what it is counted as: the divergence, or `CLONE`, and then it is cloned although it could be rewound.
+    :param way: the divergence to record, or `CLONE` to force a clone although a rewind would work.
     """
     old = pair.diverge(diverged)
     new = pair.cluster.other(old)
@@ -55,7 +55,7 @@ def brought_back(pair: Pair, size: float, diverged: float, way: float) -> Rebuil
         config = f"{pair.config}/postgresql.conf"
         expected, result = "rewind", pair.module(old, "pg_standby", config_file=config)
     received = pair.received(old) - before
-    # A rewind that fails is followed by a clone, which would be measured in its place.
+    # A failed rewind falls back to a clone, which must not be measured as a rewind.
     assert result["decision"] == expected, f"{result['decision']}: {result['reason']} {result.get('rewind_failed', '')}"
     pair.start(old)
     pair.wait_replayed(new)
@@ -64,15 +64,15 @@ def brought_back(pair: Pair, size: float, diverged: float, way: float) -> Rebuil
 
 
 def measurements(pair: Pair, sizes: list[float], divergences: list[float], runs: int) -> Iterator[Rebuild]:
-    """Measure everything, smallest database first, and say what is under way."""
+    """Measure everything, smallest database first, and print the progress."""
     began = time.monotonic()
     for size in sizes:
         print(f"database of {size:g} GB", flush=True)
         pair.fill(round(size * GIGABYTE))
         for run in range(1, runs + 1):
-            # The clone undoes the greatest divergence: what it copies is the same for each.
+            # The clone uses the largest divergence; it copies the same amount for any.
             for diverged, way in [*((one, one) for one in divergences), (divergences[-1], CLONE)]:
-                one = brought_back(pair, size, diverged, way)
+                one = measure_rebuild(pair, size, diverged, way)
                 print(
                     f"  run {run} of {runs}: {named(way)}: {one.seconds:.1f} s, {one.received:.1f} MB received"
                     f" ({(time.monotonic() - began) / 60:.0f} minutes so far)",
@@ -88,16 +88,16 @@ def main() -> None:
     divergences = listed(os.environ.get("PGHA_BENCH_DIVERGED", "16,64,256"))
     with tempfile.TemporaryDirectory() as directory:
         cluster = Cluster.chosen(Path(directory), {**raw.PLACE, **os.environ})
-        print("making the lab and a pair of servers", flush=True)
+        print("creating the lab and a streaming pair", flush=True)
         with raw.lab_removed(cluster):
             raw.fresh(cluster)
             pair = Pair(cluster)
             pair.deploy()
             measured = list(measurements(pair, sizes, divergences, runs))
-    title = f"{cluster.release}, PostgreSQL {pair.version}, median (least to most) of {runs}"
+    title = f"{cluster.release}, PostgreSQL {pair.version}, median (min to max) of {runs}"
     print(f"\n{title}\n{table(measured)}")
     PLOT.parent.mkdir(parents=True, exist_ok=True)
-    PLOT.write_text(drawn(measured, f"Bringing an old primary back: {title}"), encoding="utf-8")
+    PLOT.write_text(drawn(measured, f"Rebuilding an old primary: {title}"), encoding="utf-8")
     print(f"\n{PLOT.relative_to(PROJECT)} shows the medians")
 
 

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What it costs a disk of the stack drbd to catch up, after so much was written while its server was off.
+"""The cost of a DRBD resync after a given amount was written while the standby was off.
 
-The management controller lies meanwhile: the cluster cuts the power of a server that is off already, and would give it
-back before all is written. Nothing is at risk by it, as the server is off.
+The BMC fakes its power commands meanwhile: fencing would otherwise power the node on again before everything is
+written. That is safe, because the node is already off.
 """
 
 from __future__ import annotations
@@ -25,19 +25,19 @@ from ansible_collections.pgha.cluster.tests.support.lab import Server, patient, 
 MINOR = 0
 SETTLE = "VACUUM (FREEZE, ANALYZE);\nCHECKPOINT;"
 SETTLE_SECONDS = 120
-BARRED_SECONDS = 120
+OUTDATED_SECONDS = 120
 WRITE_SECONDS = 120
 BACK_SECONDS = 240
 FILE = f"$(findmnt --noheadings --output TARGET --source /dev/drbd{MINOR})/bench"
-# Blocks that are equal are not sent, so that what is written has to be new each time.
+# Identical blocks are not sent, so the data must be random.
 WRITE = f"dd if=/dev/urandom of={FILE} bs=1M count={{megabytes}} iflag=fullblock oflag=direct conv=fsync && sync"
-# One program that looks twenty times a second: to start one for each look takes such a kernel longer than a look may.
+# One process polls twenty times a second; under User-mode Linux, starting one per poll would take too long.
 WATCH = """
 import json, sys, time
 end, last = time.monotonic() + float(sys.argv[1]), ""
 while "ds:UpToDate/UpToDate" not in last:
     if time.monotonic() > end:
-        sys.exit("the disks are not alike in time:\\n" + last)
+        sys.exit("the resync did not finish in time:\\n" + last)
     with open("/proc/drbd") as file:
         said = file.read()
     if said != last:
@@ -48,24 +48,24 @@ while "ds:UpToDate/UpToDate" not in last:
 
 
 def state(server: Server) -> Resource:
-    """Return what a server's kernel says of the disks."""
+    """Return the DRBD state on a node."""
     found = parse_proc(server.must("cat /proc/drbd"), MINOR)
     assert found is not None, f"{server.name} has no DRBD device"
     return found
 
 
-def barred(one: Resource) -> bool:
-    """Tell whether a primary writes alone: the cluster knows that the other disk must not be promoted any more."""
+def peer_outdated(one: Resource) -> bool:
+    """Return whether the primary writes alone, with its peer marked Outdated so that it cannot be promoted."""
     return one.peer_disk is Disk.OUTDATED and not one.suspended
 
 
 def lasted(output: str) -> float:
-    """Return the seconds from the connection until both disks were alike, from what `WATCH` printed.
+    """Return the seconds from the connection until both disks were UpToDate, from the output of `WATCH`.
 
     :raises ValueError: they were never connected.
     """
-    looks = [json.loads(line) for line in output.splitlines()]
-    found = [(at, parse_proc(said, MINOR)) for at, said in looks]
+    polls = [json.loads(line) for line in output.splitlines()]
+    found = [(at, parse_proc(said, MINOR)) for at, said in polls]
     connected = [at for at, one in found if one is not None and one.connected]
     if not connected:
         raise ValueError("the disks were never seen connected")
@@ -73,7 +73,7 @@ def lasted(output: str) -> float:
 
 
 def watched(server: Server) -> str:
-    """Look at the disks from a primary until they are alike."""
+    """Poll DRBD on the primary until both disks are UpToDate."""
     seconds = patient(BACK_SECONDS)
     answer = server.ssh(f"python3 - {seconds}", timeout=BACK_SECONDS + 30, stdin=WATCH)
     assert answer.rc == 0, answer.stderr
@@ -81,18 +81,18 @@ def watched(server: Server) -> str:
 
 
 def resynced(cluster: Cluster, megabytes: int) -> Resync:
-    """Cut the standby's power, write so much on the primary, give the power back, and return what catching up took."""
-    cluster.wait_whole()
+    """Power the standby off, write this much on the primary, power it on, and return the cost of the resync."""
+    cluster.wait_healthy()
     primary = cluster.primary()
     standby = cluster.other(primary)
-    # PostgreSQL goes on, idle: what it would still write, or tidy up, of what clients did before is done first.
+    # PostgreSQL keeps running, so first flush and vacuum what earlier clients have left.
     cluster.must_sql(primary, SETTLE, DATABASE, timeout=SETTLE_SECONDS)
     with faults.bmc_lying(standby), faults.power_cut(standby):
-        wait_until(lambda: barred(state(primary)), BARRED_SECONDS, f"{primary.name} writes alone")
+        wait_until(lambda: peer_outdated(state(primary)), OUTDATED_SECONDS, f"{primary.name} writes alone")
         primary.must(WRITE.format(megabytes=megabytes), timeout=WRITE_SECONDS)
         lacking = (state(primary).out_of_sync or 0) / MEGABYTE
         assert lacking >= megabytes, f"{megabytes} MB were written, and {standby.name} lacks {lacking:.1f} MB"
-        # From here on it can be fenced as ever.
+        # From here on fencing works normally.
         standby.bmc_start()
         with ThreadPoolExecutor(max_workers=1) as pool:
             watching = pool.submit(watched, primary)

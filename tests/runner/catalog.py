@@ -66,7 +66,7 @@ class ServerTest:
             item.get_closest_marker("full_only") is not None,
             arguments("requires"),
             item.get_closest_marker("prepares_deploy") is not None,
-            "book" in getattr(item, "fixturenames", ()),
+            "fault_log" in getattr(item, "fixturenames", ()),
         )
 
     @property

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A client of PostgreSQL that never waits longer than it says, whatever the server or the network does.
+"""A PostgreSQL client that enforces its own timeouts, whatever the server or the network does.
 
-A frozen server keeps its connections open and its kernel goes on to confirm what it receives: neither the timeouts of
-TCP nor those of the server end such a wait. So the client waits by itself, with a deadline of its own for every answer.
+A frozen server keeps its connections open and its kernel keeps acknowledging packets, so neither TCP's timeouts nor
+the server's end the wait. The client therefore polls, with its own deadline for every response.
 """
 
 from __future__ import annotations
@@ -23,16 +23,16 @@ USER = "pgha_test"
 
 
 class NoAnswerError(Exception):
-    """The deadline of the client passed; the connection is given up."""
+    """The client's deadline has passed; the connection is abandoned."""
 
 
 @dataclass(frozen=True)
 class Timeouts:
     """How long the client waits, in seconds.
 
-    :ivar connect: for a connection. A SYN that is lost is sent again after 1 s, so a client that waits for long pays
-        for it; one second is what a client that cares about outages sets.
-    :ivar answer: for an answer to a statement, commit included.
+    :ivar connect: for a connection. A lost SYN is retransmitted after 1 s, so a longer timeout lengthens the outage;
+        one second is what a client that cares about outages sets.
+    :ivar answer: for the response to a statement, including its commit.
     """
 
     connect: float = 1.0
@@ -40,7 +40,7 @@ class Timeouts:
 
 
 class Client:
-    """Connects to one address and runs statements that commit by themselves. One per process: the waiting is global."""
+    """Runs statements in autocommit on one address. One per process, because psycopg2's wait callback is global."""
 
     def __init__(self, address: str, port: int, timeouts: Timeouts, name: str) -> None:
         self.address = address
@@ -64,7 +64,7 @@ class Client:
 
     @property
     def connected(self) -> bool:
-        """Return whether there is a connection that nothing bad is known of."""
+        """Return whether there is a connection that is not known to have failed."""
         return self.connection is not None and not self.connection.closed
 
     def connect(self) -> None:
@@ -95,13 +95,13 @@ class Client:
         return rows
 
     def take_warnings(self) -> str:
-        """Return what the server remarked since the last call, and forget it."""
+        """Return and clear the notices received since the last call."""
         warnings = " ".join(str(notice).strip() for notice in self.connection.notices)
         self.connection.notices = []
         return warnings
 
     def close(self) -> None:
-        """Give the connection up; closing asks the server nothing that we would wait for."""
+        """Close the connection; this does not wait for the server."""
         if self.connection is not None:
             self.connection.close()
             self.connection = None

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A deployed cluster in the hands of a test: who is primary, is it whole, make it whole by the documented commands."""
+"""A deployed cluster as a test sees it: roles, health, and recovery by the documented commands."""
 
 from __future__ import annotations
 
@@ -22,37 +22,37 @@ from .lab import Answer, Lab, Server, wait_until
 from .observer import TABLE as OBSERVED
 from .playbooks import PROJECT, Playbooks
 from .stacks import STACKS, Stack, chosen_stack
-from .traffic import Place, Traffic
+from .traffic import Endpoints, Traffic
 from .writer import TABLE as WRITTEN
 
 DATABASE_SERVERS = ("n1", "n2")
-WHOLE_SECONDS = 90.0
-# With these two, whatever defaults a test has given the server.
+HEALTHY_SECONDS = 90.0
+# Overrides any defaults that a test has configured.
 SESSION = r"PGOPTIONS='-c default_transaction_isolation=read\ committed -c statement_timeout=0'"
 PSQL = f"cd / && {SESSION} runuser -u postgres -- /usr/lib/postgresql/*/bin/psql -XAtq -v ON_ERROR_STOP=1"
 ROLES = {"f": "primary", "t": "standby"}
-FOLLOWERS = "SELECT application_name || ' ' || state || ' ' || sync_state FROM pg_stat_replication"
+STANDBYS = "SELECT application_name || ' ' || state || ' ' || sync_state FROM pg_stat_replication"
 
 
 @dataclass(frozen=True)
-class Look:
-    """What one server says of itself.
+class NodeState:
+    """The state of one node, queried directly.
 
-    :ivar role: `primary`, `standby` or nothing.
-    :ivar followers: who streams from it, as `name state sync_state`.
-    :ivar addresses: the IPv4 addresses that it has.
+    :ivar role: `primary`, `standby` or empty.
+    :ivar standbys: the standbys that stream from it, as `name state sync_state`.
+    :ivar addresses: its IPv4 addresses.
     """
 
     role: str
-    followers: list[str]
+    standbys: list[str]
     addresses: set[str]
 
 
 class Cluster:
-    """The cluster of the lab inventory on one lab.
+    """The cluster that a lab inventory describes, on one lab.
 
-    :ivar database: its database servers; a test that adds one says so here.
-    :ivar watched: servers of the lab that are none of them, and are observed beside them.
+    :ivar database: its database nodes; a test that adds one updates this.
+    :ivar watched: other lab nodes that are also observed.
     """
 
     def __init__(self, name: str, prefix: str, release: str, work: Path, *, stack: Stack = STACKS["pacemaker"]) -> None:
@@ -62,7 +62,7 @@ class Cluster:
         self.release = release
         self.work = work
         self.password = secrets.token_urlsafe(24)
-        # The observers have to reach a server over every cable that is left.
+        # The observers must reach a node over any remaining network.
         networks = [f"{prefix}.{number}.0/24" for number in range(3)]
         self.playbooks = Playbooks(
             PROJECT / "inventories" / f"lab_{stack.name}",
@@ -80,7 +80,7 @@ class Cluster:
 
     @classmethod
     def chosen(cls, work: Path, environment: Mapping[str, str] | None = None) -> Cluster:
-        """Return the cluster that the environment chooses, as the molecule scenarios do."""
+        """Return the cluster that the environment selects, as the Molecule scenarios do."""
         environment = os.environ if environment is None else environment
         return cls(
             environment.get("PGHA_LAB", "molecule"),
@@ -92,174 +92,176 @@ class Cluster:
 
     @property
     def lab(self) -> Lab:
-        """The lab, read anew: it may just have been made."""
+        """The lab, read on every access because it may just have been created."""
         return Lab(self.name)
 
     @property
     def write(self) -> str:
-        """The write address."""
+        """The write VIP."""
         return f"{self.prefix}.0.100"
 
     @property
     def read(self) -> str:
-        """The read address; nothing where the stack has none."""
+        """The read VIP; empty if the stack has none."""
         return f"{self.prefix}.0.101" if "read" in self.stack.virtual else ""
 
     @property
     def replication(self) -> str:
-        """The replication address; nothing where the stack has none."""
+        """The replication VIP; empty if the stack has none."""
         given = self.playbooks.variables.get("pgha_virtual_addresses", {"replication": f"{self.prefix}.1.100"})
         return str(given["replication"]) if "replication" in self.stack.virtual else ""
 
     def servers(self) -> list[Server]:
-        """Return the database servers."""
+        """Return the database nodes."""
         lab = self.lab
         return [lab[name] for name in self.database]
 
     def other(self, server: Server) -> Server:
-        """Return the database server that is not this one."""
+        """Return the other database node."""
         return next(one for one in self.servers() if one.name != server.name)
 
-    # What the servers themselves say
+    # Direct queries
 
     def ask(self, server: Server, statement: str, database: str = "postgres", *, timeout: float = 15) -> Answer:
-        """Run SQL on a server over its socket as postgres."""
+        """Run SQL on a node as postgres, over the Unix socket."""
         return server.ssh(f"{PSQL} -d {database}", timeout=timeout, stdin=statement)
 
     def sql(self, server: Server, statement: str, database: str = "postgres") -> str:
-        """Return what a query says on a server; nothing when nobody answers there."""
+        """Return the result of a query on a node, or an empty string if it fails."""
         answer = self.ask(server, statement, database)
         return answer.stdout.strip() if answer.rc == 0 else ""
 
     def must_sql(self, server: Server, statement: str, database: str = "postgres", *, timeout: float = 15) -> str:
-        """Run SQL on a server that has to succeed."""
+        """Run SQL that must succeed on a node."""
         answer = self.ask(server, statement, database, timeout=timeout)
         assert answer.rc == 0, f"{server.name}: {answer.stderr or answer.stdout}"
         return answer.stdout.strip()
 
     def roles(self) -> dict[str, str]:
-        """Return `primary`, `standby` or `` per database server, asked directly."""
-        return {one.name: self.look(one).role for one in self.servers()}
+        """Return `primary`, `standby` or `` for each database node."""
+        return {one.name: self.node_state(one).role for one in self.servers()}
 
     def primary(self) -> Server:
-        """Return the primary; there has to be exactly one."""
+        """Return the primary; there must be exactly one."""
         found = [name for name, role in self.roles().items() if role == "primary"]
         assert len(found) == 1, f"primaries: {found}"
         return self.lab[found[0]]
 
-    def followers(self, primary: Server) -> list[str]:
-        """Return the standbys that stream from this server, as `name state sync_state`."""
-        return self.sql(primary, FOLLOWERS).splitlines()
+    def standbys(self, primary: Server) -> list[str]:
+        """Return the standbys that stream from this node, as `name state sync_state`."""
+        return self.sql(primary, STANDBYS).splitlines()
 
-    def broken(self) -> str:
-        """Return what is missing for the cluster to be whole; nothing when it is."""
-        with ThreadPoolExecutor() as pool:  # All at the same time: this is asked often, and while much is under way.
-            looks = dict(zip(self.database, pool.map(self.look, self.servers()), strict=True))
-        roles = {name: look.role for name, look in looks.items()}
+    def unhealthy_reason(self) -> str:
+        """Return why the cluster is not healthy, or an empty string if it is."""
+        with ThreadPoolExecutor() as pool:  # In parallel: this is polled often, and on a busy machine.
+            states = dict(zip(self.database, pool.map(self.node_state, self.servers()), strict=True))
+        roles = {name: state.role for name, state in states.items()}
         if sorted(roles.values()) != ["primary", *["standby"] * (len(self.database) - 1)]:
             return f"roles are {roles}"
         primary = next(name for name, role in roles.items() if role == "primary")
-        followers = looks[primary].followers
-        streaming = {line.split()[0] for line in followers if " streaming " in line}
+        standbys = states[primary].standbys
+        streaming = {line.split()[0] for line in standbys if " streaming " in line}
         wanted = "async" if self.playbooks.variables.get("pgha_replication_mode") == "async" else "sync"
-        in_step = [name for name in self.database if f"{name} streaming {wanted}" in followers]
-        if streaming != set(self.database) - {primary} or len(in_step) != 1:
-            return f"not all stream, one of them {wanted}: {followers}"
-        places = {self.write: primary, self.replication: primary, self.read: in_step[0]}
+        synchronous = [name for name in self.database if f"{name} streaming {wanted}" in standbys]
+        if streaming != set(self.database) - {primary} or len(synchronous) != 1:
+            return f"expected all standbys streaming and one of them {wanted}: {standbys}"
+        places = {self.write: primary, self.replication: primary, self.read: synchronous[0]}
         for address, holder in places.items():
-            holders = [name for name, look in looks.items() if address in look.addresses]
+            holders = [name for name, state in states.items() if address in state.addresses]
             if address and holders != [holder]:
                 return f"{address} is on {holders} and not on {holder}"
         return self.stack.unsettled(self.servers(), self.lab[primary])
 
-    def look(self, server: Server) -> Look:
-        """Return what a server says of itself, asked directly."""
-        query = f"SELECT pg_is_in_recovery(); {FOLLOWERS}"
-        asked = self.stack.asked(f"{PSQL} -c {shlex.quote(query)}", self.other(server).name)
-        answer = server.ssh(f"ip -o -4 address show; echo; {asked}", timeout=15)
-        addresses, *said = answer.stdout.split("\n\n", 1)
-        role, *followers = "".join(said).splitlines() or [""]
-        return Look(ROLES.get(role, ""), followers, set(re.findall(r" inet ([0-9.]+)/", addresses)))
+    def node_state(self, server: Server) -> NodeState:
+        """Query the state of a node."""
+        query = f"SELECT pg_is_in_recovery(); {STANDBYS}"
+        command = self.stack.state_command(f"{PSQL} -c {shlex.quote(query)}", self.other(server).name)
+        answer = server.ssh(f"ip -o -4 address show; echo; {command}", timeout=15)
+        addresses, *text = answer.stdout.split("\n\n", 1)
+        role, *standbys = "".join(text).splitlines() or [""]
+        return NodeState(ROLES.get(role, ""), standbys, set(re.findall(r" inet ([0-9.]+)/", addresses)))
 
     def has_address(self, server: Server, address: str) -> bool:
-        """Return whether an address is configured on a server."""
-        return address in self.look(server).addresses
+        """Return whether an address is configured on a node."""
+        return address in self.node_state(server).addresses
 
-    def wait_whole(self, deadline: float = WHOLE_SECONDS) -> None:
-        """Wait until the cluster is whole."""
+    def wait_healthy(self, deadline: float = HEALTHY_SECONDS) -> None:
+        """Wait until the cluster is healthy."""
         last = ""
 
-        def whole() -> bool:
+        def healthy() -> bool:
             nonlocal last
-            last = self.broken()
+            last = self.unhealthy_reason()
             return not last
 
         try:
-            wait_until(whole, deadline, "the cluster is whole")
+            wait_until(healthy, deadline, "the cluster is healthy")
         except AssertionError as late:
-            raise AssertionError(f"{late}: {last}\n{self.shown()}") from None
+            raise AssertionError(f"{late}: {last}\n{self.diagnostics()}") from None
 
-    def shown(self) -> str:
-        """Return what the stack shows, for a person who reads a failed test."""
+    def diagnostics(self) -> str:
+        """Return the stack's own status output, for a failure message."""
         return "\n".join(self.stack.show(one) for one in self.servers())
 
-    # What a person does
+    # Operator actions
 
-    def make_whole(self) -> list[str]:
-        """Bring the cluster back by what `status` advises and nothing else; return which commands were needed."""
-        advised = wait_until(self.advice, WHOLE_SECONDS, "the cluster is whole, or status says how to make it so")
+    def recover(self) -> list[str]:
+        """Recover the cluster using only what `status` advises; return the commands that were needed."""
+        advised = wait_until(self.advice, HEALTHY_SECONDS, "the cluster is healthy, or status advises a command")
         commands = []
         while advised != [()]:
             for verb, name in advised:
-                played = self.playbooks.must(verb, pgha_target=name)
-                commands.append(" ".join(filter(None, (verb, name, played.decision))))
-            advised = wait_until(self.advice, WHOLE_SECONDS, "the cluster is whole, or status says what else to do")
-        # The last of them ends with the status, which has to tell the truth; a failover waits for no standby before.
-        told = not commands or (self.status()["redundant"] if verb == "failover" else "; redundant" in played.output)
-        assert told, played.output[-3000:]
+                result = self.playbooks.must(verb, pgha_target=name)
+                commands.append(" ".join(filter(None, (verb, name, result.decision))))
+            advised = wait_until(self.advice, HEALTHY_SECONDS, "the cluster is healthy, or status advises another")
+        # The last playbook prints the status, which must be accurate; but failover does not wait for a standby first.
+        redundant = not commands or (
+            self.status()["redundant"] if verb == "failover" else "; redundant" in result.output
+        )
+        assert redundant, result.output[-3000:]
         return commands
 
     def advice(self) -> list[tuple[str, ...]]:
-        """Return what `status` says to run, and for which server; one empty entry when all is well.
+        """Return the playbooks and targets that `status` advises; one empty entry if the cluster is healthy.
 
-        A failover comes alone: what else there is to do shows itself when there is a primary again.
+        A failover is returned alone: further steps only become clear once there is a primary.
         """
-        # Also one that was fenced a moment ago.
+        # Including a node that was just fenced.
         for server in self.lab:
             server.wait_booted()
-        if not self.broken():
+        if not self.unhealthy_reason():
             return [()]
-        # A cluster that is still at work is about to say something else.
+        # While the cluster is still in transition, the advice is about to change.
         self.stack.settle(self.servers())
-        said = self.first_steps()
+        text = self.first_steps()
         for verb in ("failover", "rebuild_standby"):
-            found = [(verb, name) for name in self.database if f"{verb}.yml -e pgha_target={name}" in said]
+            found = [(verb, name) for name in self.database if f"{verb}.yml -e pgha_target={name}" in text]
             if found:
                 return [*found]
         return []
 
     def first_steps(self) -> str:
-        """Return what `status` says to do now, without the alternatives for when that does not help."""
+        """Return the steps that `status` advises now, without the alternatives for when they do not help."""
         return " ".join(step.partition("; or, ")[0] for step in self.status()["next"])
 
     @contextlib.contextmanager
     def deployed(self, **settings: Any) -> Iterator[None]:
-        """Deploy with other settings; afterwards as before."""
+        """Deploy with other settings, and with the usual ones again afterwards."""
         usual = self.playbooks.variables
         try:
             self.playbooks.variables = {**usual, **settings}
             self.playbooks.must("deploy")
-            self.wait_whole()
+            self.wait_healthy()
             yield
         finally:
             self.playbooks.variables = usual
             self.playbooks.must("deploy")
-            self.wait_whole()
+            self.wait_healthy()
 
-    # What clients do
+    # Client actions
 
     def prepare_clients(self) -> None:
-        """Make the database of the clients, and their user with a password of this run."""
+        """Create the clients' database, and their user with this session's password."""
         primary = self.primary()
         statements = [
             f"SELECT 'CREATE ROLE {USER} LOGIN'"
@@ -276,15 +278,15 @@ class Cluster:
         self.must_sql(primary, "\n".join(statements))
         if not self.stack.reads_on_standbys:
             return
-        # A standby may answer clients before it has replayed all this: a commit waits until it is stored there.
+        # A standby may answer before it has replayed all this: a commit only waits for the flush.
         made = "SELECT to_regclass('observed') IS NOT NULL"
         standby = self.other(primary)
         wait_until(lambda: self.sql(standby, made, DATABASE) == "t", 30, f"the clients' tables on {standby.name}")
 
     def traffic(self, name: str) -> Traffic:
-        """Return writer, reader and observers, to be used as a context."""
+        """Return the writer, reader and observers as a context manager."""
         servers = [*self.servers(), *(self.lab[name] for name in self.watched)]
-        place = Place(
+        place = Endpoints(
             {one.name: one.addresses for one in servers}, self.write, self.read, self.replication, self.password
         )
         run = f"{next(self.runs):02d}-{name}"
@@ -296,10 +298,10 @@ class Cluster:
         return [int(line) for line in text.splitlines()]
 
     def written(self) -> dict[str, int]:
-        """Return how many rows of each writer there has been the primary has."""
+        """Return the number of rows on the primary for each writer so far."""
         text = self.must_sql(self.primary(), "SELECT writer, count(*) FROM written GROUP BY writer", DATABASE)
         return {writer: int(count) for writer, _bar, count in (line.rpartition("|") for line in text.splitlines())}
 
     def status(self) -> dict[str, Any]:
-        """Return what the status playbook says."""
+        """Return the JSON report of the status playbook."""
         return self.playbooks.status()

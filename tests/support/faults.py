@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults as context managers: what is broken inside is whole again afterwards, whatever happened in between.
+"""Faults as context managers that always undo themselves.
 
-Whatever happened means also that the cluster fenced the frozen server, or that the server with the cut cable was
-restarted: each undo looks at what is still broken. Undone is the fault alone; that the *cluster* is whole again is
-for the test to bring about by documented commands and to prove.
+The cluster may have fenced the frozen node or restarted the one with the cut cable in the meantime, so each undo
+checks what is still broken. It undoes only the fault; the test must recover the cluster, with the documented
+commands, and verify that.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from .lab import LabError, Server, wait_until
 
 @contextlib.contextmanager
 def power_cut(*servers: Server) -> Iterator[None]:
-    """Cut the power of all these servers; afterwards they have power again and have booted."""
+    """Cut the power of these nodes; afterwards they are powered on and have booted."""
     with contextlib.ExitStack() as undo:
         for server in servers:
             undo.callback(server.wait_booted)
@@ -32,7 +32,7 @@ def power_cut(*servers: Server) -> Iterator[None]:
 
 @contextlib.contextmanager
 def shut_down(server: Server) -> Iterator[None]:
-    """Let a server shut down in order, as for a reboot; afterwards it has power again and has booted."""
+    """Shut a node down cleanly, as for a reboot; afterwards it is powered on and has booted."""
     with contextlib.ExitStack() as undo:
         undo.callback(server.wait_booted)
         undo.callback(server.power_on)
@@ -42,7 +42,7 @@ def shut_down(server: Server) -> Iterator[None]:
 
 @contextlib.contextmanager
 def frozen(server: Server) -> Iterator[None]:
-    """Freeze a server; afterwards it goes on where it stood, unless its power was cut meanwhile."""
+    """Freeze a node; afterwards it continues, unless it was powered off in the meantime."""
 
     def thaw() -> None:
         if server.is_frozen():
@@ -55,21 +55,21 @@ def frozen(server: Server) -> Iterator[None]:
 
 
 def stall(server: Server, seconds: float) -> None:
-    """Freeze a server for at least so many seconds. The time is the fault itself, and no wait for anything."""
+    """Freeze a node for at least this many seconds. The sleep is the fault itself."""
     server.freeze()
     try:
         time.sleep(seconds)
     finally:
-        # Without asking first whether it is still frozen, which would lengthen the stall. A fenced one refuses.
+        # Without checking that it is still frozen, which would lengthen the stall. It fails on a fenced node.
         with contextlib.suppress(LabError):
             server.thaw()
 
 
 @contextlib.contextmanager
 def cables_cut(server: Server, *networks: str) -> Iterator[None]:
-    """Pull a server's cables; without names all of them.
+    """Cut a node's cables; all of them if no network is named.
 
-    That of the clients last: whatever is acknowledged to them in between, the standby does not have.
+    The clients' cable is cut last, so that the standby lacks whatever is acknowledged to them in between.
     """
     with contextlib.ExitStack() as undo:
         for network in networks or reversed(tuple(server.addresses)):
@@ -80,7 +80,7 @@ def cables_cut(server: Server, *networks: str) -> Iterator[None]:
 
 @contextlib.contextmanager
 def _bmc_broken(breaks: Callable[[Server], None], servers: Sequence[Server]) -> Iterator[None]:
-    """Break the management controllers in one way; afterwards they work again."""
+    """Apply one fault to the BMCs; afterwards they work again."""
     with contextlib.ExitStack() as undo:
         for server in servers:
             undo.callback(server.bmc_start)
@@ -89,36 +89,36 @@ def _bmc_broken(breaks: Callable[[Server], None], servers: Sequence[Server]) -> 
 
 
 def bmc_dead(*servers: Server) -> contextlib.AbstractContextManager[None]:
-    """Take the management controllers away: their ports are closed, and ipmitool tries for half a minute."""
+    """Stop the BMCs: their ports are closed, and ipmitool retries for half a minute."""
     return _bmc_broken(Server.bmc_stop, servers)
 
 
 def bmc_silent(*servers: Server) -> contextlib.AbstractContextManager[None]:
-    """Let the management controllers fall silent: who asks waits until its own timeout."""
+    """Make the BMCs drop requests, so that callers wait for their own timeout."""
     return _bmc_broken(Server.bmc_hang, servers)
 
 
 def bmc_refusing(*servers: Server) -> contextlib.AbstractContextManager[None]:
-    """Let the management controllers answer and switch nothing."""
+    """Make the BMCs respond but refuse power commands."""
     return _bmc_broken(Server.bmc_refuse, servers)
 
 
 def bmc_blind(*servers: Server) -> contextlib.AbstractContextManager[None]:
-    """Let the management controllers prove nothing, and say so at once: for a test of what comes after that."""
+    """Make the BMCs fail every request at once, for tests of what follows a failed fencing."""
     return _bmc_broken(Server.bmc_blind, servers)
 
 
 def bmc_lying(*servers: Server) -> contextlib.AbstractContextManager[None]:
-    """Let the management controllers say that they have switched what they were told to, and switch nothing."""
+    """Make the BMCs report success for power commands that they do not execute."""
     return _bmc_broken(Server.bmc_lie, servers)
 
 
 @contextlib.contextmanager
 def killed(server: Server, program: str, sign: str = "") -> Iterator[None]:
-    """Kill the oldest process of a program: that is the one which watches over the others.
+    """Kill the oldest process of a program, which is the parent of the others.
 
-    :param sign: a command of which the server has to say something else before the fault is over: until somebody has
-        noticed, a cluster still looks whole.
+    :param sign: a command whose output must change before the fault is over; until the kill is detected, the cluster
+        still looks healthy.
     """
     before = server.must(sign or "true")
     server.must(f"pkill -KILL -o -x {program}")
@@ -130,24 +130,24 @@ def killed(server: Server, program: str, sign: str = "") -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def service_struck(server: Server, unit: str, signal: str) -> Iterator[None]:
-    """Send a signal to every process of a service; it is over when the service has a new first process."""
+def service_signaled(server: Server, unit: str, signal: str) -> Iterator[None]:
+    """Send a signal to every process of a service; the fault is over when the service has a new main process."""
     number = f"systemctl show --property MainPID --value {unit}"
     before = server.must(number)
     assert before != "0", f"{unit} does not run on {server.name}"
     with contextlib.ExitStack() as undo:
-        # A stopped process of before that nobody has replaced goes on.
+        # Resume a stopped process that has not been replaced.
         undo.callback(server.ssh, f"test $({number}) != {before} || systemctl kill --signal CONT {unit}")
         server.must(f"systemctl kill --signal {signal} {unit}")
         yield
         wait_until(
-            lambda: server.ssh(number, timeout=10).stdout.strip() not in {"", "0", before}, 120, f"{unit} runs anew"
+            lambda: server.ssh(number, timeout=10).stdout.strip() not in {"", "0", before}, 120, f"{unit} has restarted"
         )
 
 
 @contextlib.contextmanager
 def service_stopped(server: Server, unit: str) -> Iterator[None]:
-    """Stop a service in order; afterwards it runs again."""
+    """Stop a service cleanly; afterwards it runs again."""
     with contextlib.ExitStack() as undo:
         undo.callback(server.ssh, f"systemctl start {unit}")
         server.must(f"systemctl stop {unit}")
@@ -163,11 +163,11 @@ def service_restarted(server: Server, unit: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def record_stuck(server: Server) -> Iterator[None]:
-    """Let the failover agent write its record no more, as on a full disk: a directory stands where it drafts it."""
+def state_file_unwritable(server: Server) -> Iterator[None]:
+    """Keep pgha-agent from writing its state file, as on a full disk: a directory blocks its temporary file."""
     draft = "/var/lib/pgha-agent/.record.json.new"
     with contextlib.ExitStack() as undo:
-        # The server may have been fenced, and boot now.
+        # The node may have been fenced and still be booting.
         removed = f"test ! -d {draft} || rmdir {draft}"
         undo.callback(wait_until, lambda: server.ssh(removed).rc == 0, 120, f"{server.name} can write again")
         server.must(f"rm -f {draft} && mkdir {draft}")
@@ -175,14 +175,14 @@ def record_stuck(server: Server) -> Iterator[None]:
 
 
 VRRP = "112"
-"""The number of its protocol."""
+"""The IP protocol number."""
 
 
 @contextlib.contextmanager
-def _vanishing(server: Server, *matches: tuple[str, str]) -> Iterator[None]:
-    """Let packets of a server vanish.
+def _dropping(server: Server, *matches: tuple[str, str]) -> Iterator[None]:
+    """Drop packets on a node.
 
-    :param matches: ``input`` for what it would hear, ``output`` for what it says; and which of these packets.
+    :param matches: pairs of a direction, ``input`` or ``output``, and an nftables match.
     """
     table = "inet pgha_fault"
     rules = [f"add table {table}"]
@@ -190,7 +190,7 @@ def _vanishing(server: Server, *matches: tuple[str, str]) -> Iterator[None]:
         rules.append(f"add chain {table} {way} {{ type filter hook {way} priority -300; policy accept; }}")
     rules += [f"add rule {table} {way} {match} counter drop" for way, match in matches]
     with contextlib.ExitStack() as undo:
-        # A server that was fenced meanwhile has no such table any more.
+        # A node that was fenced in the meantime no longer has the table.
         undo.callback(server.ssh, f"nft delete table {table}")
         answer = server.ssh("nft -f -", stdin="\n".join(rules) + "\n")
         assert answer.rc == 0, answer.stderr
@@ -199,51 +199,51 @@ def _vanishing(server: Server, *matches: tuple[str, str]) -> Iterator[None]:
 
 @contextlib.contextmanager
 def vrrp_blocked(server: Server, *ways: str) -> Iterator[None]:
-    """Let a server's VRRP packets vanish and nothing else.
+    """Drop a node's VRRP packets and nothing else.
 
-    :param ways: ``input`` for what it would hear, ``output`` for what it says.
+    :param ways: ``input``, ``output`` or both.
     """
-    with _vanishing(server, *((way, f"meta l4proto {VRRP}") for way in ways)):
+    with _dropping(server, *((way, f"meta l4proto {VRRP}") for way in ways)):
         yield
 
 
 @contextlib.contextmanager
-def parted(server: Server, *others: Server, also: Sequence[str] = ()) -> Iterator[None]:
-    """Let everything between a server and these others vanish on every network, and nothing else.
+def partitioned(server: Server, *others: Server, also: Sequence[str] = ()) -> Iterator[None]:
+    """Drop all packets between a node and these others on every network, and nothing else.
 
-    :param also: addresses that are not the others' own, such as those that move.
+    :param also: further addresses to block, such as VIPs.
     """
     addresses = ", ".join([*also, *(address for other in others for address in other.addresses.values())])
-    with _vanishing(server, ("input", f"ip saddr {{ {addresses} }}"), ("output", f"ip daddr {{ {addresses} }}")):
+    with _dropping(server, ("input", f"ip saddr {{ {addresses} }}"), ("output", f"ip daddr {{ {addresses} }}")):
         yield
 
 
 @contextlib.contextmanager
 def slowed(server: Server, rate: str) -> Iterator[None]:
-    """Let a server hear no more than so much of any PostgreSQL, such as ``500 kbytes/second``, as over a long line."""
-    with _vanishing(server, ("input", f"tcp sport 5432 limit rate over {rate}")):
+    """Limit a node's incoming PostgreSQL traffic to a rate such as ``500 kbytes/second``, as on a slow link."""
+    with _dropping(server, ("input", f"tcp sport 5432 limit rate over {rate}")):
         yield
 
 
 @contextlib.contextmanager
 def network_dead(server: Server, network: str) -> Iterator[None]:
-    """Let everything vanish on one network of a server whose link stays up, as behind a switch that has died."""
+    """Drop all packets on one of a node's networks while the link stays up, as behind a failed switch."""
     interface = server.must(f"ip -o -4 address show to {server.addresses[network]}").split()[1]
-    with _vanishing(server, ("input", f"iifname {interface}"), ("output", f"oifname {interface}")):
+    with _dropping(server, ("input", f"iifname {interface}"), ("output", f"oifname {interface}")):
         yield
 
 
 @contextlib.contextmanager
 def pings_lost(*servers: Server) -> Iterator[None]:
-    """Let no ping of these servers get an answer, as while their gateway reboots."""
+    """Drop the replies to these nodes' pings, as while their gateway reboots."""
     with contextlib.ExitStack() as undo:
         for server in servers:
-            undo.enter_context(_vanishing(server, ("input", "icmp type echo-reply")))
+            undo.enter_context(_dropping(server, ("input", "icmp type echo-reply")))
         yield
 
 
 def network_stall(server: Server, seconds: float) -> None:
-    """Let all packets of a server vanish for so many seconds. Its kernel answers nothing either."""
+    """Drop all packets of a node for this many seconds. Its kernel does not respond either."""
     chains = "".join(
         f"add chain inet pgha_fault {way} {{ type filter hook {way} priority -300; policy drop; }}; "
         f"add rule inet pgha_fault {way} {side} lo accept; "

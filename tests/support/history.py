@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What clients and observers saw during a test, and what must hold of it. Pure: no clock, no file, no network.
+"""What clients and observers recorded during a test, and the invariants on it. Pure: no clock, file or network.
 
-Every record is one JSON line, so that a record cut off by the end of its writer is noticed and left out.
+Each record is one JSON line, so that a record truncated by the end of its process is detected and ignored.
 All times are seconds of this machine's monotonic clock, which all observers share.
 """
 
@@ -18,14 +18,14 @@ from typing import Any
 
 
 class Outcome(enum.StrEnum):
-    """How an attempt to write ended, as far as its client can know."""
+    """The outcome of a write attempt, as far as its client can know."""
 
     ACKNOWLEDGED = "acknowledged"
-    """The server said that the commit is done. The row must be there for ever."""
+    """The server acknowledged the commit. The row must never be lost."""
     FAILED = "failed"
-    """The server said no, or was never asked. The row must not be there."""
+    """The server returned an error, or the statement was never sent. The row must not exist."""
     UNKNOWN = "unknown"
-    """The answer never came. The row may be there or not."""
+    """No response arrived. The row may or may not exist."""
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Attempt:
 
 @dataclass(frozen=True)
 class Reading:
-    """One query of a reader: who answered it, or that nobody did."""
+    """One query of the reader and its result, if it got one."""
 
     started: float
     ended: float
@@ -52,38 +52,38 @@ class Reading:
 
 
 class State(enum.StrEnum):
-    """What a server said to an observer that asked it directly."""
+    """The state of a node, as seen by an observer that connects to it directly."""
 
     ACCEPTS = "accepts"
-    """It is no standby, and a row was written and committed on it."""
+    """It is not in recovery, and committed a row."""
     REFUSES = "refuses"
-    """It is no standby, and it did not take the row."""
+    """It is not in recovery, and did not commit the row."""
     STANDBY = "standby"
     DOWN = "down"
-    """Something answers at the address, and it is no PostgreSQL that lets us in."""
+    """The node responds, but PostgreSQL accepts no connection."""
     SILENT = "silent"
-    """Nothing answers at all."""
+    """The node does not respond."""
 
 
 @dataclass(frozen=True)
 class Sample:
-    """One look at one server.
+    """One observation of one node.
 
-    :ivar reign: postmaster's start and timeline. While both stay the same, a server that accepted writes twice took
-        them all the time in between, also while nobody could look.
+    :ivar term: the postmaster's start time and the timeline. While both are unchanged, a node that accepted two writes
+        was writable all the time between them, even when it could not be observed.
     """
 
     server: str
     state: State
     started: float
     ended: float
-    reign: str = ""
+    term: str = ""
     reason: str = ""
 
 
 @dataclass(frozen=True)
 class Holding:
-    """Who answered for an address on the wire, by name; a stranger by its hardware address."""
+    """The nodes that answered ARP requests for an address, by name; unknown ones by MAC address."""
 
     address: str
     at: float
@@ -91,8 +91,8 @@ class Holding:
 
 
 @dataclass(frozen=True)
-class Reign:
-    """A time during which a server surely took writes."""
+class Term:
+    """An interval during which a node was certainly writable."""
 
     server: str
     identity: str
@@ -100,11 +100,11 @@ class Reign:
     end: float
     samples: int
 
-    def overlaps(self, other: Reign) -> bool:
-        """Return whether both surely took writes at one moment.
+    def overlaps(self, other: Term) -> bool:
+        """Return whether both were certainly writable at the same time.
 
-        A reign of a single sample happened at some unknown moment of it, so that both its ends have to be inside the
-        other one.
+        The write of a single sample happened at an unknown time within it, so both its ends must lie inside the other
+        term.
         """
         for one, two in ((self, other), (other, self)):
             if one.samples == 1 and two.samples > 1:
@@ -120,7 +120,7 @@ def to_line(record: Attempt | Reading | Sample | Holding) -> str:
 
 
 def _records(text: str) -> list[dict[str, Any]]:
-    # What follows the last line feed is a record whose writing was cut off.
+    # Anything after the last newline is a truncated record.
     return [json.loads(line) for line in text.split("\n")[:-1]]
 
 
@@ -130,22 +130,22 @@ def attempts(text: str) -> list[Attempt]:
 
 
 def readings(text: str) -> list[Reading]:
-    """Read what a reader saw."""
+    """Parse the records of a reader."""
     return [Reading(**record) for record in _records(text)]
 
 
 def samples(text: str) -> list[Sample]:
-    """Read what an observer saw of a server."""
+    """Parse the records of a node's observer."""
     return [Sample(**{**record, "state": State(record["state"])}) for record in _records(text)]
 
 
 def holdings(text: str) -> list[Holding]:
-    """Read who answered for the addresses."""
+    """Parse the records of the VIP observer."""
     return [Holding(**{**record, "holders": tuple(record["holders"])}) for record in _records(text)]
 
 
 def lost_commits(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
-    """Return the acknowledged rows that are not in the table. There must be none, ever."""
+    """Return the acknowledged rows that are not in the table. There must never be any."""
     present = set(rows)
     return sorted(
         attempt.number
@@ -155,9 +155,9 @@ def lost_commits(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
 
 
 def lost_in_between(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
-    """Return the lost rows that are older than the newest row before the loss ended: only the last ones may be lost.
+    """Return the lost rows that precede a surviving row from before the failover; only the latest may be lost.
 
-    Of one failover without waiting for the standby: what the standby had not received yet is gone, and nothing else.
+    For one failover with asynchronous replication, which loses what the standby had not received and nothing else.
     """
     present = set(rows)
     lost = lost_commits(ledger, present)
@@ -166,13 +166,13 @@ def lost_in_between(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]
 
 
 def impossible_rows(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
-    """Return the rows that nobody wrote, or whose writer was told no: the ledger would be worth nothing."""
+    """Return the rows that were never written or were reported as failed; they would invalidate the ledger."""
     possible = {attempt.number for attempt in ledger if attempt.outcome is not Outcome.FAILED}
     return sorted(set(rows) - possible)
 
 
 def longest_gap(moments: Sequence[float], begin: float, end: float) -> float:
-    """Return the longest time within begin to end in which none of the (sorted) moments lies."""
+    """Return the longest interval between begin and end that contains none of the (sorted) moments."""
     inside = [begin, *(moment for moment in moments if begin < moment < end), end]
     return max(later - earlier for earlier, later in pairwise(inside))
 
@@ -180,8 +180,8 @@ def longest_gap(moments: Sequence[float], begin: float, end: float) -> float:
 def write_outage(ledger: Iterable[Attempt], begin: float, end: float) -> float:
     """Return the longest time without an acknowledged commit.
 
-    :param begin: the moment of the fault; the time since the last acknowledgement before it counts too.
-    :param end: when to stop looking; writes that never came back count up to here.
+    :param begin: the time of the fault; the time since the last acknowledgement before it also counts.
+    :param end: the end of the observation; if writes never resume, the outage lasts until here.
     """
     moments = [attempt.ended for attempt in ledger if attempt.outcome is Outcome.ACKNOWLEDGED]
     before = max((moment for moment in moments if moment <= begin), default=begin)
@@ -195,28 +195,28 @@ def read_outage(seen: Iterable[Reading], begin: float, end: float) -> float:
     return longest_gap(moments, before, end)
 
 
-def reigns(seen: Iterable[Sample]) -> list[Reign]:
-    """Return when which server surely took writes, in the order in which it began."""
+def terms(seen: Iterable[Sample]) -> list[Term]:
+    """Return the intervals in which each node was certainly writable, ordered by their start."""
     accepted: dict[tuple[str, str], list[Sample]] = {}
     for sample in seen:
         if sample.state is State.ACCEPTS:
-            accepted.setdefault((sample.server, sample.reign), []).append(sample)
+            accepted.setdefault((sample.server, sample.term), []).append(sample)
     found = []
     for (server, identity), group in accepted.items():
         if len(group) == 1:
             begin, end = group[0].started, group[0].ended
         else:
-            # The first write had happened when its sample ended, the last one not before its sample began.
+            # The first write was done when its sample ended, and the last one not before its sample began.
             begin, end = min(sample.ended for sample in group), max(sample.started for sample in group)
-        found.append(Reign(server, identity, begin, end, len(group)))
-    return sorted(found, key=lambda reign: reign.begin)
+        found.append(Term(server, identity, begin, end, len(group)))
+    return sorted(found, key=lambda term: term.begin)
 
 
-def two_writers(seen: Iterable[Sample]) -> list[tuple[Reign, Reign]]:
-    """Return the pairs of servers that took writes at the same time. There must be none, ever."""
-    return [(one, two) for one, two in combinations(reigns(seen), 2) if one.server != two.server and one.overlaps(two)]
+def two_writers(seen: Iterable[Sample]) -> list[tuple[Term, Term]]:
+    """Return the pairs of terms in which two nodes were writable at the same time. There must never be any."""
+    return [(one, two) for one, two in combinations(terms(seen), 2) if one.server != two.server and one.overlaps(two)]
 
 
 def two_holders(seen: Iterable[Holding]) -> list[Holding]:
-    """Return the moments in which more than one server answered for one address. There must be none, ever."""
+    """Return the samples in which more than one node answered for an address. There must never be any."""
     return [holding for holding in seen if len(set(holding.holders)) > 1]

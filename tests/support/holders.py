@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The observer of addresses: asks the wire who has an address (ARP) and notes everybody who answers.
+"""The VIP observer: sends ARP requests for each address and records every node that replies.
 
-Asking the servers what they configured would show intentions, seconds old; two answers on the wire are what breaks a
-client. Needs root, and an own address on that network.
+The nodes' own configuration would be seconds old; two ARP replies are what actually breaks a client. Needs root and a
+local address on that network.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ FRAME = struct.Struct("!6s6sH HHBBH 6s4s6s4s")
 
 
 def question(hardware: bytes, own: str, wanted: str) -> bytes:
-    """Return the frame that asks everybody on the wire who has an address."""
+    """Return a broadcast ARP request for an address."""
     own_bytes, wanted_bytes = IPv4Address(own).packed, IPv4Address(wanted).packed
     header = (BROADCAST, hardware, ETHERTYPE_ARP, 1, 0x0800, 6, 4, REQUEST)
     return FRAME.pack(*header, hardware, own_bytes, b"\x00" * 6, wanted_bytes)
 
 
 def answer(frame: bytes) -> tuple[str, str] | None:
-    """Return address and hardware address of who answers, or nothing when the frame is no such answer."""
+    """Return the IP and MAC address in an ARP reply, or None for any other frame."""
     if len(frame) < FRAME.size:
         return None
     fields = FRAME.unpack(frame[: FRAME.size])
@@ -48,7 +48,7 @@ def answer(frame: bytes) -> tuple[str, str] | None:
 
 
 def interface_to(address: str) -> tuple[str, str]:
-    """Return the interface of this machine towards an address, and the address that it has there itself."""
+    """Return this machine's interface toward an address, and its own address on that interface."""
     words = subprocess.run(
         ["ip", "-o", "route", "get", address], capture_output=True, text=True, check=True
     ).stdout.split()
@@ -56,7 +56,7 @@ def interface_to(address: str) -> tuple[str, str]:
 
 
 class Wire:
-    """One network: asks for addresses and collects the answers."""
+    """One network: sends ARP requests and collects the replies."""
 
     def __init__(self, interface: str, own: str) -> None:
         self.interface, self.own = interface, own
@@ -68,7 +68,7 @@ class Wire:
         self.hardware: bytes = self.socket.getsockname()[4]
 
     def ask(self, addresses: Iterable[str], seconds: float) -> dict[str, set[str]]:
-        """Return the hardware addresses that answered for each address within this time."""
+        """Return the MAC addresses that replied for each address within this time."""
         found: dict[str, set[str]] = {address: set() for address in addresses}
         end = time.monotonic() + seconds
         try:
@@ -82,16 +82,16 @@ class Wire:
         except TimeoutError:
             return found
         except OSError as gone:
-            # Every server on this network is off, and with the last cable the network itself is down or gone.
+            # All nodes on this network are off, so the bridge is down or gone.
             if gone.errno not in (errno.ENETDOWN, errno.ENXIO, errno.ENODEV):
                 raise
             self.socket.close()
             time.sleep(max(end - time.monotonic(), 0))
-            self._again()
+            self._reopen()
         return found
 
-    def _again(self) -> None:
-        """Listen anew as soon as the network is there again."""
+    def _reopen(self) -> None:
+        """Reopen the socket as soon as the network is back."""
         while True:
             try:
                 self._open()
@@ -105,7 +105,7 @@ class Wire:
 
 
 class Watcher:
-    """Knows the servers of one network and says who holds the virtual addresses there."""
+    """Determines which nodes hold the VIPs on one network."""
 
     def __init__(self, servers: dict[str, str], virtual: Sequence[str]) -> None:
         self.servers = servers
@@ -113,8 +113,8 @@ class Watcher:
         self.wire = Wire(*interface_to(virtual[0]))
         self.names: dict[str, str] = {}
 
-    def look(self) -> list[Holding]:
-        """Ask once for all addresses. The servers' own ones tell whose hardware address is whose."""
+    def poll(self) -> list[Holding]:
+        """Query all addresses once. The nodes' own addresses map MAC addresses to names."""
         at = time.monotonic()
         found = self.wire.ask([*self.servers.values(), *self.virtual], 0.1)
         for name, address in self.servers.items():
@@ -129,7 +129,7 @@ def main() -> None:
     """Run the observer as a program."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", action="append", required=True, help="name=address on this network")
-    parser.add_argument("--address", action="append", required=True, help="a virtual address")
+    parser.add_argument("--address", action="append", required=True, help="a VIP")
     parser.add_argument("--record", type=Path, required=True)
     parser.add_argument("--interval", type=float, default=0.25)
     parser.add_argument("--seconds", type=float, default=600.0)
@@ -146,7 +146,7 @@ def main() -> None:
     with arguments.record.open("x", encoding="utf-8") as record:
         while not stopped and time.monotonic() < end:
             began = time.monotonic()
-            record.writelines(to_line(holding) for holding in watcher.look())
+            record.writelines(to_line(holding) for holding in watcher.poll())
             record.flush()
             time.sleep(max(0.0, began + arguments.interval - time.monotonic()))
 

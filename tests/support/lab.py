@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A lab in the hands of a test: power, cables, freezing, management controllers, commands on its servers."""
+"""Controls a lab from a test: power, cables, freezing, BMCs, and commands on its nodes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from typing import Any, Protocol, TypeVar
 
 ROOT = Path("/var/lib/pgha-lab")
 PATIENCE = "PGHA_TEST_PATIENCE"
-"""Environment variable by which every deadline is multiplied on a slow machine."""
+"""The environment variable with a factor for all timeouts, for slow machines."""
 
 POLL_SECONDS = 0.1
 BOOT_SECONDS = 60.0
@@ -24,14 +24,14 @@ COMMAND_SECONDS = 60.0
 CONNECT_SECONDS = 3
 IDLE_SECONDS = 30
 
-BORN = "cut -d' ' -f22 /proc/1/stat"
-"""When a server's first process began: the kernel's own mark of a boot is the machine's, the same for all servers."""
+BOOT_MARK = "cut -d' ' -f22 /proc/1/stat"
+"""The start time of a node's PID 1. The kernel's boot id is the host's, and so the same in all containers."""
 
 Found = TypeVar("Found")
 
 
 def patient(seconds: float, environment: Mapping[str, str] | None = None) -> float:
-    """Return a deadline as this machine needs it."""
+    """Return a timeout scaled for this machine."""
     chosen = os.environ if environment is None else environment
     return seconds * float(chosen.get(PATIENCE) or 1)
 
@@ -44,14 +44,13 @@ def wait_until(
     clock: Callable[[], float] = time.monotonic,
     pause: Callable[[float], None] = time.sleep,
 ) -> Found:
-    """Wait until a condition gives something true, and return that.
+    """Wait until a condition returns a true value, and return that value.
 
-    Between two questions as much time goes by as a question takes: a test that asks all the time keeps the servers from
-    what it waits for.
+    It pauses between two polls for as long as a poll takes, because constant polling would slow the nodes down.
 
-    :param deadline: seconds, multiplied by the patience of this machine.
-    :param what: what is waited for, as the failure's message names it.
-    :raises AssertionError: the deadline passed; the condition is asked once more after it.
+    :param deadline: seconds, multiplied by PGHA_TEST_PATIENCE.
+    :param what: the awaited condition, for the failure message.
+    :raises AssertionError: the deadline has passed; the condition is polled once more after it.
     """
     allowed = patient(deadline)
     end = clock() + allowed
@@ -67,7 +66,7 @@ def wait_until(
 
 
 def must_stay(condition: Callable[[], object], seconds: float, what: str) -> None:
-    """Fail unless a condition holds for so many seconds. They are not multiplied: this waits for nothing."""
+    """Fail unless a condition holds for this many seconds. They are not scaled, because this is no timeout."""
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         assert condition(), f"no longer: {what}"
@@ -76,7 +75,7 @@ def must_stay(condition: Callable[[], object], seconds: float, what: str) -> Non
 
 @dataclass(frozen=True)
 class Answer:
-    """What a command said."""
+    """The result of a command."""
 
     rc: int
     stdout: str
@@ -84,7 +83,7 @@ class Answer:
 
 
 class Runner(Protocol):
-    """Runs a command of this machine; an answer that does not come in time is exit status 124."""
+    """Runs a local command; a timeout gives exit status 124."""
 
     def __call__(self, argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Answer: ...
 
@@ -107,11 +106,11 @@ def run(argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Ans
 
 
 class LabError(Exception):
-    """The lab itself did not do as it was told; no test result."""
+    """The lab itself has failed; this is not a test result."""
 
 
 class Server:
-    """One server of a lab."""
+    """One node of a lab."""
 
     def __init__(self, directory: Path, record: Mapping[str, Any], runner: Runner = run) -> None:
         self.directory = directory
@@ -133,102 +132,102 @@ class Server:
     # Power
 
     def power_cut(self) -> None:
-        """Pull the power cord. Returns when nothing of the server runs any more."""
+        """Cut the power. Returns when no process of the node runs any more."""
         self._do("server", "off")
 
     def power_on(self) -> None:
-        """Press the power button. Returns when the server starts to boot; see :meth:`wait_booted`."""
+        """Power on. Returns when the node starts to boot; see :meth:`wait_booted`."""
         self._do("server", "on")
 
     def shutdown(self) -> None:
-        """Ask the server's operating system to power off, and wait until it has."""
+        """Shut the operating system down cleanly, and wait until the node is off."""
         self._do("server", "set", "shutdown", "1")
         wait_until(lambda: not self.is_on(), BOOT_SECONDS, f"{self.name} shuts down")
 
     def status(self) -> frozenset[str]:
-        """Return the state in words: ``on`` or ``off``, ``frozen``, ``cut:<network>``."""
+        """Return the state flags: ``on`` or ``off``, ``frozen``, ``cut:<network>``."""
         return frozenset(self._do("server", "status").split())
 
     def is_on(self) -> bool:
-        """Return whether the server has power."""
+        """Return whether the node has power."""
         return "on" in self.status()
 
     def wait_booted(self, deadline: float = BOOT_SECONDS) -> None:
-        """Wait until the server lets us in."""
-        wait_until(lambda: self.ssh("true").rc == 0, deadline, f"{self.name} lets us in")
+        """Wait until the node accepts SSH logins."""
+        wait_until(lambda: self.ssh("true").rc == 0, deadline, f"{self.name} accepts SSH logins")
 
-    # A server that hangs
+    # Freezing
 
     def freeze(self) -> None:
-        """Stop every process of the server where it stands; its network stays up and silent."""
+        """Freeze every process of the node; its network links stay up."""
         self._do("server", "freeze")
 
     def thaw(self) -> None:
-        """Let a frozen server go on as if nothing had happened."""
+        """Resume a frozen node."""
         self._do("server", "thaw")
 
     def is_frozen(self) -> bool:
-        """Return whether the server is frozen."""
+        """Return whether the node is frozen."""
         return "frozen" in self.status()
 
     # Cables
 
     def cut(self, network: str) -> None:
-        """Pull the cable to a network. It stays out when the server is powered off and on."""
+        """Cut the cable to a network. It stays cut across a power cycle."""
         self._do("server", "cut", network)
 
     def restore(self, network: str) -> None:
-        """Put a cable back; addresses and routes were never gone."""
+        """Reconnect a cable; addresses and routes are unchanged."""
         self._do("server", "plug", network)
 
     def cuts(self) -> frozenset[str]:
-        """Return the networks whose cable is out."""
+        """Return the networks whose cable is cut."""
         return frozenset(word.removeprefix("cut:") for word in self.status() if word.startswith("cut:"))
 
-    # The management controller
+    # The BMC
 
     def bmc_stop(self) -> None:
-        """Let the management controller die: its port is closed."""
+        """Stop the BMC; its port is closed."""
         self._do("bmc", "stop")
 
     def bmc_hang(self) -> None:
-        """Let the management controller fall silent: requests vanish."""
+        """Make the BMC drop requests."""
         self._do("bmc", "hang")
 
     def bmc_refuse(self) -> None:
-        """Let the management controller answer and carry out nothing."""
+        """Make the BMC respond but refuse power commands."""
         self._do("bmc", "refuse")
 
     def bmc_blind(self) -> None:
-        """Let the management controller answer that it can neither tell the power nor switch it."""
+        """Make the BMC fail both power queries and power commands."""
         self._do("bmc", "blind")
 
     def bmc_lie(self) -> None:
-        """Let the management controller say that it has done what it was told, and do nothing."""
+        """Make the BMC report success for commands that it does not execute."""
         self._do("bmc", "lie")
 
     def bmc_start(self) -> None:
-        """Bring the management controller back from all of these."""
+        """Restore the BMC after any of these faults."""
         self._do("bmc", "start")
 
     # Commands
 
     def console(self, command: str) -> Answer:
-        """Run a command as somebody does who sits before the server: no cable is needed for it."""
+        """Run a command on the node's console, which needs no network."""
         container = f"pgha-{self.directory.name}-{self.name}"
         return self.runner(["podman", "exec", container, "sh", "-c", command], timeout=patient(COMMAND_SECONDS))
 
     def ssh(
         self, command: str, *, timeout: float = COMMAND_SECONDS, network: str = "management", stdin: str | None = None
     ) -> Answer:
-        """Run a command on the server as root; 255 when it cannot be reached, 124 when the answer takes too long.
+        """Run a command on the node as root. The exit status is 255 if it is unreachable and 124 on timeout.
 
-        :param network: the network to come over; choose another when that one's cable is cut.
+        :param network: the network to use; choose another one if its cable is cut.
         """
         options = {
             "BatchMode": "yes",
             "ConnectTimeout": f"{patient(CONNECT_SECONDS):.0f}",
-            # A login costs more than most of what is asked. A connection that a fault has cut ends within six seconds.
+            # A login costs more than most commands. A connection that a fault has cut ends within six seconds.
             "ControlMaster": "auto",
             "ControlPath": str(self.directory / "ssh" / "%h"),
             "ControlPersist": f"{IDLE_SECONDS}",
@@ -244,14 +243,14 @@ class Server:
         return self.runner(argv, timeout=patient(timeout), stdin=stdin)
 
     def must(self, command: str, *, timeout: float = COMMAND_SECONDS, network: str = "management") -> str:
-        """Run a command on the server that has to succeed, and return what it printed."""
+        """Run a command that must succeed on the node, and return its output."""
         answer = self.ssh(command, timeout=timeout, network=network)
         assert answer.rc == 0, f"{self.name}: {command}: exit status {answer.rc}: {answer.stderr.strip()}"
         return answer.stdout.strip()
 
 
 class Lab:
-    """The servers of a lab by name: ``Lab("demo")["n1"].power_cut()``."""
+    """The nodes of a lab by name: ``Lab("demo")["n1"].power_cut()``."""
 
     def __init__(self, name: str, root: Path = ROOT, runner: Runner = run) -> None:
         self.name = name
@@ -270,11 +269,11 @@ class Lab:
 
     @property
     def release(self) -> str:
-        """The Debian release of the servers."""
+        """The Debian release of the nodes."""
         return str(self.record["release"])
 
     def heal(self) -> None:
-        """Undo whatever faults are left: every server thawed, plugged in, on, with its management controller."""
+        """Undo any remaining faults: every node thawed, connected, powered on, and with a working BMC."""
         for server in self:
             server.bmc_start()
             if server.is_frozen():

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A web server of a test that keeps what is posted to it."""
+"""An HTTP server that records the requests posted to it."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from types import TracebackType
 
 
 class Listener:
-    """Listens within a block.
+    """Listens for the duration of a ``with`` block.
 
-    :param host: an address of this machine that the servers reach.
+    :param host: an address of this machine that the nodes can reach.
     :ivar bodies: what was posted so far.
     """
 
@@ -28,14 +28,14 @@ class Listener:
                 self.end_headers()
 
             def log_message(self, format: str, *words: object) -> None:
-                """Say nothing."""
+                """Keep the test output clean."""
 
         self._server = ThreadingHTTPServer((host, 0), Handler)
         self._thread = threading.Thread(target=self._server.serve_forever, daemon=True)
 
     @property
     def address(self) -> str:
-        """Where it listens, as the beginning of a URL."""
+        """The base URL."""
         host, port = self._server.server_address[:2]
         return f"http://{host!s}:{port}"
 

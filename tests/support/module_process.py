@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a module of the collection: alone, in the way in which Ansible does, or through Ansible itself."""
+"""Runs a module of the collection: in a fork, in a separate interpreter, or through Ansible."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ from .playbooks import PROJECT
 
 
 def run_module(name: str, arguments: dict[str, Any], *, check_mode: bool = False) -> dict[str, Any]:
-    """Run a module with plain arguments and return its result, also when it failed.
+    """Run a module with plain arguments and return its result, even if it failed.
 
-    In a fork of this process: another Python would take twenty times as long, to load what is loaded here. It finds
-    whatever a test has put in something's place.
+    It runs in a fork, because a new interpreter would take twenty times as long to import everything. The fork also
+    inherits whatever a test has patched.
     """
     module = import_module(f"ansible_collections.pgha.cluster.plugins.modules.{name}")
-    with tempfile.TemporaryFile("w+", encoding="utf-8") as said:
+    with tempfile.TemporaryFile("w+", encoding="utf-8") as output:
         child = os.fork()
         if not child:
-            _become(module, {"_ansible_check_mode": check_mode, **arguments}, said)
+            _run_and_exit(module, {"_ansible_check_mode": check_mode, **arguments}, output)
         os.waitpid(child, 0)
-        said.seek(0)
-        text = said.read()
+        output.seek(0)
+        text = output.read()
     try:
         result: dict[str, Any] = json.loads(text.splitlines()[-1])
     except (IndexError, ValueError) as wrong:
@@ -43,9 +43,9 @@ def run_module(name: str, arguments: dict[str, Any], *, check_mode: bool = False
     return result
 
 
-def _become(module: ModuleType, arguments: dict[str, Any], said: IO[str]) -> NoReturn:
-    """Be the module, and end with it."""
-    sys.stdout = sys.stderr = said
+def _run_and_exit(module: ModuleType, arguments: dict[str, Any], output: IO[str]) -> NoReturn:
+    """Run the module in this process, and exit."""
+    sys.stdout = sys.stderr = output
     try:
         with patch_module_args(arguments):
             module.main()
@@ -54,12 +54,12 @@ def _become(module: ModuleType, arguments: dict[str, Any], said: IO[str]) -> NoR
     except BaseException:
         traceback.print_exc()
     finally:
-        said.flush()
+        output.flush()
         os._exit(0)
 
 
 def start_module(name: str, arguments: dict[str, Any]) -> dict[str, Any]:
-    """Run a module in a Python of its own, as Ansible does on a server."""
+    """Run a module in a separate interpreter, as Ansible does on a node."""
     done = subprocess.run(
         [sys.executable, "-m", f"ansible_collections.pgha.cluster.plugins.modules.{name}"],
         input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}),
@@ -76,9 +76,9 @@ def start_module(name: str, arguments: dict[str, Any]) -> dict[str, Any]:
 def ask_ansible(
     name: str, arguments: dict[str, Any], place: Path, flags: tuple[str, ...] = ()
 ) -> tuple[dict[str, Any], list[str]]:
-    """Let Ansible run a module on this machine; return its result, and which modules it had to start for that.
+    """Run a module through Ansible on this machine; return its result and the modules that Ansible executed.
 
-    :param place: the directory to be in.
+    :param place: the working directory.
     """
     argv = [
         str(Path(sys.executable).with_name("ansible")), "localhost", "--inventory", "localhost,",
@@ -95,6 +95,6 @@ def ask_ansible(
     )
     found = re.search(r"^localhost \| (\w+)!? ?(?:\(.*\) )?=> (\{.*?^\})", done.stdout, re.DOTALL | re.MULTILINE)
     assert found, done.stdout + done.stderr
-    said: dict[str, Any] = json.loads(found.group(2))
+    output: dict[str, Any] = json.loads(found.group(2))
     started = re.findall(r"Using module file \S*/(\w+)\.py", done.stdout)
-    return {"failed": found.group(1).startswith("FAILED"), **said}, started
+    return {"failed": found.group(1).startswith("FAILED"), **output}, started

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A module's arguments without Ansible around them."""
+"""A stand-in for AnsibleModule."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 
 def module_with(check_mode: bool = False, **params: Any) -> AnsibleModule:
-    """Return what a module's work sees of Ansible: its parameters and whether it may change anything."""
+    """Return the part of AnsibleModule that a module's logic uses: its parameters and check mode."""
     return cast(AnsibleModule, SimpleNamespace(params=params, check_mode=check_mode, _diff=True, warn=_unexpected))
 
 
 def _unexpected(text: str) -> None:
-    raise AssertionError(f"nobody expects this warning: {text}")
+    raise AssertionError(f"unexpected warning: {text}")

@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The observer of one server: five times a second, is it up, is it a standby, does it take a write, in which reign?
+"""The observer of one node. Five times a second it records whether the node is up, in recovery, or writable.
 
-It asks the server at its own addresses, one after the other until one answers, so that a cut cable does not make it
-blind. The write is real: a row committed on this server alone, because a primary that waits for its standby accepts
-writes too, and a commit that waits would tell nothing for as long.
+It tries each of the node's addresses in turn, so that a cut cable does not blind it. The write is a real, locally
+committed row: a primary that waits for its standby is also writable, and a blocked commit would reveal nothing.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ from .client import Client, NoAnswerError, Timeouts, reason_of
 from .history import Sample, State, to_line
 
 TABLE = "CREATE TABLE IF NOT EXISTS observed (server text PRIMARY KEY, at timestamptz NOT NULL)"
-LOOK = """
+STATE_QUERY = """
 SELECT pg_is_in_recovery(),
        pg_postmaster_start_time()::text,
        CASE WHEN pg_is_in_recovery() THEN '' ELSE left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) END
@@ -38,7 +37,7 @@ TIMEOUTS = Timeouts(connect=0.5, answer=0.5)
 
 
 class Observer:
-    """Looks at one server over whichever of its addresses answers."""
+    """Observes one node over whichever of its addresses responds."""
 
     def __init__(self, server: str, addresses: list[str], port: int) -> None:
         self.server = server
@@ -46,7 +45,7 @@ class Observer:
         self.client = Client(addresses[0], port, TIMEOUTS, f"observer of {server}")
 
     def _connect(self) -> State | None:
-        """Connect; return what the server is when it cannot be done."""
+        """Connect; if that fails, return the node's state."""
         worst = State.SILENT
         for address in self.addresses:
             self.client.address = address
@@ -61,29 +60,29 @@ class Observer:
             return None
         return worst
 
-    def look(self) -> Sample:
-        """Look once."""
+    def poll(self) -> Sample:
+        """Take one sample."""
         started = time.monotonic()
 
-        def sample(state: State, reign: str = "", reason: str = "") -> Sample:
-            return Sample(self.server, state, started, time.monotonic(), reign, reason)
+        def sample(state: State, term: str = "", reason: str = "") -> Sample:
+            return Sample(self.server, state, started, time.monotonic(), term, reason)
 
         if not self.client.connected and (unreachable := self._connect()):
             return sample(unreachable)
-        reign = ""
+        term = ""
         try:
-            ((in_recovery, postmaster, timeline),) = self.client.execute(LOOK)
-            reign = f"{postmaster} {timeline}"
+            ((in_recovery, postmaster, timeline),) = self.client.execute(STATE_QUERY)
+            term = f"{postmaster} {timeline}"
             if in_recovery:
                 return sample(State.STANDBY)
             self.client.execute(WRITE, (self.server,))
         except (psycopg2.Error, NoAnswerError) as problem:
             self.client.close()
-            if reign:
-                return sample(State.REFUSES, reign, reason_of(problem))
+            if term:
+                return sample(State.REFUSES, term, reason_of(problem))
             silent = isinstance(problem, NoAnswerError)
             return sample(State.SILENT if silent else State.DOWN, "", reason_of(problem))
-        return sample(State.ACCEPTS, reign)
+        return sample(State.ACCEPTS, term)
 
 
 def main() -> None:
@@ -107,7 +106,7 @@ def main() -> None:
     end = time.monotonic() + arguments.seconds
     with arguments.record.open("x", encoding="utf-8") as record:
         while not stopped and time.monotonic() < end:
-            seen = observer.look()
+            seen = observer.poll()
             record.write(to_line(seen))
             record.flush()
             time.sleep(max(0.0, seen.started + arguments.interval - time.monotonic()))

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from . import faults
 from .client import DATABASE
 from .cluster import Cluster
+from .fault_cases import boot_and_confirm, written
 from .lab import Server, wait_until
-from .strikes import boot_and_vouch, written
 
 
 @contextlib.contextmanager
@@ -28,7 +28,7 @@ def standby_told(cluster: Cluster, begin: str, end: str) -> Iterator[None]:
         yield
     finally:
         standby.must(end.format(standby.name))
-        cluster.wait_whole()
+        cluster.wait_healthy()
 
 
 def in_maintenance(cluster: Cluster) -> contextlib.AbstractContextManager[None]:
@@ -42,14 +42,14 @@ def back_alone(cluster: Cluster) -> Iterator[tuple[Server, Server, str]]:
 
     Yields the primary, the standby, and a query for a row that only the primary has.
     """
-    cluster.wait_whole()
+    cluster.wait_healthy()
     old = cluster.primary()
     new = cluster.other(old)
     with faults.power_cut(new):
-        wait_until(lambda: not cluster.followers(old), 60, "the primary is alone")
+        wait_until(lambda: not cluster.standbys(old), 60, "the primary is alone")
         row = written(cluster, old)
         with faults.bmc_blind(old), faults.power_cut(old):
-            boot_and_vouch(cluster, new, old, 120)
+            boot_and_confirm(cluster, new, old, 120)
             wait_until(lambda: cluster.roles()[new.name] in ("standby", "primary"), 120, "its PostgreSQL runs")
             yield old, new, row
 
@@ -67,7 +67,7 @@ def must_accept_a_loss_by_name(cluster: Cluster) -> None:
         kept = written(cluster, new)
     # The old primary returns with commits that no other node has; it must not become primary again.
     new.must(f"stonith_admin --history {old.name} --cleanup")
-    cluster.make_whole()
+    cluster.recover()
     assert cluster.primary().name == new.name
     assert [cluster.must_sql(server, lost, DATABASE) for server in cluster.servers()] == ["f", "f"]
     assert [cluster.must_sql(server, kept, DATABASE) for server in cluster.servers()] == ["t", "t"]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Running the playbooks the way a person does: `ansible-playbook`, an inventory, and what it printed."""
+"""Runs the playbooks as a user does, with `ansible-playbook` and an inventory, and parses their output."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ DECISION = re.compile(r"msg:\s+(?:- )?['\"]?(?P<decision>keep|prepare|rewind|fin
 PLAY_SECONDS = 900.0
 SUCCEEDED: list[str] = []
 """The playbooks that succeeded outside check mode, for the runner's check that the core tier covers all of them."""
-ALONE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
-"""Whoever kills this kills everything below it, also Ansible's workers, which have sessions of their own."""
+PID_NAMESPACE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
+"""Killing this process kills all its descendants, including Ansible's workers, which have their own sessions."""
 
 
 @dataclass(frozen=True)
-class Played:
-    """A playbook that ended."""
+class PlaybookResult:
+    """The result of a playbook run."""
 
     rc: int
     output: str
@@ -42,23 +42,23 @@ class Played:
 
     @property
     def changed(self) -> dict[str, int]:
-        """How many tasks changed something, per host that had any."""
+        """The number of changed tasks, for each host that had any."""
         return {found["host"]: int(found["changed"]) for found in RECAP.finditer(self.output) if int(found["changed"])}
 
     @property
     def decision(self) -> str:
-        """How a server was made a standby: the first word of what the rebuild says; nothing from other playbooks."""
+        """The method that a rebuild chose, in parentheses; empty for other playbooks."""
         found = DECISION.search(self.output)
         return f"({found['decision']})" if found else ""
 
     @property
     def errors(self) -> str:
-        """What Ansible calls an error, a line each."""
+        """Ansible's error lines."""
         return "\n".join(line for line in self.output.splitlines() if line.startswith(("[ERROR]", "fatal:", "failed:")))
 
     @property
     def changes(self) -> list[str]:
-        """The tasks that changed something, for a person."""
+        """The changed tasks, for a failure message."""
         task, found = "", []
         for line in self.output.splitlines():
             if line.startswith("TASK ["):
@@ -69,9 +69,9 @@ class Played:
 
 
 class Playbooks:
-    """The playbooks of this collection on one inventory, with the variables that choose the lab.
+    """This collection's playbooks on one inventory, with the variables that select the lab.
 
-    :ivar further: inventories that add to the first one.
+    :ivar further: additional inventories.
     """
 
     def __init__(self, inventory: Path, variables: Mapping[str, Any], *further: Path) -> None:
@@ -91,7 +91,7 @@ class Playbooks:
 
     @staticmethod
     def environment() -> dict[str, str]:
-        """Return the environment; no colours, so that the output can be read."""
+        """Return the environment, with Ansible's default callback and no colors, so that the output can be parsed."""
         return {
             **os.environ,
             "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
@@ -101,8 +101,8 @@ class Playbooks:
             "ANSIBLE_NOCOLOR": "1",
         }
 
-    def run(self, playbook: str, *options: str, **variables: Any) -> Played:
-        """Run a playbook to its end, whatever that is."""
+    def run(self, playbook: str, *options: str, **variables: Any) -> PlaybookResult:
+        """Run a playbook, whether it succeeds or not."""
         began = time.monotonic()
         done = subprocess.run(
             self.argv(playbook, *options, **variables),
@@ -117,23 +117,23 @@ class Playbooks:
         )
         if done.returncode == 0 and "--check" not in options:
             SUCCEEDED.append(playbook)
-        return Played(done.returncode, done.stdout, time.monotonic() - began)
+        return PlaybookResult(done.returncode, done.stdout, time.monotonic() - began)
 
-    def must(self, playbook: str, *options: str, **variables: Any) -> Played:
-        """Run a playbook that has to succeed."""
-        played = self.run(playbook, *options, **variables)
-        # Its errors first: of a long failure, a summary shows the beginning.
-        assert played.rc == 0, f"{playbook} failed with {played.rc}:\n{played.errors}\n{played.output[-6000:]}"
-        return played
+    def must(self, playbook: str, *options: str, **variables: Any) -> PlaybookResult:
+        """Run a playbook that must succeed."""
+        result = self.run(playbook, *options, **variables)
+        # Errors first, because the summary shows only the beginning of a long message.
+        assert result.rc == 0, f"{playbook} failed with {result.rc}:\n{result.errors}\n{result.output[-6000:]}"
+        return result
 
     def interrupted(self, playbook: str, task: str, **variables: Any) -> bool:
-        """Run a playbook and kill it, without a chance to clean up, as soon as it starts a task.
+        """Run a playbook and kill it with SIGKILL as soon as it starts a task.
 
         :param task: a part of the task's name.
-        :return: whether it came that far; otherwise it has run to its end.
+        :return: whether it reached the task; otherwise it has completed.
         """
         process = subprocess.Popen(
-            [*ALONE, *self.argv(playbook, **variables)],
+            [*PID_NAMESPACE, *self.argv(playbook, **variables)],
             cwd=PROJECT,
             env=self.environment(),
             stdin=subprocess.DEVNULL,
@@ -152,14 +152,14 @@ class Playbooks:
                 break
         process.stdout.close()
         rc = process.wait(timeout=60)
-        assert reached or rc == 0, f"{playbook} failed by itself before it was killed:\n{''.join(tail)}"
+        assert reached or rc == 0, f"{playbook} failed before it was killed:\n{''.join(tail)}"
         return reached
 
     @contextlib.contextmanager
     def running(self, playbook: str, **variables: Any) -> Iterator[None]:
-        """Run a playbook beside the block; at the end of the block it is killed, without a chance to clean up."""
+        """Run a playbook in the background, and kill it with SIGKILL at the end of the block."""
         process = subprocess.Popen(
-            [*ALONE, *self.argv(playbook, **variables)],
+            [*PID_NAMESPACE, *self.argv(playbook, **variables)],
             cwd=PROJECT,
             env=self.environment(),
             stdin=subprocess.DEVNULL,
@@ -173,11 +173,11 @@ class Playbooks:
             process.wait(timeout=60)
 
     def status(self) -> dict[str, Any]:
-        """Return what the status playbook says, as data."""
+        """Return the JSON report of the status playbook."""
         with tempfile.TemporaryDirectory() as directory:
             path = Path(directory) / "status.json"
-            played = self.run("status", pgha_status_file=str(path))
-            assert path.exists(), f"status wrote nothing, rc {played.rc}:\n{played.output[-4000:]}"
+            result = self.run("status", pgha_status_file=str(path))
+            assert path.exists(), f"status wrote nothing, rc {result.rc}:\n{result.output[-4000:]}"
             report: dict[str, Any] = json.loads(path.read_text(encoding="utf-8"))
         return report
 
@@ -209,11 +209,11 @@ def play_here(
     hosts: Mapping[str, Mapping[str, Any]] | None = None,
     group: str = "all",
 ) -> subprocess.CompletedProcess[str]:
-    """Run one play on this machine, with the Python of these tests and no server.
+    """Run one play on this machine with the tests' Python.
 
-    :param directory: gets the files of the play.
-    :param hosts: the variables of each host by its name; without them there is one, localhost.
-    :param group: what the hosts are in.
+    :param directory: receives the playbook and the inventory.
+    :param hosts: variables by host name; the default is localhost alone.
+    :param group: the group of the hosts.
     """
     local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
     inventory = {group: {"hosts": hosts or {"localhost": {}}, "vars": local}}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The reader: asks the read address a small question again and again, and notes who answered.
+"""The reader: repeats a small query on the read VIP and records each result.
 
 PGPASSWORD=… python -m ansible_collections.pgha.cluster.tests.support.reader --address 10.86.0.101 --record …
 """
@@ -19,16 +19,16 @@ import psycopg2
 from .client import Client, NoAnswerError, Timeouts, reason_of
 from .history import Reading, to_line
 
-QUESTION = "SELECT pg_is_in_recovery(), (SELECT coalesce(max(id), 0) FROM written)"
+QUERY = "SELECT pg_is_in_recovery(), (SELECT coalesce(max(id), 0) FROM written)"
 
 
 def read(client: Client) -> Reading:
-    """Ask once, over a new connection if there is none."""
+    """Query once, reconnecting if necessary."""
     started = time.monotonic()
     try:
         if not client.connected:
             client.connect()
-        ((in_recovery, rows),) = client.execute(QUESTION)
+        ((in_recovery, rows),) = client.execute(QUERY)
     except (psycopg2.Error, NoAnswerError) as problem:
         client.close()
         return Reading(started, time.monotonic(), False, reason=reason_of(problem))

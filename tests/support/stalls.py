@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has to stay the same in a cluster that sits out a stall."""
+"""What must stay the same in a cluster that tolerates a stall."""
 
 from __future__ import annotations
 

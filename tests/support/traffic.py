@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Everything that runs beside a fault: a writer, a reader, an observer per server, one for the addresses.
+"""The processes that run during a fault: a writer, a reader, an observer per node, and one for the VIPs.
 
-All are processes of their own. What they saw is read from their files, also while they run, and judged by `history`.
+Each writes its own file. The files are read while they grow, and checked with `history`.
 """
 
 from __future__ import annotations
@@ -25,8 +25,8 @@ PACKAGE = __package__ or ""
 Record = TypeVar("Record")
 
 
-class Growing(Generic[Record]):
-    """A file that another process writes, read on from where the last reading ended."""
+class GrowingFile(Generic[Record]):
+    """A file that another process appends to, read incrementally."""
 
     def __init__(self, path: Path, parse: Callable[[str], list[Record]]) -> None:
         self.path = path
@@ -47,13 +47,13 @@ class Growing(Generic[Record]):
 
 
 @dataclass(frozen=True)
-class Place:
-    """Where the observed cluster is.
+class Endpoints:
+    """The addresses of the observed cluster.
 
-    :ivar servers: per database server its addresses by network.
-    :ivar write: the write address, :ivar:`read` the read address, both in the network ``public``; empty where there is
-        none that prefers a standby.
-    :ivar replication: the replication address; empty where there is none.
+    :ivar servers: the addresses of each database node, by network.
+    :ivar write: the write VIP, in the network ``public``.
+    :ivar read: the read VIP, in the same network; empty if there is none.
+    :ivar replication: the replication VIP; empty if there is none.
     """
 
     servers: Mapping[str, Mapping[str, str]]
@@ -66,9 +66,9 @@ class Place:
 
 @dataclass
 class Traffic:
-    """The processes beside a fault."""
+    """The running clients and observers."""
 
-    place: Place
+    place: Endpoints
     directory: Path
     name: str
     seconds: float = 1200.0
@@ -76,13 +76,14 @@ class Traffic:
 
     def __post_init__(self) -> None:
         self.directory.mkdir(parents=True)
-        self._ledger = Growing(self.directory / "writer", history.attempts)
-        self._readings = Growing(self.directory / "reader", history.readings)
+        self._ledger = GrowingFile(self.directory / "writer", history.attempts)
+        self._readings = GrowingFile(self.directory / "reader", history.readings)
         self._samples = {
-            server: Growing(self.directory / f"observer-{server}", history.samples) for server in self.place.servers
+            server: GrowingFile(self.directory / f"observer-{server}", history.samples) for server in self.place.servers
         }
         self._holdings = [
-            Growing(self.directory / f"holders-{network}", history.holdings) for network in ("public", "replication")
+            GrowingFile(self.directory / f"holders-{network}", history.holdings)
+            for network in ("public", "replication")
         ]
 
     def __enter__(self) -> Traffic:
@@ -125,7 +126,7 @@ class Traffic:
             self.processes[name] = subprocess.Popen(argv, env=environment, stdout=log, stderr=log)
 
     def stop(self) -> None:
-        """End all processes. One that ended by itself before it was told to has failed, and so has the test."""
+        """Stop all processes. If one has already exited, the test fails."""
         ended = {name: process.poll() for name, process in self.processes.items()}
         for process in self.processes.values():
             process.terminate()
@@ -134,7 +135,7 @@ class Traffic:
         self.processes = {}
         for name, status in ended.items():
             log = (self.directory / f"{name}.log").read_text(encoding="utf-8", errors="replace")
-            assert status is None, f"{name} ended by itself with {status}: {log[-2000:]}"
+            assert status is None, f"{name} exited early with status {status}: {log[-2000:]}"
 
     def ledger(self) -> list[Attempt]:
         """Return all attempts so far."""
@@ -145,11 +146,11 @@ class Traffic:
         return self._readings.read()
 
     def samples(self) -> list[Sample]:
-        """Return all that was seen of the servers so far."""
+        """Return all samples of the nodes so far."""
         return [sample for file in self._samples.values() for sample in file.read()]
 
     def holdings(self) -> list[Holding]:
-        """Return all that was seen of the addresses so far."""
+        """Return all samples of the VIPs so far."""
         return [holding for file in self._holdings for holding in file.read()]
 
     def acknowledged_since(self, moment: float) -> int:
@@ -159,46 +160,46 @@ class Traffic:
         )
 
     def accepting_since(self, moment: float) -> set[str]:
-        """Return the servers that took a write in a sample that began after a moment."""
+        """Return the nodes that accepted a write in a sample that began after a moment."""
         return {one.server for one in self.samples() if one.state is State.ACCEPTS and one.started > moment}
 
     def last(self, server: str) -> Sample | None:
-        """Return what was last seen of a server."""
+        """Return the latest sample of a node."""
         return next(iter(self._samples[server].read()[-1:]), None)
 
-    def reigns_since(self, moment: float) -> set[tuple[str, str]]:
-        """Return which servers, in which reigns, took a write in a sample that began after a moment."""
-        return {
-            (one.server, one.reign) for one in self.samples() if one.state is State.ACCEPTS and one.started > moment
-        }
+    def terms_since(self, moment: float) -> set[tuple[str, str]]:
+        """Return the nodes and terms that accepted a write in a sample that began after a moment."""
+        return {(one.server, one.term) for one in self.samples() if one.state is State.ACCEPTS and one.started > moment}
 
     def holder(self, address: str) -> tuple[str, ...]:
-        """Return who answered last for an address."""
+        """Return the nodes that most recently answered for an address."""
         seen = [holding for holding in self.holdings() if holding.address == address]
         return seen[-1].holders if seen else ()
 
     def wait_writes(self, moment: float, deadline: float, what: str) -> None:
-        """Wait until commits are acknowledged again: a second's worth, not one that slipped through."""
+        """Wait until commits are acknowledged again: 50 of them, not just one that slipped through."""
         wait_until(lambda: self.acknowledged_since(moment) >= 50, deadline, what)
 
     def outages(self, begin: float) -> tuple[float, float]:
-        """Return the longest times without a commit and without a read since the fault, which happened at begin."""
+        """Return the longest write outage and read outage since the fault at ``begin``."""
         now = time.monotonic()
         return history.write_outage(self.ledger(), begin, now), history.read_outage(self.readings(), begin, now)
 
-    def judge(self, rows: Sequence[int], shared: Collection[str] = (), *, newest_may_go: bool = False) -> None:
-        """Fail unless every promise was kept.
+    def check_guarantees(
+        self, rows: Sequence[int], shared: Collection[str] = (), *, asynchronous: bool = False
+    ) -> None:
+        """Fail unless every safety guarantee has held.
 
         :param rows: the numbers of this writer's rows that the cluster has now.
-        :param shared: addresses that two servers may have answered for.
-        :param newest_may_go: commits did not wait for the standby: a failover may lose the newest of them.
+        :param shared: VIPs that two nodes may have answered for.
+        :param asynchronous: replication was asynchronous, so a failover may lose the latest commits.
         """
         ledger = self.ledger()
-        lost = (history.lost_in_between if newest_may_go else history.lost_commits)(ledger, rows)
-        assert not lost, f"{len(lost)} acknowledged commits are gone, the first ones: {lost[:10]}"
+        lost = (history.lost_in_between if asynchronous else history.lost_commits)(ledger, rows)
+        assert not lost, f"{len(lost)} acknowledged commits are lost, starting with: {lost[:10]}"
         impossible = history.impossible_rows(ledger, rows)
-        assert not impossible, f"rows that were never committed are there: {impossible[:10]}"
+        assert not impossible, f"rows exist that were never committed: {impossible[:10]}"
         both = history.two_writers(self.samples())
-        assert not both, f"two servers took writes at the same time: {both[:3]}"
+        assert not both, f"two nodes accepted writes at the same time: {both[:3]}"
         double = [one for one in history.two_holders(self.holdings()) if one.address not in shared]
-        assert not double, f"two servers answered for one address: {double[:3]}"
+        assert not double, f"two nodes answered for one address: {double[:3]}"

@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The writer: one row per commit, as fast as told, and a ledger of what became of each.
+"""The writer: commits one row at a time at a given rate, and keeps a ledger of the outcomes.
 
     PGPASSWORD=… python -m ansible_collections.pgha.cluster.tests.support.writer --address 10.86.0.100 --ledger …
 
-It reconnects at once, tries each row once and stops by itself. Its table is ``written``, key (writer, number).
+It reconnects at once, tries each row once and has a time limit. Its table is ``written``, key (writer, number).
 """
 
 from __future__ import annotations
@@ -33,26 +33,26 @@ CREATE TABLE IF NOT EXISTS written (
 INSERT = "INSERT INTO written (writer, number) VALUES (%s, %s)"
 
 
-def classify(error: BaseException | None, *, asked: bool, still_connected: bool, warnings: str) -> Outcome:
-    """Return what an attempt's client may conclude.
+def classify(error: BaseException | None, *, sent: bool, still_connected: bool, warnings: str) -> Outcome:
+    """Return what the client can conclude about an attempt.
 
     :param error: what ended the attempt, if anything did.
-    :param asked: whether the statement was sent; without a connection it was not.
-    :param still_connected: whether the connection outlived the attempt. A server that answers with an error and
-        goes on has rolled back; one that ends the connection may have committed first.
-    :param warnings: what the server remarked. It also remarks that it stopped waiting for the standby, and then its
-        acknowledgement means this one server only, which is not what was asked for.
+    :param sent: whether the statement was sent; without a connection it was not.
+    :param still_connected: whether the connection survived the attempt. A server that returns an error and keeps the
+        connection has rolled back; one that closes it may have committed first.
+    :param warnings: the server's notices. One of them reports a canceled wait for the standby; the commit is then only
+        local, which does not count as acknowledged.
     """
     if error is None:
         return Outcome.UNKNOWN if warnings else Outcome.ACKNOWLEDGED
-    if not asked:
+    if not sent:
         return Outcome.FAILED
     refused = still_connected and isinstance(error, psycopg2.Error) and getattr(error, "pgcode", None) is not None
     return Outcome.FAILED if refused else Outcome.UNKNOWN
 
 
 class Writer:
-    """Writes rows one after the other and keeps the ledger."""
+    """Writes rows sequentially and keeps the ledger."""
 
     def __init__(self, client: Client, name: str, ledger: TextIO) -> None:
         self.client = client
@@ -62,37 +62,37 @@ class Writer:
         self.stopped = False
 
     def stop(self, *_: object) -> None:
-        """Finish the attempt under way and end."""
+        """Finish the current attempt and stop."""
         self.stopped = True
 
     def attempt(self) -> Attempt:
-        """Try to commit the next row, over a new connection if there is none."""
+        """Try to commit the next row, reconnecting if necessary."""
         self.number += 1
         started = time.monotonic()
-        asked, error, warnings = False, None, ""
+        sent, error, warnings = False, None, ""
         try:
             if not self.client.connected:
                 self.client.connect()
-            asked = True
+            sent = True
             self.client.execute(INSERT, (self.name, self.number))
             warnings = self.client.take_warnings()
         except (psycopg2.Error, NoAnswerError) as problem:
             error = problem
         ended = time.monotonic()
-        outcome = classify(error, asked=asked, still_connected=self.client.connected, warnings=warnings)
-        # A connection to a server that refuses to write may lead to a standby for ever.
+        outcome = classify(error, sent=sent, still_connected=self.client.connected, warnings=warnings)
+        # Reconnect, or the connection might stay on a standby forever.
         if error is not None:
             self.client.close()
         return Attempt(self.number, outcome, started, ended, reason_of(error) if error else warnings)
 
     def run(self, interval: float, seconds: float) -> None:
-        """Write at a fixed rate until told to stop or the time is over."""
+        """Write at a fixed rate until stopped or the time limit is reached."""
         end = time.monotonic() + seconds
         due = time.monotonic()
         while not self.stopped and time.monotonic() < end:
             self.ledger.write(to_line(self.attempt()))
             self.ledger.flush()
-            # The rate is bounded, and time lost in an outage is not caught up with.
+            # The rate is bounded: time lost in an outage is not made up.
             due = max(due + interval, time.monotonic())
             time.sleep(max(0.0, due - time.monotonic()))
 

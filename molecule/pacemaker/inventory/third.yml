@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# One more database server for the lab; given as a second inventory beside inventories/lab_pacemaker.
+# A third database node for the lab; passed as a second inventory after inventories/lab_pacemaker.
 all:
   children:
     pgha_database:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A tablespace whose disk is dead or full: a primary that cannot write everywhere counts as a dead one."""
+"""A tablespace on a failed or full disk: a primary that cannot write to every tablespace counts as failed."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.stacks import FAR
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
 DISK, IMAGE = "/var/lib/postgresql/disk", "/var/lib/postgresql/disk.img"
@@ -27,9 +27,9 @@ mkdir -p {DISK}
 mount -o loop {IMAGE} {DISK}
 install -d -o postgres -g postgres -m 0700 {SMALL}
 """
-# A server that was fenced meanwhile has it no more. What is left of PostgreSQL's processes holds it for a moment.
+# A node that was fenced no longer has it mounted. Leftover PostgreSQL processes keep it busy for a moment.
 UNMOUNT = f"if mountpoint -q {DISK}; then umount {DISK} || exit 1; fi\n"
-MEND = UNMOUNT + f"e2fsck -p {IMAGE} >/dev/null; test $? -le 1 && mount -o loop {IMAGE} {DISK}"
+REPAIR = UNMOUNT + f"e2fsck -p {IMAGE} >/dev/null; test $? -le 1 && mount -o loop {IMAGE} {DISK}"
 REMOVE = UNMOUNT + f"rm -rf {DISK}*"
 TABLES = (
     "SELECT format('DROP TABLE %s', c.oid::regclass) FROM pg_class c JOIN pg_tablespace t ON t.oid = c.reltablespace"
@@ -39,9 +39,9 @@ TABLES = (
 
 @contextlib.contextmanager
 def dead(server: Server) -> Iterator[None]:
-    """Let the kernel give up the file system, as it does after an error of the disk: all is read-only at once."""
+    """Abort the file system, as the kernel does after a disk error: it becomes read-only at once."""
     with contextlib.ExitStack() as undo:
-        undo.callback(mend, server)
+        undo.callback(repair, server)
         server.must(f"mount -o remount,abort {DISK}")
         assert server.ssh(f"touch {DISK}/test").rc != 0, "the file system still takes writes"
         yield
@@ -49,29 +49,29 @@ def dead(server: Server) -> Iterator[None]:
 
 @contextlib.contextmanager
 def full(server: Server) -> Iterator[None]:
-    """Fill the file system to its last byte, also what it keeps for root."""
+    """Fill the file system completely, including the blocks reserved for root."""
     with contextlib.ExitStack() as undo:
-        undo.callback(mend, server, f"mountpoint -q {DISK} && rm -f {DISK}/filler || ")
+        undo.callback(repair, server, f"mountpoint -q {DISK} && rm -f {DISK}/filler || ")
         said = server.ssh(f"LC_ALL=C dd if=/dev/zero of={DISK}/filler bs=4k").stderr
         assert "No space left on device" in said, said
         yield
 
 
-def mend(server: Server, unless: str = "") -> None:
-    """Mount the file system anew, in order.
+def repair(server: Server, unless: str = "") -> None:
+    """Check the file system and mount it again.
 
-    :param unless: what is enough as long as it is still mounted.
+    :param unless: a shell command that is sufficient if the file system is still mounted.
     """
-    wait_until(lambda: server.ssh(f"{unless}{{ {MEND}; }}").rc == 0, 60, f"the disk of {server.name} is whole again")
+    wait_until(lambda: server.ssh(f"{unless}{{ {REPAIR}; }}").rc == 0, 60, f"the disk of {server.name} is repaired")
 
 
 def remove(server: Server) -> None:
-    """Take the file system away."""
+    """Unmount and delete the file system."""
     wait_until(lambda: server.ssh(REMOVE).rc == 0, 60, f"the disk of {server.name} is gone")
 
 
 def dropped(cluster: Cluster) -> bool:
-    """Drop the tablespace with whatever the agent has in it; return whether it is gone."""
+    """Drop the tablespace and pgha-agent's tables in it; return whether it is gone."""
     primary = cluster.primary()
     cluster.ask(primary, TABLES, "pgha")
     cluster.ask(primary, "DROP TABLESPACE IF EXISTS small")
@@ -80,8 +80,8 @@ def dropped(cluster: Cluster) -> bool:
 
 @pytest.fixture(scope="module")
 def disks(clients: Cluster) -> Iterator[Cluster]:
-    """The cluster with a tablespace on a small disk of its own, and the deploy that makes it known."""
-    clients.wait_whole()
+    """The cluster, deployed with an additional tablespace on a small separate disk."""
+    clients.wait_healthy()
     with contextlib.ExitStack() as undo:
         undo.callback(clients.playbooks.must, "deploy")
         for server in clients.servers():
@@ -89,39 +89,39 @@ def disks(clients: Cluster) -> Iterator[Cluster]:
             undo.callback(remove, server)
             server.must(MAKE)
         undo.callback(wait_until, lambda: dropped(clients), 60, "the tablespace is dropped")
-        undo.callback(clients.wait_whole)
+        undo.callback(clients.wait_healthy)
         clients.must_sql(clients.primary(), f"CREATE TABLESPACE small LOCATION '{SMALL}'")
         clients.playbooks.must("deploy", postgresql_tablespace_directories=[FAR, SMALL])
         yield clients
 
 
 @pytest.mark.parametrize("fault", [dead, full])
-def test_a_tablespace_that_cannot_be_written_is_a_dead_primary(
-    disks: Cluster, book: Book, fault: Callable[[Server], contextlib.AbstractContextManager[None]]
+def test_an_unwritable_tablespace_causes_a_failover(
+    disks: Cluster, fault_log: FaultLog, fault: Callable[[Server], contextlib.AbstractContextManager[None]]
 ) -> None:
-    with book.trial(disks, f"tablespace {fault.__name__}") as trial:
-        trial.strike()
-        with fault(trial.primary):
-            trial.primary_is(trial.standby, 60)
-            # The clients' own tables are on another disk: their commits end with the old primary and not before.
-            trial.traffic.wait_writes(time.monotonic(), 30, "clients commit on the other server")
+    with fault_log.run(disks, f"tablespace {fault.__name__}") as run:
+        run.mark_fault()
+        with fault(run.primary):
+            run.primary_is(run.standby, 60)
+            # The clients' tables are on another disk, so their commits succeed until the old primary stops.
+            run.traffic.wait_writes(time.monotonic(), 30, "clients commit on the other node")
 
 
-def test_a_full_disk_of_the_standby_moves_nothing(disks: Cluster, book: Book) -> None:
-    with book.trial(disks, "standby's tablespace full") as trial:
-        trial.strike()
-        with full(trial.standby):
-            trial.must_stay()
-            trial.traffic.wait_writes(time.monotonic(), 30, "clients commit")
+def test_a_full_disk_on_the_standby_causes_no_failover(disks: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(disks, "standby's tablespace full") as run:
+        run.mark_fault()
+        with full(run.standby):
+            run.must_stay()
+            run.traffic.wait_writes(time.monotonic(), 30, "clients commit")
 
 
-def test_a_disk_that_stalls_for_twenty_seconds_moves_nothing(disks: Cluster, book: Book) -> None:
-    with book.trial(disks, "tablespace stalls") as trial, contextlib.ExitStack() as undo:
-        trial.strike()
-        undo.callback(trial.primary.ssh, f"fsfreeze --unfreeze {DISK}")
-        trial.primary.must(f"fsfreeze --freeze {DISK}")
-        trial.watch(20)
-        assert '"healthy": false' in trial.primary.must("pgha-agent status --json"), "the stall went unnoticed"
+def test_a_disk_stall_of_twenty_seconds_causes_no_failover(disks: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(disks, "tablespace stalls") as run, contextlib.ExitStack() as undo:
+        run.mark_fault()
+        undo.callback(run.primary.ssh, f"fsfreeze --unfreeze {DISK}")
+        run.primary.must(f"fsfreeze --freeze {DISK}")
+        run.watch(20)
+        assert '"healthy": false' in run.primary.must("pgha-agent status --json"), "the stall went unnoticed"
         undo.close()
-        # Past the limit for a slow disk: the end of the stall has to be noticed, too.
-        trial.must_stay(15)
+        # Observe beyond the timeout for a slow disk: the end of the stall must be detected, too.
+        run.must_stay(15)

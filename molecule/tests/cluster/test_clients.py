@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a deployed cluster behaves, seen from its clients and from its servers."""
+"""A deployed cluster as its clients see it: VIPs, TLS, authentication and WAL archiving."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def ask(cluster: Cluster, address: str, statement: str, **options: str) -> list[
         connection.close()
 
 
-def test_a_row_written_at_the_write_address_is_read_at_the_read_address(clients: Cluster) -> None:
+def test_a_row_written_at_the_write_vip_is_readable_at_the_read_vip(clients: Cluster) -> None:
     ask(clients, clients.write, "INSERT INTO written (writer, number) VALUES ('behaviour', 1) ON CONFLICT DO NOTHING")
 
     def there() -> bool:
@@ -47,8 +47,8 @@ def test_a_row_written_at_the_write_address_is_read_at_the_read_address(clients:
         )
         return rows == [(True, 1)]
 
-    # The cluster moves the read address once it has seen the standby in step, a few seconds after the deploy is done.
-    wait_until(there, 30, "the row at the read address, on a standby")
+    # The read VIP moves once the standby is synchronous, a few seconds after the deploy ends.
+    wait_until(there, 30, "the row at the read VIP, on a standby")
 
 
 @pytest.mark.parametrize("kind", ["write", "read"])
@@ -61,14 +61,14 @@ def test_a_client_without_tls_or_with_a_wrong_password_is_refused(clients: Clust
 
 
 @pytest.mark.parametrize("kind", ["write", "read"])
-def test_the_certificate_proves_the_address(clients: Cluster, kind: str, tmp_path: Path) -> None:
+def test_the_certificate_is_valid_for_the_vip(clients: Cluster, kind: str, tmp_path: Path) -> None:
     authority = tmp_path / "ca.crt"
     authority.write_text(clients.primary().must("cat /etc/postgresql/*/main/pgha-ca.crt"), encoding="utf-8")
     rows = ask(clients, getattr(clients, kind), "SELECT 1", sslmode="verify-full", sslrootcert=str(authority))
     assert rows == [(1,)]
 
 
-def test_nobody_is_trusted(hosts: dict[str, Host]) -> None:
+def test_pg_hba_allows_neither_trust_nor_md5(hosts: dict[str, Host]) -> None:
     for host in hosts.values():
         rules = host.check_output("cat /etc/postgresql/*/main/pg_hba.conf")
         words = {word for line in rules.splitlines() if not line.startswith("#") for word in line.split()}
@@ -76,8 +76,8 @@ def test_nobody_is_trusted(hosts: dict[str, Host]) -> None:
         assert "md5" not in words
 
 
-def test_every_server_archives_the_wal(clients: Cluster) -> None:
-    """A primary that is lost takes along what only it was to archive."""
+def test_every_node_archives_the_wal(clients: Cluster) -> None:
+    """If only the primary archived, losing it would lose the WAL that it had not archived yet."""
     primary = clients.primary()
     name = clients.must_sql(primary, "SELECT pg_walfile_name(pg_current_wal_lsn())")
     clients.must_sql(primary, "SELECT pg_switch_wal()")

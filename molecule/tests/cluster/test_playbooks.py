@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deployed cluster and its playbooks have in common, whichever stack it is."""
+"""Properties of a deployed cluster and its playbooks that hold on every stack."""
 
 from __future__ import annotations
 
@@ -11,23 +11,23 @@ from collections.abc import Iterable
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd", "shared_disk")
 
 VIRTUAL = chosen_stack().virtual
-STRANGE = {"write": "10.99.0.1", "read": "10.99.0.2", "replication": "10.99.1.1"}
-"""Addresses in none of the cluster's networks."""
+FOREIGN = {"write": "10.99.0.1", "read": "10.99.0.2", "replication": "10.99.1.1"}
+"""Addresses outside all of the cluster's networks."""
 
 
 PLACE = "/etc/passwd"
 
 
 def readable(server: Server, places: Iterable[str], words: Iterable[str]) -> list[str]:
-    """Return the files in these places that everybody may read and that hold one of these words."""
+    """Return the world-readable files under these paths that contain one of these words."""
     script = f"""umask 077; words=$(mktemp); cat >$words
         find {" ".join(places)} -xdev -type f -perm -o=r -exec grep -lFf $words {{}} +
         rm $words"""
@@ -35,13 +35,13 @@ def readable(server: Server, places: Iterable[str], words: Iterable[str]) -> lis
 
 
 @pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
-def test_no_secret_stands_on_a_command_line_or_in_a_readable_file(clients: Cluster) -> None:
+def test_no_secret_appears_on_a_command_line_or_in_a_world_readable_file(clients: Cluster) -> None:
     secrets = [line.split(": ", 1)[1].strip("'\"") for line in secrets_of(clients).splitlines() if "password: " in line]
     assert secrets
     for server in clients.servers():
-        shown = "".join(server.must(command) for command in clients.stack.shown)
+        shown = "".join(server.must(command) for command in clients.stack.secret_free_commands)
         assert not [secret for secret in secrets if secret in shown]
-        # One that is known to be there: a search that finds nothing proves nothing.
+        # Include a string that is known to exist, to prove that the search works.
         found = readable(server, [PLACE, *clients.stack.places], ["root:x:0", *secrets])
         assert found == [PLACE], found
 
@@ -54,50 +54,50 @@ def secrets_of(cluster: Cluster) -> str:
 
 
 @pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
-def test_fence_check_finds_every_server_safe(clients: Cluster) -> None:
-    played = clients.playbooks.must("fence_check")
-    assert "unsafe" not in played.output
-    assert "unknown" not in played.output.lower().replace("unknown_", "")
+def test_fence_check_reports_every_node_as_safe(clients: Cluster) -> None:
+    result = clients.playbooks.must("fence_check")
+    assert "unsafe" not in result.output
+    assert "unknown" not in result.output.lower().replace("unknown_", "")
 
 
 @pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
-def test_status_tells_what_the_servers_say(clients: Cluster) -> None:
-    told = clients.status()
-    assert told["primary"] == clients.primary().name
-    assert told["redundant"] is True
+def test_status_names_the_actual_primary(clients: Cluster) -> None:
+    report = clients.status()
+    assert report["primary"] == clients.primary().name
+    assert report["redundant"] is True
 
 
 @full_only
 def test_deploy_in_check_mode_has_nothing_to_change(clients: Cluster) -> None:
-    # Tests before this one may have left settings of their own.
+    # Earlier tests may have left their own settings.
     clients.playbooks.must("deploy")
-    played = clients.playbooks.must("deploy", "--check", "--diff", pgha_thorough=True)
-    assert not played.changed, played.changes
+    result = clients.playbooks.must("deploy", "--check", "--diff", pgha_thorough=True)
+    assert not result.changed, result.changes
 
 
 @pytest.mark.parametrize(
     ("wrong", "said"),
     [
         (
-            {"pgha_virtual_addresses": {kind: address for kind, address in STRANGE.items() if kind in VIRTUAL}},
+            {"pgha_virtual_addresses": {kind: address for kind, address in FOREIGN.items() if kind in VIRTUAL}},
             "10.99.0.1",
         ),
         ({"pgha_replication_mode": "perhaps"}, "perhaps"),
         ({"pgha_primary": "n9"}, "n9"),
     ],
 )
-def test_deploy_refuses_bad_input_before_it_touches_a_server(
+def test_deploy_refuses_bad_input_before_it_touches_a_node(
     clients: Cluster, wrong: dict[str, object], said: str
 ) -> None:
-    played = clients.playbooks.run("deploy", **wrong)
-    assert played.rc != 0
-    assert said in played.output
-    assert "hosts: n1" not in played.output
-    assert not played.changed
+    result = clients.playbooks.run("deploy", **wrong)
+    assert result.rc != 0
+    assert said in result.output
+    assert "hosts: n1" not in result.output
+    assert not result.changed
 
 
 @pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
-def test_the_secrets_are_for_their_owner_alone(clients: Cluster) -> None:
+def test_the_secrets_file_is_private_and_untracked(clients: Cluster) -> None:
     path = clients.lab.directory / "secrets.yml"
     assert path.stat().st_mode & 0o777 == 0o600
     assert path.stat().st_uid == os.getuid()

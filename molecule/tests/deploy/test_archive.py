@@ -26,7 +26,7 @@ def test_the_installed_archive_deploys_and_reports_a_readable_status(cluster: Cl
     deployed = installed.must("deploy", "-vv").output
     assert f"task path: {collections}/" in deployed
     assert f"task path: {PROJECT}/" not in deployed
-    cluster.wait_whole()
+    cluster.wait_healthy()
 
     primary = cluster.primary()
     standby = cluster.other(primary)

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the lab has to be like, so that a fault is the fault and nothing else.
+"""Tests on a lab without a cluster: a fault must have no side effects, and bad input must install nothing.
 
-Before anything is deployed: a half-made cluster that loses its only server with data has to be told to go on.
+They run first, because a partly deployed cluster that loses its only node with data needs the operator.
 """
 
 from __future__ import annotations
@@ -15,11 +15,11 @@ from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.before_deploy(order=1)]
 
 
-def test_the_death_of_servers_leaves_the_others_their_network(cluster: Cluster) -> None:
-    """A bridge that changes its hardware address with its ports cuts the survivors off for half a minute."""
+def test_powering_nodes_off_does_not_disturb_the_network_of_the_others(cluster: Cluster) -> None:
+    """A bridge whose MAC address changes with its ports would cut off the remaining nodes for half a minute."""
 
     def gateway(name: str) -> str:
-        """Return the hardware address to which a server sends its answers to us, asked anew."""
+        """Return the gateway's MAC address as a node resolves it now."""
         address = f"{cluster.prefix}.2.1"
         cluster.lab[name].must(f"ip neighbour flush to {address}")
         return cluster.lab[name].must(f"ip neighbour show to {address}").split("lladdr")[1].split()[0]
@@ -31,8 +31,8 @@ def test_the_death_of_servers_leaves_the_others_their_network(cluster: Cluster) 
         assert gateway("n1") == before
 
 
-def test_a_fence_agent_of_no_known_package_is_refused_before_anything_is_installed(cluster: Cluster) -> None:
-    """Its packages come last, when corosync and pacemaker run."""
+def test_a_fence_agent_with_unknown_packages_is_refused_before_anything_is_installed(cluster: Cluster) -> None:
+    """Its packages would be installed last, when Corosync and Pacemaker already run."""
     options = {"ip": "{{ inventory_hostname }}-ilo.example"}
     device = {"name": "fence-{{ inventory_hostname }}", "agent": "fence_ilo2", "options": options}
     refused = cluster.playbooks.run("deploy", pgha_fence_devices=[device])

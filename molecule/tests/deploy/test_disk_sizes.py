@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two disks that do not fit: the first deploy refuses them, and the one that follows may have another name for one."""
+"""The first deploy refuses two disks of different sizes, and the next deploy may name another disk."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ pytestmark = [pytest.mark.scenarios("web"), pytest.mark.before_deploy(order=2)]
 SERVICE = {"unit": "nginx", "packages": ["nginx-light"], "directory": "/var/www/html"}
 
 
-def test_disks_of_two_sizes_are_refused_before_they_are_taken(cluster: Cluster) -> None:
-    """That the disk of the inventory is taken after that is for the scenario's own deploy."""
+def test_disks_of_different_sizes_are_refused_before_they_are_used(cluster: Cluster) -> None:
+    """The scenario's own deploy then proves that the inventory's disk is accepted."""
     first, second = cluster.servers()
     with small_disk(second) as small:
         names = {first.name: "/dev/disk/by-id/lab-data", second.name: small}

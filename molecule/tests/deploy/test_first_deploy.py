@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""On servers that hold nothing yet: check mode, and the first data of a cluster."""
+"""The first deploy on bare nodes: check mode, a firewall, and power cuts."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ pytestmark = [
     pytest.mark.before_deploy(order=4),
 ]
 
-# Not between two packages: one of which only a part is there cannot be configured, it has to be unpacked again.
+# Stop dpkg within a package: a half-installed one cannot be configured and must be unpacked again.
 IN_A_PACKAGE = """
 until pkill -STOP -x dpkg && dpkg-query --show --showformat='${db:Status-Status}\\n' | grep -qx half-installed; do
     pkill -CONT -x dpkg; sleep 0.01
@@ -24,9 +24,9 @@ done
 
 
 def cut_in_a_deploy(cluster: Cluster, server: Server, sign: str, halt: str) -> None:
-    """Halt what a deploy does as soon as there is a sign of it, and cut the server's power in its middle.
+    """Freeze a step of a deploy as soon as it has begun, then cut the node's power.
 
-    :param sign: files, as the shell names them.
+    :param sign: a shell pattern for the files that show that the step has begun.
     """
     with cluster.playbooks.running("deploy"):
         server.must(f"until ls {sign}; do sleep 0.02; done >/dev/null 2>&1; {halt}", timeout=600)
@@ -34,7 +34,7 @@ def cut_in_a_deploy(cluster: Cluster, server: Server, sign: str, halt: str) -> N
             pass
 
 
-def test_check_mode_on_bare_servers_ends_well_and_touches_nothing(cluster: Cluster) -> None:
+def test_check_mode_on_bare_nodes_succeeds_and_changes_nothing(cluster: Cluster) -> None:
     before = {server.name: server.must("dpkg-query -W | sha256sum; ls -la /etc | sha256sum") for server in cluster.lab}
     cluster.playbooks.must("deploy", "--check", "--diff")
     after = {server.name: server.must("dpkg-query -W | sha256sum; ls -la /etc | sha256sum") for server in cluster.lab}
@@ -43,12 +43,12 @@ def test_check_mode_on_bare_servers_ends_well_and_touches_nothing(cluster: Clust
 
 # The agent stacks have no Corosync, and the kernels of DRBD nodes cannot filter packets.
 @pytest.mark.scenarios("pacemaker")
-def test_servers_that_a_firewall_keeps_apart_stay_on(cluster: Cluster) -> None:
-    """The vote host would give one of them its vote, and that one cut the power of the other."""
+def test_nodes_separated_by_a_firewall_are_not_fenced(cluster: Cluster) -> None:
+    """The witness would give one node quorum, and that node would fence the other."""
     first, second = cluster.servers()
     booted = "systemctl show --property UserspaceTimestampMonotonic"
     before = second.must(booted)
-    with faults.parted(first, second):
+    with faults.partitioned(first, second):
         refused = cluster.playbooks.run("deploy", corosync_wait=20)
     assert refused.rc != 0
     assert "open UDP 5405 to 5412 between the servers" in refused.output, refused.output[-3000:]
@@ -59,19 +59,19 @@ def test_servers_that_a_firewall_keeps_apart_stay_on(cluster: Cluster) -> None:
 
 # DRBD nodes have their packages in the image.
 @pytest.mark.scenarios("pacemaker", "keepalived", "vote")
-def test_packages_that_a_power_cut_ends_are_completed(cluster: Cluster) -> None:
+def test_a_package_installation_interrupted_by_a_power_cut_is_completed(cluster: Cluster) -> None:
     first = cluster.servers()[0]
     cut_in_a_deploy(cluster, first, "/var/lib/dpkg/updates/0*", IN_A_PACKAGE)
     assert "dpkg was interrupted" in first.ssh("apt-get check").stderr
-    # When all packages are there.
+    # By this task dpkg has been repaired.
     point = "Install PostgreSQL"
-    assert cluster.playbooks.interrupted("deploy", point), f"deploy ended without coming to: {point}"
+    assert cluster.playbooks.interrupted("deploy", point), f"deploy ended before the task: {point}"
     assert first.must("dpkg --audit; ls /usr/sbin/policy-rc.d 2>/dev/null || true").strip() == ""
 
 
-def test_the_first_data_that_a_power_cut_ends_is_no_data(cluster: Cluster) -> None:
+def test_an_initdb_interrupted_by_a_power_cut_leaves_no_data_directory(cluster: Cluster) -> None:
     first = cluster.servers()[0]
-    # As soon as it looks like data, wherever it is made.
+    # As soon as it looks like a data directory, under any name.
     sign = "/var/lib/postgresql/*/main*/global/pg_control"
     cut_in_a_deploy(cluster, first, sign, "pkill -STOP -x initdb && pkill -STOP -x postgres")
-    assert not first.must("find /var/lib/postgresql -path '*/main/global'"), "half of it is taken for a cluster"
+    assert not first.must("find /var/lib/postgresql -path '*/main/global'"), "a partial data directory is in place"

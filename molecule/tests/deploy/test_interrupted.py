@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Deploys that die in the middle."""
+"""Deploys that are killed partway."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 from ansible_collections.pgha.cluster.tests.support.stacks import STACKS
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd_operations"),
@@ -24,8 +24,8 @@ POINTS = [
 
 
 @pytest.mark.parametrize("point", POINTS)
-def test_a_deploy_killed_in_the_middle_can_be_killed_again_further_on(cluster: Cluster, point: str) -> None:
-    # That it then completes is for the deploy that follows, which is the scenario's own.
-    assert cluster.playbooks.interrupted("deploy", point), f"deploy ended without coming to: {point}"
+def test_a_deploy_can_be_killed_at_successive_points(cluster: Cluster, point: str) -> None:
+    # The scenario's own deploy then proves that it completes.
+    assert cluster.playbooks.interrupted("deploy", point), f"deploy ended before the task: {point}"
     for server in cluster.servers():
-        assert not server.must("find /var/lib -name '*.pgha-initdb'"), "half of the first data is left"
+        assert not server.must("find /var/lib -name '*.pgha-initdb'"), "a partial initdb is left"

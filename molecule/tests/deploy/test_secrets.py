@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The secrets of a cluster are made once, wherever it is deployed from."""
+"""A cluster's secrets are generated once, whichever controller deploys it."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The servers as many have them: a user who may use sudo logs in, and root does not."""
+"""The common setup in which Ansible logs in as a user with sudo and not as root."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ install -m 600 -o dba /root/.ssh/authorized_keys ~dba/.ssh/
 echo 'dba ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/dba"""
 
 
-def test_a_user_may_do_what_root_may(cluster: Cluster) -> None:
-    """The deploy that follows logs in as this one."""
+def test_the_login_user_can_become_root(cluster: Cluster) -> None:
+    """The scenario's deploy logs in as this user."""
     for server in cluster.lab:
         server.must(MAKE, timeout=120)
         assert server.must("runuser -u dba -- sudo -n id -u") == "0"

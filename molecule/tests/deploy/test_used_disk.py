@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Disks with the data of an earlier cluster: a new one neither goes on with them nor takes them away unasked."""
+"""Disks with the data of an earlier cluster are neither reused nor overwritten without confirmation."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ SERVICE = {"unit": "nginx", "packages": ["nginx-light"], "directory": "/var/www/
 OVERWRITE = "Bring up and connect DRBD"
 
 
-def test_what_another_cluster_has_left_is_refused_until_it_is_named(cluster: Cluster) -> None:
-    """That the cluster is made after that is for the scenario's own deploy."""
+def test_the_data_of_another_cluster_is_refused_until_overwriting_is_confirmed(cluster: Cluster) -> None:
+    """The scenario's own deploy then proves that the cluster can be created."""
     first = cluster.servers()[0]
     assert cluster.playbooks.interrupted("deploy", "Mount the new file system", pgha_service=SERVICE)
-    # As another cluster's would be called. What was broken off may have come to its end.
+    # Label it as another cluster would. The interrupted mount may have completed.
     first.must("umount --all-targets /dev/drbd0 2>/dev/null; e2label /dev/drbd0 old && drbdadm secondary pgha")
     for server in cluster.servers():
         server.must("drbdadm down pgha")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A disk that is not there, or is somebody's: a check run says so, and the deploy before it has changed any server."""
+"""A missing disk, or one with foreign data, is refused in check mode and before a deploy changes any node."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.scenarios("drbd_operations"), pytest.mark.before_deplo
 DISK = "/dev/disk/by-id/lab-data"
 
 
-def test_a_wrong_disk_is_refused_before_any_server_is_changed(cluster: Cluster) -> None:
+def test_a_wrong_disk_is_refused_before_any_node_is_changed(cluster: Cluster) -> None:
     refused = cluster.playbooks.run("deploy", "--check", pgha_disk="/dev/disk/by-id/lab-dat")
     assert refused.rc != 0
     assert "/dev/disk/by-id/lab-dat does not exist" in refused.output, refused.output[-3000:]
@@ -25,5 +25,5 @@ def test_a_wrong_disk_is_refused_before_any_server_is_changed(cluster: Cluster) 
         second.must(f"dd if=/dev/zero of={DISK} bs=4096 count=1 conv=fsync status=none")
     assert refused.rc != 0
     assert f"{DISK} holds data: unknown" in refused.output, refused.output[-3000:]
-    # The controller has made the secrets of the cluster.
+    # Only the controller changes: it generates the cluster's secrets.
     assert set(refused.changed) <= {"localhost"}, refused.changes

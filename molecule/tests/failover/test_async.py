@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commits that do not wait for the standby: a failover may lose the newest of them, and a switchover none."""
+"""Asynchronous replication: a failover may lose the latest commits, a switchover loses none."""
 
 from __future__ import annotations
 
@@ -12,75 +12,75 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import boot_and_confirm, full_only, written
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.pacemaker import must_accept_a_loss_by_name
-from ansible_collections.pgha.cluster.tests.support.strikes import boot_and_vouch, full_only, written
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed"), full_only]
 
 
-@pytest.fixture(name="loose", scope="module")
-def _loose(clients: Cluster) -> Iterator[Cluster]:
-    """The cluster, as long as these tests last, in the mode ``async``."""
+@pytest.fixture(name="asynchronous", scope="module")
+def _asynchronous(clients: Cluster) -> Iterator[Cluster]:
+    """The cluster in ``async`` mode for the tests of this module."""
     with clients.deployed(pgha_replication_mode="async"):
         yield clients
-    # Back again: no commit is alone, and PostgreSQL could load each of its files anew.
+    # After the change back: replication is synchronous again, and all configuration files are valid.
     assert clients.status()["redundant"] is True
     wrong = "SELECT count(*) FROM pg_file_settings WHERE error IS NOT NULL"
     assert [clients.must_sql(server, wrong) for server in clients.servers()] == ["0", "0"]
 
 
-def test_the_status_knows_that_a_standby_is_enough_and_that_nobody_waits_for_it(loose: Cluster) -> None:
-    told = loose.status()
-    assert (told["mode"], told["redundant"], told["state"]) == ("async", True, "ok"), told
-    assert "the last commits" in loose.playbooks.must("deploy", "--check").output
+def test_status_reports_an_asynchronous_standby_as_redundant(asynchronous: Cluster) -> None:
+    report = asynchronous.status()
+    assert (report["mode"], report["redundant"], report["state"]) == ("async", True, "ok"), report
+    assert "the last commits" in asynchronous.playbooks.must("deploy", "--check").output
 
 
-def test_a_standby_that_freezes_holds_no_commit(loose: Cluster, book: Book) -> None:
-    with book.trial(loose, "async, standby frozen") as trial:
-        trial.strike()
-        with faults.frozen(trial.standby):
-            trial.traffic.wait_writes(time.monotonic(), 10, "clients commit")
-            # Not because it was given up: PostgreSQL has not missed it yet.
-            assert loose.followers(trial.primary)
-            trial.must_stay()
+def test_a_frozen_standby_blocks_no_commit(asynchronous: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(asynchronous, "async, standby frozen") as run:
+        run.mark_fault()
+        with faults.frozen(run.standby):
+            run.traffic.wait_writes(time.monotonic(), 10, "clients commit")
+            # Not because the standby was dropped: its WAL sender has not timed out yet.
+            assert asynchronous.standbys(run.primary)
+            run.must_stay()
 
 
-def test_a_switchover_loses_nothing(loose: Cluster, book: Book) -> None:
-    with book.trial(loose, "async, switchover") as trial:
-        trial.strike()
-        loose.playbooks.must("switchover")
-        trial.primary_is(trial.standby)
+def test_a_switchover_loses_nothing(asynchronous: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(asynchronous, "async, switchover") as run:
+        run.mark_fault()
+        asynchronous.playbooks.must("switchover")
+        run.primary_is(run.standby)
 
 
-def test_a_failover_loses_the_newest_commits_at_most(loose: Cluster, book: Book) -> None:
-    with book.trial(loose, "async, primary's power cut") as trial:
-        trial.newest_may_go = True
-        trial.strike()
-        with faults.power_cut(trial.primary):
-            trial.writes_return(60)
-            trial.primary_is(trial.standby)
+def test_a_failover_loses_only_the_latest_commits(asynchronous: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(asynchronous, "async, primary's power cut") as run:
+        run.asynchronous = True
+        run.mark_fault()
+        with faults.power_cut(run.primary):
+            run.writes_return(60)
+            run.primary_is(run.standby)
 
 
-def test_an_old_primary_that_comes_back_alone_is_not_taken_for_the_last_one(loose: Cluster) -> None:
-    """Nobody waited for the standby, which went on after it and is lost now: what the old one remembers is old."""
-    loose.wait_whole()
-    old = loose.primary()
-    new = loose.other(old)
+def test_an_old_primary_that_returns_alone_is_not_promoted(asynchronous: Cluster) -> None:
+    """The standby was promoted, accepted writes and is now lost, so the old primary's CIB is stale."""
+    asynchronous.wait_healthy()
+    old = asynchronous.primary()
+    new = asynchronous.other(old)
     with faults.power_cut(old):
-        wait_until(lambda: loose.roles()[new.name] == "primary", 60, f"{new.name} is primary")
-        row = written(loose, new)
+        wait_until(lambda: asynchronous.roles()[new.name] == "primary", 60, f"{new.name} is primary")
+        row = written(asynchronous, new)
         with faults.bmc_dead(new), faults.power_cut(new):
-            boot_and_vouch(loose, old, new, 120)
-            refused = loose.playbooks.run("failover", pgha_target=old.name)
+            boot_and_confirm(asynchronous, old, new, 120)
+            refused = asynchronous.playbooks.run("failover", pgha_target=old.name)
             assert refused.rc != 0
             assert "which may be from before" in refused.output, refused.output[-3000:]
     old.must(f"stonith_admin --history {new.name} --cleanup")
-    loose.make_whole()
-    assert [loose.must_sql(server, row, DATABASE) for server in loose.servers()] == ["t", "t"]
+    asynchronous.recover()
+    assert [asynchronous.must_sql(server, row, DATABASE) for server in asynchronous.servers()] == ["t", "t"]
 
 
-def test_a_server_that_comes_back_alone_goes_on_when_a_person_says_so(loose: Cluster) -> None:
-    """Here nothing that a server remembers lets it go on alone: the person's word has to be enough."""
-    must_accept_a_loss_by_name(loose)
+def test_a_node_that_returns_alone_is_promoted_when_the_operator_accepts_the_loss(asynchronous: Cluster) -> None:
+    """In this mode no stored state allows a promotion, so the operator's decision must be sufficient."""
+    must_accept_a_loss_by_name(asynchronous)

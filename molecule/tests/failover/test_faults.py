@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each fault with a writer, a reader and observers running; the cluster whole again by documented commands only."""
+"""Each fault with a writer, a reader and observers running. Recovery uses only the documented commands."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ import time
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import (
+from ansible_collections.pgha.cluster.tests.support.fault_cases import (
     Fault,
     each,
     full_only,
     must_survive,
     must_survive_both_power_cuts,
 )
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
@@ -27,75 +27,73 @@ CORE = ("pacemaker", "keepalived", "vote-trixie")
 FAULTS = [
     Fault(
         "postgres killed",
-        lambda trial: faults.killed(trial.primary, "postgres"),
+        lambda run: faults.killed(run.primary, "postgres"),
         None,
         short=True,
         core=("pacemaker", "keepalived"),
     ),
-    Fault("primary's power cut", lambda trial: faults.power_cut(trial.primary), True, short=True, core=CORE),
-    Fault("primary frozen", lambda trial: faults.frozen(trial.primary), True),
-    Fault("primary's public cable cut", lambda trial: faults.cables_cut(trial.primary, "public"), True, 60, False),
-    Fault("primary's replication cable cut", lambda trial: faults.cables_cut(trial.primary, "replication"), False, 60),
-    Fault(
-        "all the primary's cables cut", lambda trial: faults.cables_cut(trial.primary), True, 60, short=True, core=CORE
-    ),
-    Fault("standby's power cut", lambda trial: faults.power_cut(trial.standby), False, 60),
+    Fault("primary's power cut", lambda run: faults.power_cut(run.primary), True, short=True, core=CORE),
+    Fault("primary frozen", lambda run: faults.frozen(run.primary), True),
+    Fault("primary's public cable cut", lambda run: faults.cables_cut(run.primary, "public"), True, 60, False),
+    Fault("primary's replication cable cut", lambda run: faults.cables_cut(run.primary, "replication"), False, 60),
+    Fault("all the primary's cables cut", lambda run: faults.cables_cut(run.primary), True, 60, short=True, core=CORE),
+    Fault("standby's power cut", lambda run: faults.power_cut(run.standby), False, 60),
 ]
 
 
 @each(FAULTS)
-def test_fault(clients: Cluster, book: Book, fault: Fault) -> None:
-    must_survive(clients, book, fault)
+def test_fault(clients: Cluster, fault_log: FaultLog, fault: Fault) -> None:
+    must_survive(clients, fault_log, fault)
 
 
 @full_only
-def test_both_servers_lose_power_and_come_back(clients: Cluster, book: Book) -> None:
-    must_survive_both_power_cuts(clients, book, 180)
+def test_both_nodes_lose_power_and_recover(clients: Cluster, fault_log: FaultLog) -> None:
+    must_survive_both_power_cuts(clients, fault_log, 180)
 
 
 @full_only
-def test_the_old_primary_reboots_and_takes_no_write_before_it_is_a_standby(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "primary rebooted") as trial:
-        trial.strike()
-        with faults.shut_down(trial.primary):
-            # Not since the strike: until its manager stops it, the old primary goes on taking writes.
-            trial.traffic.wait_writes(time.monotonic(), 60, "clients commit on the other server")
-            trial.primary_is(trial.standby)
+def test_a_rebooted_primary_accepts_no_write_before_it_is_a_standby(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "primary rebooted") as run:
+        run.mark_fault()
+        with faults.shut_down(run.primary):
+            # Count from now: the old primary accepts writes until its cluster manager stops it.
+            run.traffic.wait_writes(time.monotonic(), 60, "clients commit on the other node")
+            run.primary_is(run.standby)
     if clients.stack.name == "pacemaker":
-        assert not trial.measured.commands, "a reboot costs nobody a rebuild"
+        assert not run.measured.commands, "a reboot must not need a rebuild"
 
 
 @full_only
-def test_the_distribution_starts_no_postgresql_at_boot(clients: Cluster, book: Book) -> None:
-    """A server that comes back without what starts PostgreSQL there has to come back without PostgreSQL (S2)."""
-    with book.trial(clients, "standby boots without manager") as trial, contextlib.ExitStack() as undo:
-        standby = trial.standby
+def test_the_distribution_does_not_start_postgresql_at_boot(clients: Cluster, fault_log: FaultLog) -> None:
+    """A node that boots without its cluster manager must boot without PostgreSQL (S2)."""
+    with fault_log.run(clients, "standby boots without manager") as run, contextlib.ExitStack() as undo:
+        standby = run.standby
         service = clients.stack.service
         undo.callback(standby.must, f"systemctl start {service}")
         undo.callback(standby.must, f"systemctl enable {service}")
         standby.must(f"systemctl disable {service}")
-        trial.strike()
+        run.mark_fault()
         with faults.power_cut(standby):
-            trial.writes_return(60)
-        # "degraded" is as good an end of booting as "running" is.
+            run.writes_return(60)
+        # Both states mean that booting has finished.
         state = standby.ssh("systemctl is-system-running --wait").stdout.strip()
         assert state in {"running", "degraded"}
         assert standby.ssh("pgrep -x postgres").rc == 1, "PostgreSQL was started by the distribution"
 
 
 @full_only
-def test_without_a_working_fence_device_nothing_is_promoted(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "power cut, fence device dead") as trial:
-        primary, standby = trial.primary, trial.standby
+def test_without_a_working_fence_device_nothing_is_promoted(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "power cut, fence device dead") as run:
+        primary, standby = run.primary, run.standby
         with faults.bmc_dead(primary):
-            trial.strike()
+            run.mark_fault()
             with faults.power_cut(primary):
                 wait_until(lambda: clients.stack.fencing_failed(standby, primary), 120, "fencing has failed")
-                trial.nobody_takes_writes()
-                told = clients.status()
-                assert told["primary"] is None, told
-                assert "fenc" in str(told["problems"]).lower(), told
-                trial.nobody_takes_writes()
+                run.assert_no_writes()
+                report = clients.status()
+                assert report["primary"] is None, report
+                assert "fenc" in str(report["problems"]).lower(), report
+                run.assert_no_writes()
                 primary.bmc_start()
-                trial.writes_return(120)
-                trial.primary_is(standby)
+                run.writes_return(120)
+                run.primary_is(standby)

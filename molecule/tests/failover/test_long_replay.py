@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A standby that has much to replay before it answers."""
+"""A standby with a long WAL replay before it accepts connections."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from collections.abc import Iterator
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
 
@@ -22,28 +22,28 @@ REPLAYS = "-f '^postgres:.*startup'"
 
 @contextlib.contextmanager
 def replaying(server: Server) -> Iterator[None]:
-    """Kill a standby's PostgreSQL, and hold it where it replays its log when the cluster has started it again."""
+    """Kill a standby's PostgreSQL, and freeze its startup process once Pacemaker has restarted it."""
     with contextlib.ExitStack() as undo:
         undo.callback(server.ssh, f"pkill -CONT {REPLAYS}")
         server.must(
             f"pkill -KILL -o -x postgres; while pgrep -x postgres; do :; done; until pkill -STOP {REPLAYS}; do :; done",
-            # Pacemaker forgives a failure after a minute, and starts it then.
+            # The failure expires after a minute, and Pacemaker then starts it.
             timeout=120,
         )
         yield
 
 
 @full_only
-def test_a_standby_that_replays_for_long_keeps_the_cluster_from_nothing(clients: Cluster, book: Book) -> None:
-    """It is neither stopped for that, nor does anything else wait for it."""
-    with book.trial(clients, "standby replays for long") as trial:
-        primary, standby = trial.primary, trial.standby
-        trial.strike()
+def test_a_long_replay_on_the_standby_does_not_block_the_cluster(clients: Cluster, fault_log: FaultLog) -> None:
+    """The standby is not stopped, and no other action waits for it."""
+    with fault_log.run(clients, "standby replays for long") as run:
+        primary, standby = run.primary, run.standby
+        run.mark_fault()
         with replaying(standby):
-            trial.writes_return(30)
+            run.writes_return(30)
             primary.must("crm_resource --wait --timeout 120", timeout=150)
             held = f"ip -o -4 address show to {clients.read}"
-            wait_until(lambda: primary.must(held) != "", 30, "the read address is on the primary")
+            wait_until(lambda: primary.must(held) != "", 30, "the read VIP is on the primary")
             primary.must(f"set -- $({held}) && ip address del $4 dev $2")
             wait_until(lambda: primary.must(held) != "", 30, "it is brought back")
             assert standby.ssh("pgrep -f '^postgres:.*startup'").rc == 0, "it has been left alone"
@@ -51,18 +51,18 @@ def test_a_standby_that_replays_for_long_keeps_the_cluster_from_nothing(clients:
 
 
 @full_only
-def test_a_promotion_has_the_time_that_its_replay_takes(clients: Cluster, book: Book) -> None:
-    """Commits wait until the standby has written them, and not until it has replayed them."""
-    told = "pgrep -f 'bin/pg_ctl.* promote'"
-    with book.trial(clients, "power cut, standby has much to replay") as trial, contextlib.ExitStack() as undo:
-        standby = trial.standby
+def test_a_promotion_may_take_as_long_as_its_replay(clients: Cluster, fault_log: FaultLog) -> None:
+    """Commits wait until the standby has flushed their WAL, not until it has replayed it."""
+    promoting = "pgrep -f 'bin/pg_ctl.* promote'"
+    with fault_log.run(clients, "power cut, standby has much to replay") as run, contextlib.ExitStack() as undo:
+        standby = run.standby
         undo.callback(standby.ssh, f"pkill -CONT {REPLAYS}")
         standby.must(f"pkill -STOP {REPLAYS}")
-        trial.strike()
-        with faults.power_cut(trial.primary):
-            wait_until(lambda: standby.ssh(told).rc == 0, 60, "it is told to take over")
-            # Two minutes are the limit that pacemaker's users write most often.
-            must_stay(lambda: standby.ssh(told).rc == 0, 125, "its promotion goes on")
+        run.mark_fault()
+        with faults.power_cut(run.primary):
+            wait_until(lambda: standby.ssh(promoting).rc == 0, 60, "the promotion has begun")
+            # Two minutes is the most common promote timeout in Pacemaker configurations.
+            must_stay(lambda: standby.ssh(promoting).rc == 0, 125, "the promotion continues")
             standby.must(f"pkill -CONT {REPLAYS}")
-            trial.writes_return(60)
-            trial.primary_is(standby)
+            run.writes_return(60)
+            run.primary_is(standby)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's configuration loses what it knows of a server that runs on, or knows one that has left."""
+"""The CIB loses the attributes of a running node, or still lists a removed node."""
 
 from __future__ import annotations
 
@@ -12,67 +12,67 @@ import time
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
 TOO_EARLY = r"[Service]\nExecStartPre=/usr/bin/test -e /run/network-is-there\n"
 
 
 def members(server: Server) -> int:
-    """Return how many database servers a server's side of the cluster has."""
+    """Return the number of database nodes in this node's partition."""
     return int(re.findall(r"^Nodes: +(\d+)$", server.ssh("corosync-quorumtool -s").stdout, re.MULTILINE)[0])
 
 
-def test_a_standby_that_is_silent_for_a_moment_does_not_cost_the_primary(clients: Cluster, book: Book) -> None:
-    """As a virtual machine that is moved. Missed, and back at once, it makes the cluster forget the primary."""
-    with book.trial(clients, "standby silent for a moment") as trial:
-        trial.strike()
-        with faults.frozen(trial.standby):
-            wait_until(lambda: members(trial.primary) == 1, 10, "it is missed")
-        trial.writes_return(30)
-        trial.must_stay(15)
+def test_a_briefly_frozen_standby_does_not_stop_the_primary(clients: Cluster, fault_log: FaultLog) -> None:
+    """As in a live migration. A node that leaves and rejoins at once erases the primary's attributes from the CIB."""
+    with fault_log.run(clients, "standby silent for a moment") as run:
+        run.mark_fault()
+        with faults.frozen(run.standby):
+            wait_until(lambda: members(run.primary) == 1, 10, "the standby has left the membership")
+        run.writes_return(30)
+        run.must_stay(15)
 
 
-def test_a_cluster_that_forgets_its_servers_goes_on(clients: Cluster, book: Book) -> None:
-    """As one server's controller does to the other one's attributes, here in the middle of nothing."""
-    with book.trial(clients, "attributes erased") as trial:
-        trial.strike()
-        for server in (trial.standby, trial.primary):
+def test_writes_continue_after_the_transient_attributes_are_erased(clients: Cluster, fault_log: FaultLog) -> None:
+    """A node's controller can erase its peer's attributes; here that is done on an idle cluster."""
+    with fault_log.run(clients, "attributes erased") as run:
+        run.mark_fault()
+        for server in (run.standby, run.primary):
             forgotten = f"//node_state[@uname='{server.name}']/transient_attributes"
-            trial.standby.must(f'cibadmin --delete --force --xpath "{forgotten}"')
-        # Long enough for the cluster to draw its conclusions: then writes go on here, or on the other server.
-        trial.watch(10)
-        trial.traffic.wait_writes(time.monotonic(), 30, "clients commit on a cluster that has forgotten its servers")
+            run.standby.must(f'cibadmin --delete --force --xpath "{forgotten}"')
+        # Long enough for Pacemaker to react; writes then continue on either node.
+        run.watch(10)
+        run.traffic.wait_writes(time.monotonic(), 30, "clients commit after the attributes were erased")
 
 
-def test_a_server_that_was_removed_holds_nobody_up_after_a_power_loss(clients: Cluster, book: Book) -> None:
-    """Pacemaker's controllers remember it, and the next one that leads writes it into the configuration again.
+def test_a_removed_node_does_not_block_recovery_after_a_power_loss(clients: Cluster, fault_log: FaultLog) -> None:
+    """Pacemaker's controllers cache a removed node, and the next DC writes it back into the CIB.
 
-    Everything would wait for a proof that it is off, and there is nobody to ask.
+    The cluster would then wait to fence it, and there is no fence device for it.
     """
-    with book.trial(clients, "both lost, one remembered") as trial:
+    with fault_log.run(clients, "both lost, one remembered") as run:
         for server in clients.servers():
             server.must("systemctl stop pgha-recall")
         # As the controller writes it.
-        trial.primary.must("""cibadmin --create --scope nodes --xml-text '<node id="9" uname="n9"/>'""")
-        trial.strike()
-        with faults.power_cut(trial.primary, trial.standby):
+        run.primary.must("""cibadmin --create --scope nodes --xml-text '<node id="9" uname="n9"/>'""")
+        run.mark_fault()
+        with faults.power_cut(run.primary, run.standby):
             assert not any(server.is_on() for server in clients.servers())
-        trial.writes_return(180)
+        run.writes_return(180)
     assert "n9" not in clients.primary().must("cibadmin --query --scope nodes")
 
 
-def test_a_server_that_boots_before_its_network_joins_all_the_same(clients: Cluster, book: Book) -> None:
-    """systemd starts corosync once, and does not try pacemaker again that needs it."""
+def test_a_node_that_boots_before_its_network_still_joins(clients: Cluster, fault_log: FaultLog) -> None:
+    """systemd starts Corosync once, and does not retry Pacemaker, which depends on it."""
     drop_in = "/etc/systemd/system/corosync.service.d/late.conf"
-    with book.trial(clients, "standby boots too early") as trial, contextlib.ExitStack() as undo:
-        standby = trial.standby
+    with fault_log.run(clients, "standby boots too early") as run, contextlib.ExitStack() as undo:
+        standby = run.standby
         undo.callback(standby.ssh, f"rm -f {drop_in}; systemctl daemon-reload")
         standby.must(f"mkdir -p $(dirname {drop_in}) && printf '{TOO_EARLY}' > {drop_in}")
-        trial.strike()
+        run.mark_fault()
         with faults.power_cut(standby):
-            trial.writes_return(60)
+            run.writes_return(60)
         failed = "systemctl show --property Result --value corosync"
         wait_until(lambda: standby.ssh(failed).stdout.strip() == "exit-code", 60, "corosync has failed to start")
         standby.must("touch /run/network-is-there")

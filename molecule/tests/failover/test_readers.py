@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A long query on the standby holds up what the standby still has to replay, and must not hold up a new primary."""
+"""A long query on the standby delays WAL replay, and must not delay a promotion."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
 
@@ -23,12 +23,12 @@ WAITS = "SELECT wait_event FROM pg_stat_activity WHERE backend_type = 'startup'"
 
 
 @contextlib.contextmanager
-def patient_standby(cluster: Cluster) -> Iterator[None]:
-    """A standby that lets a reader go on for ever, and one on it that still sees what the primary has removed."""
+def blocked_replay(cluster: Cluster) -> Iterator[None]:
+    """Block replay on the standby: an unlimited delay, and a query that still sees rows the primary has vacuumed."""
     primary, standby = cluster.primary(), cluster.other(cluster.primary())
     with contextlib.ExitStack() as undo:
         for server in cluster.servers():
-            # On both: a server that is made to follow again takes the other one's settings along.
+            # On both nodes: a rebuilt standby copies the primary's settings.
             undo.callback(cluster.must_sql, server, f"ALTER SYSTEM RESET {DELAY}; SELECT pg_reload_conf()")
         undo.callback(standby.ssh, "systemctl stop reader")
         undo.callback(lambda: cluster.must_sql(cluster.primary(), "DROP TABLE seen", DATABASE))
@@ -40,23 +40,23 @@ def patient_standby(cluster: Cluster) -> Iterator[None]:
         reads = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
         wait_until(lambda: cluster.sql(standby, reads) == "1", 30, "the reader reads")
         cluster.must_sql(primary, "DELETE FROM seen;\nVACUUM seen", DATABASE)
-        wait_until(lambda: cluster.sql(standby, WAITS).startswith("RecoveryConflict"), 30, "the log waits for it")
+        wait_until(lambda: cluster.sql(standby, WAITS).startswith("RecoveryConflict"), 30, "replay is blocked")
         yield
 
 
-def test_a_failover_does_not_wait_for_readers(clients: Cluster, book: Book) -> None:
-    clients.wait_whole()
-    with patient_standby(clients), book.trial(clients, "power cut, long query on the standby") as trial:
-        trial.strike()
-        with faults.power_cut(trial.primary):
-            trial.writes_return(60)
-            trial.primary_is(trial.standby)
+def test_a_failover_does_not_wait_for_readers(clients: Cluster, fault_log: FaultLog) -> None:
+    clients.wait_healthy()
+    with blocked_replay(clients), fault_log.run(clients, "power cut, long query on the standby") as run:
+        run.mark_fault()
+        with faults.power_cut(run.primary):
+            run.writes_return(60)
+            run.primary_is(run.standby)
 
 
 def test_a_switchover_does_not_wait_for_readers(clients: Cluster) -> None:
-    clients.wait_whole()
+    clients.wait_healthy()
     standby = clients.other(clients.primary())
-    with patient_standby(clients):
+    with blocked_replay(clients):
         clients.playbooks.must("switchover")
         assert clients.primary().name == standby.name
-        clients.wait_whole()
+        clients.wait_healthy()

@@ -1,47 +1,47 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults under load on servers that share one disk. After a power cut the disk itself makes the next mount wait."""
+"""Faults under load on a shared disk. After a power cut, ext4's multi-mount protection delays the next mount."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.strikes import Fault, each, full_only, must_survive
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_cases import Fault, each, full_only, must_survive
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 
 pytestmark = [pytest.mark.scenarios("shared_disk"), pytest.mark.usefixtures("healed")]
 
 FAULTS = [
-    # In place: a recovery there is shorter than one after the disk and the address have moved.
-    Fault("postgres killed", lambda trial: faults.killed(trial.primary, "postgres"), False, 90, alone=False),
-    # Fencing starts a server again, and nothing has to be copied to it: it is a standby as soon as it has booted.
-    Fault("primary's power cut", lambda trial: faults.power_cut(trial.primary), True, 240, alone=False, short=True),
-    Fault("all the primary's cables cut", lambda trial: faults.cables_cut(trial.primary), True, 240),
-    # Nothing of the data goes over it, and the cluster talks over the other ones.
+    # Restarted in place, which is faster than moving the disk and the VIP first.
+    Fault("postgres killed", lambda run: faults.killed(run.primary, "postgres"), False, 90, alone=False),
+    # Fencing restarts the node, and nothing needs copying: it is a standby as soon as it has booted.
+    Fault("primary's power cut", lambda run: faults.power_cut(run.primary), True, 240, alone=False, short=True),
+    Fault("all the primary's cables cut", lambda run: faults.cables_cut(run.primary), True, 240),
+    # No data uses this network, and Corosync has other links.
     Fault(
         "primary's replication cable cut",
-        lambda trial: faults.cables_cut(trial.primary, "replication"),
+        lambda run: faults.cables_cut(run.primary, "replication"),
         False,
         alone=False,
     ),
-    Fault("standby's power cut", lambda trial: faults.power_cut(trial.standby), False, 120, alone=False),
+    Fault("standby's power cut", lambda run: faults.power_cut(run.standby), False, 120, alone=False),
 ]
 
 
 @each(FAULTS)
-def test_fault(clients: Cluster, book: Book, fault: Fault) -> None:
-    must_survive(clients, book, fault)
+def test_fault(clients: Cluster, fault_log: FaultLog, fault: Fault) -> None:
+    must_survive(clients, fault_log, fault)
 
 
 @full_only
-def test_both_servers_lose_power_and_one_comes_back(clients: Cluster, book: Book) -> None:
-    """It has every commit, as there is one disk. It proves first that the other one is off."""
-    with book.trial(clients, "both lost, the standby back alone") as trial:
-        trial.strike()
-        with faults.power_cut(trial.primary, trial.standby):
-            trial.standby.power_on()
-            trial.standby.wait_booted()
-            trial.primary_is(trial.standby, 300)
-            trial.writes_return(300)
+def test_both_nodes_lose_power_and_one_returns(clients: Cluster, fault_log: FaultLog) -> None:
+    """With one disk it has every commit. It first proves that the other node is off."""
+    with fault_log.run(clients, "both lost, the standby back alone") as run:
+        run.mark_fault()
+        with faults.power_cut(run.primary, run.standby):
+            run.standby.power_on()
+            run.standby.wait_booted()
+            run.primary_is(run.standby, 300)
+            run.writes_return(300)

@@ -10,8 +10,8 @@ import contextlib
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
@@ -40,31 +40,31 @@ def must_not_start(server: Server) -> None:
 
 
 @pytest.mark.core("keepalived")
-def test_a_primary_that_crashed_does_not_start_in_the_same_boot(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "started after a crash") as trial:
-        trial.strike()
-        with faults.killed(trial.primary, "postgres"):
-            trial.writes_return(60)
-            trial.primary_is(trial.standby)
+def test_a_crashed_primary_does_not_start_in_the_same_boot(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "started after a crash") as run:
+        run.mark_fault()
+        with faults.killed(run.primary, "postgres"):
+            run.writes_return(60)
+            run.primary_is(run.standby)
             clients.stack.settle(clients.servers())
-        must_not_start(trial.primary)
+        must_not_start(run.primary)
 
 
-def test_a_former_primary_that_boots_with_autostart_takes_no_write(clients: Cluster, book: Book) -> None:
+def test_a_former_primary_that_boots_with_autostart_accepts_no_write(clients: Cluster, fault_log: FaultLog) -> None:
     """Nor does it disturb the new primary after a deliberate start, when its cluster manager finds it running."""
     manager = clients.stack.service
-    with book.trial(clients, "stale primary") as trial, contextlib.ExitStack() as undo:
-        old, new = trial.primary, trial.standby
+    with fault_log.run(clients, "stale primary") as run, contextlib.ExitStack() as undo:
+        old, new = run.primary, run.standby
         undo.callback(old.must, NAMES + "sed -i s/^auto/manual/ $config/start.conf; systemctl disable postgresql $unit")
         undo.callback(old.must, f"systemctl enable --now {manager}")
         old.must(NAMES + "sed -i s/^manual/auto/ $config/start.conf; systemctl enable postgresql $unit")
-        told = clients.status()
-        assert told["state"] == "degraded"
-        assert len([one for one in told["problems"] if one.startswith(f"drift on {old.name}")]) == 3, told
+        report = clients.status()
+        assert report["state"] == "degraded"
+        assert len([one for one in report["problems"] if one.startswith(f"drift on {old.name}")]) == 3, report
         old.must(f"systemctl disable {manager}; sync")
-        trial.strike()
+        run.mark_fault()
         with faults.power_cut(old):
-            trial.writes_return(60)
+            run.writes_return(60)
         old.ssh("systemctl is-system-running --wait", timeout=60)
         assert old.ssh("pgrep -x postgres").rc == 1, "the distribution has started PostgreSQL"
         must_not_start(old)
@@ -77,25 +77,25 @@ def test_a_former_primary_that_boots_with_autostart_takes_no_write(clients: Clus
         assert clients.sql(old, "SELECT pg_is_in_recovery()") == "f"
         assert f"{old.name} runs as primary without the commits of {new.name}" in str(clients.status()["problems"])
         old.must(f"systemctl start {manager}")
-        wait_until(lambda: clients.look(old).role != "primary", 90, "the stale primary is stopped")
+        wait_until(lambda: clients.node_state(old).role != "primary", 90, "the stale primary is stopped")
         clients.stack.settle(clients.servers())
-        trial.writes_return(10)
-        trial.primary_is(new)
+        run.writes_return(10)
+        run.primary_is(new)
         assert clients.must_sql(new, "SELECT pg_postmaster_start_time()") == since
 
 
 @pytest.mark.core("keepalived")
-def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster, book: Book) -> None:
-    """With nothing on record that could tell: only the WAL does."""
-    with book.trial(clients, "newest data") as trial:
-        old, new, manager = trial.primary, trial.standby, clients.stack.service
+def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster, fault_log: FaultLog) -> None:
+    """No stored state identifies that node; only the WAL does."""
+    with fault_log.run(clients, "newest data") as run:
+        old, new, manager = run.primary, run.standby, clients.stack.service
         old.must(f"systemctl disable {manager}; sync")
-        trial.strike()
+        run.mark_fault()
         try:
             # A clean shutdown, so that the old primary has no commit of its own under any stack.
             with faults.shut_down(old):
-                trial.primary_is(new, 90)
-                trial.writes_return(60)
+                run.primary_is(new, 90)
+                run.writes_return(60)
             written = clients.must_sql(new, "SELECT pg_current_wal_flush_lsn()")
             if clients.stack.name == "pacemaker":
                 new.must("crm --wait resource stop postgresql-clone", timeout=120)
@@ -110,18 +110,18 @@ def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster
         command = f"failover.yml -e pgha_target={new.name}"
 
         def advised() -> dict[str, object] | None:
-            told = clients.status()
-            steps = [step for step in told["next"] if step.endswith(command)]
-            return told if any("; or, " not in step or FORGET in step for step in steps) else None
+            report = clients.status()
+            steps = [step for step in report["next"] if step.endswith(command)]
+            return report if any("; or, " not in step or FORGET in step for step in steps) else None
 
-        told = wait_until(advised, 120, "status names the command that promotes the newest node")
-        assert told and told["state"] == "down"
-        assert f"{new.name} has the newest data" in str(told["problems"])
-        assert f"pgha_target={old.name}" not in str(told["next"])
+        report = wait_until(advised, 120, "status names the command that promotes the newest node")
+        assert report and report["state"] == "down"
+        assert f"{new.name} has the newest data" in str(report["problems"])
+        assert f"pgha_target={old.name}" not in str(report["next"])
         refused = clients.playbooks.run("failover", pgha_target=old.name)
         assert refused.rc != 0 and f"{new.name} has the newest data" in " ".join(refused.output.split())
-        if FORGET in str(told["next"]):
+        if FORGET in str(report["next"]):
             old.must(FORGET)
         clients.playbooks.must("failover", pgha_target=new.name)
         assert clients.must_sql(new, f"SELECT pg_current_wal_flush_lsn() >= '{written}'") == "t"
-        trial.writes_return(60)
+        run.writes_return(60)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fence devices are changed under load to ones that leave a node off, and a fence test still brings it back."""
+"""Fence devices are changed under load to leave a node off, and a fence test still powers it on again."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ import json
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
 
@@ -26,14 +26,14 @@ DEVICES = [
 ]
 
 
-def test_new_fence_parameters_disturb_nothing_and_a_fence_test_powers_on(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "fence parameters changed") as trial:
-        trial.strike()
-        started = clients.sql(trial.standby, "SELECT pg_postmaster_start_time()")
+def test_new_fence_parameters_disturb_nothing_and_a_fence_test_powers_on(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "fence parameters changed") as run:
+        run.mark_fault()
+        started = clients.sql(run.standby, "SELECT pg_postmaster_start_time()")
         with clients.deployed(pgha_fence_devices=DEVICES):
-            assert clients.sql(trial.standby, "SELECT pg_postmaster_start_time()") == started
+            assert clients.sql(run.standby, "SELECT pg_postmaster_start_time()") == started
             if clients.stack.name == "keepalived":
-                assert json.loads(trial.standby.must("pgha-agent status --json"))["fence_delay_seconds"] == 9
-            clients.playbooks.must("fence_check", pgha_fence_test=trial.standby.name)
-            clients.wait_whole()
-        trial.must_stay(1)
+                assert json.loads(run.standby.must("pgha-agent status --json"))["fence_delay_seconds"] == 9
+            clients.playbooks.must("fence_check", pgha_fence_test=run.standby.name)
+            clients.wait_healthy()
+        run.must_stay(1)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Management controllers that do not do their work, just when the primary is gone: without proof nobody is promoted."""
+"""The BMC fails just when the primary is lost: pgha-agent promotes no node without proof of fencing."""
 
 from __future__ import annotations
 
@@ -12,25 +12,25 @@ from dataclasses import dataclass
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import PSQL, Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import BORN, Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.lab import BOOT_MARK, Server, wait_until
 
 pytestmark = [pytest.mark.scenarios("keepalived", "vote"), pytest.mark.usefixtures("healed")]
-Strike = Callable[[Server], AbstractContextManager[None]]
+Injector = Callable[[Server], AbstractContextManager[None]]
 
 
 @dataclass(frozen=True)
 class Unproven:
-    """A management controller that does not work, and how the primary goes.
+    """A BMC fault combined with a fault of the primary.
 
-    A controller that refuses tells the truth about the power, and one that lies is found out by a server that still
-    answers: a power cut would be proven by the one, and cut cables would hide the other's lie.
+    A BMC that refuses commands still reports the power state, so it would prove a power cut. A BMC that lies is only
+    detected if the node still responds, so cut cables would hide the lie. Those combinations are left out.
     """
 
     name: str
-    controller: Strike
-    fault: Strike
+    controller: Injector
+    fault: Injector
     short: bool = False
 
 
@@ -47,50 +47,50 @@ CASES = [
     "case",
     [pytest.param(case, id=case.name.replace(" ", "-"), marks=() if case.short else full_only) for case in CASES],
 )
-def test_nobody_is_promoted_before_the_device_has_proven_it(clients: Cluster, book: Book, case: Unproven) -> None:
-    with book.trial(clients, case.name) as trial:
-        primary, standby = trial.primary, trial.standby
+def test_no_node_is_promoted_before_fencing_succeeds(clients: Cluster, fault_log: FaultLog, case: Unproven) -> None:
+    with fault_log.run(clients, case.name) as run:
+        primary, standby = run.primary, run.standby
         with case.controller(primary):
-            trial.strike()
+            run.mark_fault()
             with case.fault(primary):
                 wait_until(lambda: clients.stack.fencing_failed(standby, primary), 120, "fencing has failed")
-                # A second try must not end otherwise.
-                trial.watch(10)
-                assert standby.name not in trial.traffic.accepting_since(trial.struck)
+                # A second attempt must fail as well.
+                run.watch(10)
+                assert standby.name not in run.traffic.accepting_since(run.fault_time)
                 assert clients.roles()[standby.name] == "standby"
                 primary.bmc_start()
-                trial.writes_return(120)
-                trial.primary_is(standby)
+                run.writes_return(120)
+                run.primary_is(standby)
 
 
 @full_only
-def test_a_device_that_lies_about_a_server_that_nobody_can_see(clients: Cluster, book: Book) -> None:
-    """The one case in which the proof is wrong and nothing shows it; the commits' own proof has to hold (S1).
+def test_a_bmc_that_lies_about_an_isolated_node_loses_no_commit(clients: Cluster, fault_log: FaultLog) -> None:
+    """The one case in which fencing wrongly appears to succeed; synchronous replication must keep the data safe (S1).
 
-    The old primary cannot acknowledge a commit without the other server, and without its clients' network it stops by
-    itself. What the trial judges at its end is the whole promise: nothing lost, never two that take writes.
+    The old primary cannot acknowledge a commit without the standby, and stops itself without the client network.
+    The checks at the end of the run cover the rest: no commit lost, never two writable primaries.
     """
-    with book.trial(clients, "all cables cut, BMC lies") as trial:
-        primary = trial.primary
+    with fault_log.run(clients, "all cables cut, BMC lies") as run:
+        primary = run.primary
         with faults.bmc_lying(primary):
-            trial.strike()
+            run.mark_fault()
             with faults.cables_cut(primary):
-                # As a client on the server itself: nobody else can see what it would still acknowledge.
+                # A local client, because no other could reach the node.
                 answer = primary.console(f"timeout 10 sh -c \"{PSQL} -c 'CREATE TABLE beside AS SELECT 1'\"")
                 assert answer.rc != 0, f"{primary.name} has acknowledged a commit beside the new primary"
                 stopped = "! pgrep -x postgres"
                 wait_until(lambda: primary.console(stopped).rc == 0, 60, f"{primary.name} has stopped by itself")
-                trial.watch(10)
+                run.watch(10)
 
 
-def test_the_fence_device_is_called_before_anybody_is_promoted(clients: Cluster, book: Book) -> None:
-    """A hole of the old design: its fence settings were there, and nothing ever used them."""
-    with book.trial(clients, "frozen, and fenced") as trial:
-        primary = trial.primary
-        before = primary.must(BORN)
-        trial.strike()
+def test_the_primary_is_fenced_before_the_standby_is_promoted(clients: Cluster, fault_log: FaultLog) -> None:
+    """The old design had fencing settings that nothing ever used."""
+    with fault_log.run(clients, "frozen, and fenced") as run:
+        primary = run.primary
+        before = primary.must(BOOT_MARK)
+        run.mark_fault()
         with faults.frozen(primary):
-            trial.writes_return(30)
-            trial.primary_is(trial.standby)
+            run.writes_return(30)
+            run.primary_is(run.standby)
             primary.wait_booted()
-            assert primary.must(BORN) != before, "somebody was promoted while the old primary had power"
+            assert primary.must(BOOT_MARK) != before, "the standby was promoted while the old primary had power"

@@ -1,20 +1,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fence devices that are away for a while, stopped by somebody, or replaced."""
+"""Fence devices that are unreachable for a while, stopped by the operator, or replaced."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
 
 CONTROLLER = "lab_prefix ~ '.2.1' ~ pgha_addresses.management.split('.')[3]"
-# Each server's own device under another name.
+# Each node's own device under another name.
 RENAMED = {
     "name": "other-{{ inventory_hostname }}",
     "agent": "fence_ipmilan",
@@ -24,9 +24,9 @@ RENAMED = {
 
 
 @full_only
-def test_a_fence_device_is_watched_again_when_its_controller_is_back(clients: Cluster) -> None:
-    """Pacemaker's monitor of it fails, and so does the start that follows."""
-    clients.wait_whole()
+def test_a_fence_device_is_monitored_again_when_its_bmc_returns(clients: Cluster) -> None:
+    """Pacemaker's monitor fails, and so does the start that follows."""
+    clients.wait_healthy()
     primary, standby = clients.primary(), clients.other(clients.primary())
     device = f"fence-{standby.name}"
 
@@ -35,20 +35,20 @@ def test_a_fence_device_is_watched_again_when_its_controller_is_back(clients: Cl
 
     assert started()
     with faults.bmc_dead(standby):
-        # As if the next monitor had come, which has a minute's time.
+        # Simulate the next monitor, which may be a minute away.
         primary.must(f"crm_resource --fail --resource {device} --node {primary.name}")
-        # Not that it is stopped, as it is between a failure and the start that follows.
+        # Wait for the failed start: the device is also stopped between the failure and that start.
         failed = f"{device} start on {primary.name}"
         wait_until(lambda: failed in primary.must("crm_mon -1 --include=none,failures"), 120, "its start has failed")
         assert not started()
     wait_until(started, 180, f"{device} is watched again")
-    clients.wait_whole()
+    clients.wait_healthy()
 
 
 @full_only
-def test_a_fence_device_that_somebody_has_stopped_is_called_unsafe(clients: Cluster) -> None:
-    """It answers all the same, and the cluster does not use it."""
-    clients.wait_whole()
+def test_a_stopped_fence_device_is_reported_as_unsafe(clients: Cluster) -> None:
+    """The BMC still responds, but the cluster does not use the device."""
+    clients.wait_healthy()
     primary, standby = clients.primary(), clients.other(clients.primary())
     device = f"fence-{standby.name}"
 
@@ -58,19 +58,19 @@ def test_a_fence_device_that_somebody_has_stopped_is_called_unsafe(clients: Clus
     assert used()
     primary.must(f"crm resource stop {device}")
     try:
-        wait_until(lambda: not used(), 60, f"the cluster has let go of {device}")
-        told = clients.status()
-        assert f"fencing of {standby.name} is unsafe" in str(told["problems"]), told
-        assert f"crm resource start {device}" in str(told["problems"]), told
+        wait_until(lambda: not used(), 60, f"the cluster no longer uses {device}")
+        report = clients.status()
+        assert f"fencing of {standby.name} is unsafe" in str(report["problems"]), report
+        assert f"crm resource start {device}" in str(report["problems"]), report
     finally:
         primary.must(f"crm resource start {device}")
     wait_until(used, 60, f"the cluster uses {device} again")
 
 
 @full_only
-def test_a_fence_device_works_until_the_cluster_has_the_one_that_replaces_it(clients: Cluster) -> None:
-    """Also when the change is refused, here for the sake of something else in it."""
-    clients.wait_whole()
+def test_a_fence_device_works_until_its_replacement_is_configured(clients: Cluster) -> None:
+    """Even if the change is refused, here because of another part of it."""
+    clients.wait_healthy()
 
     def devices() -> set[str]:
         found = [server.must("ls /etc/pgha/fencing").split() for server in clients.servers()]
@@ -89,9 +89,9 @@ def test_a_fence_device_works_until_the_cluster_has_the_one_that_replaces_it(cli
 
 
 @full_only
-def test_a_check_takes_a_fence_device_whose_agent_is_not_installed_yet(clients: Cluster) -> None:
-    """It installs nothing, and crmsh refuses a device without its agent."""
+def test_check_mode_accepts_a_fence_agent_that_is_not_installed_yet(clients: Cluster) -> None:
+    """Check mode installs nothing, and crmsh rejects a device whose agent is missing."""
     socket = {"ip": f"{clients.prefix}.2.250", "plug": "{{ inventory_hostname }}"}
     device = {"name": "pdu-{{ inventory_hostname }}", "agent": "fence_apc_snmp", "options": socket}
-    played = clients.playbooks.must("deploy", "--check", pgha_fence_devices=[device])
-    assert "Check mode does not install the fence agents" in played.output, played.output[-3000:]
+    result = clients.playbooks.must("deploy", "--check", pgha_fence_devices=[device])
+    assert "Check mode does not install the fence agents" in result.output, result.output[-3000:]

@@ -1,14 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fence device that is tried for real."""
+"""A real fence test with fence_check."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import BORN
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.lab import BOOT_MARK
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd_operations", "shared_disk"),
@@ -17,17 +17,17 @@ pytestmark = [
 ]
 
 
-def test_a_standby_is_powered_off_for_real_and_comes_back(clients: Cluster) -> None:
-    clients.wait_whole()
+def test_a_fence_test_power_cycles_the_standby(clients: Cluster) -> None:
+    clients.wait_healthy()
     primary = clients.primary()
     standby = clients.other(primary)
-    before = {one.name: one.must(BORN) for one in clients.servers()}
+    before = {one.name: one.must(BOOT_MARK) for one in clients.servers()}
     clients.playbooks.must("fence_check", pgha_fence_test=standby.name)
-    assert standby.must(BORN) != before[standby.name], "its power was never off"
-    assert primary.must(BORN) == before[primary.name]
-    clients.make_whole()
+    assert standby.must(BOOT_MARK) != before[standby.name], "its power was never off"
+    assert primary.must(BOOT_MARK) == before[primary.name]
+    clients.recover()
     assert clients.primary().name == primary.name
-    # A test of the primary's device would be a failover.
+    # Testing the primary's device would cause a failover.
     refused = clients.playbooks.run("fence_check", pgha_fence_test=primary.name)
     assert refused.rc != 0, refused.output[-3000:]
-    assert primary.must(BORN) == before[primary.name]
+    assert primary.must(BOOT_MARK) == before[primary.name]

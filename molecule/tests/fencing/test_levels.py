@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A second fence device of a server, behind a first one that is dead."""
+"""A second fencing level behind a first one that does not respond."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
 
 
 def device(level: int, network: str) -> dict[str, Any]:
-    """Return a fence device of each server in turn, as the inventory would have it."""
+    """Return a fence device as an inventory template that applies to each node."""
     place = f"lab_prefix ~ '{network}' ~ pgha_addresses.management.split('.')[3]"
     return {
         "name": f"fence-{{{{ inventory_hostname }}}}-{level}",
@@ -28,13 +28,13 @@ def device(level: int, network: str) -> dict[str, Any]:
     }
 
 
-# Nobody answers at the first address; the second is the server's own management controller.
+# Nothing responds at the first address; the second is the node's BMC.
 LEVELS = [device(1, ".2.2"), device(2, ".2.1")]
 
 
-def test_a_second_level_fences_when_the_first_one_is_dead(clients: Cluster, book: Book) -> None:
-    with clients.deployed(pgha_fence_devices=LEVELS), book.trial(clients, "power cut, first level dead") as trial:
-        trial.strike()
-        with faults.power_cut(trial.primary):
-            trial.writes_return(120)
-            trial.primary_is(trial.standby)
+def test_a_second_level_fences_when_the_first_one_is_dead(clients: Cluster, fault_log: FaultLog) -> None:
+    with clients.deployed(pgha_fence_devices=LEVELS), fault_log.run(clients, "power cut, first level dead") as run:
+        run.mark_fault()
+        with faults.power_cut(run.primary):
+            run.writes_return(120)
+            run.primary_is(run.standby)

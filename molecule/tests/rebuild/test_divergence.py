@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Servers that went their own way more than once, in order, or too far, and rebuilds of them that are cut off."""
+"""Nodes that diverged repeatedly, with a clean shutdown, or too far, and rebuilds that are interrupted."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import slot_name
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory, full_only, lose_the_primary
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import data_of, full_only, lose_the_primary
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
-# A slot that keeps nothing of the fork any more, as after a copy that has failed.
-PAST_THE_FORK = """
+# Advances the slot beyond the divergence point, as after a failed clone.
+PAST_THE_DIVERGENCE = """
 SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots;
 SELECT pg_create_physical_replication_slot('{slot}', true);
 SELECT pg_switch_wal();
@@ -30,7 +30,7 @@ SELECT pg_replication_slot_advance('{slot}', pg_current_wal_flush_lsn());
 
 @contextlib.contextmanager
 def little_wal(clients: Cluster) -> Iterator[None]:
-    """Let the primary keep no WAL but for its slots, and little for those."""
+    """Make the primary retain WAL only for its slots, and little for those."""
     limits = {"max_slot_wal_keep_size": "64MB", "wal_keep_size": "0"}
     little = "".join(f"ALTER SYSTEM SET {name} = '{value}';\n" for name, value in limits.items())
     usual = "".join(f"ALTER SYSTEM RESET {name};\n" for name in limits)
@@ -38,68 +38,70 @@ def little_wal(clients: Cluster) -> Iterator[None]:
     try:
         yield
     finally:
-        # A copy has brought them to the other server.
+        # A clone has copied the settings to the other node.
         for server in clients.servers():
             clients.must_sql(server, f"{usual}SELECT pg_reload_conf();")
 
 
-def test_a_server_is_rewound_again_and_again(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "rewound in turn") as trial:
-        trial.strike()
-        # Each is rewound, takes over, and is rewound once more: past two forks, one of which it has made itself.
+def test_nodes_are_rewound_repeatedly(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "rewound in turn") as run:
+        run.mark_fault()
+        # Each node is rewound, promoted and rewound again: across two timeline switches, one of them its own.
         for _time in range(4):
             old = lose_the_primary(clients)
             done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
             assert done.decision == "(rewind)", done.output[-3000:]
-            clients.wait_whole()
+            clients.wait_healthy()
 
 
-def test_what_an_interrupted_rewind_left_is_moved_aside(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "rewind interrupted") as trial:
-        trial.strike()
+def test_the_remains_of_an_interrupted_rewind_are_moved_aside(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "rewind interrupted") as run:
+        run.mark_fault()
         old = lose_the_primary(clients)
-        data = data_of(old)
-        # As a power cut in the middle leaves it: marked, and a file of the new primary already in it.
+        data = data_directory(old)
+        # The state after a power cut in pg_rewind: the marker file exists, and one file is already overwritten.
         old.must(f"""echo '{{"inode": '$(stat -c %i {data})'}}' >{data}.pgha-rewind.json && : >{data}/global/1262""")
-        # No name: all that need it, and that is this one.
+        # Without a target it rebuilds every node that needs it, which is this one.
         done = clients.playbooks.must("rebuild_standby")
         assert "clone: pg_rewind was interrupted" in done.output, done.output[-3000:]
-        clients.wait_whole()
+        clients.wait_healthy()
 
 
-def test_without_the_wal_of_the_fork_all_is_copied(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "WAL of the fork gone") as trial:
-        trial.strike()
+def test_a_node_without_the_wal_of_the_divergence_point_is_cloned(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "WAL of the divergence point missing") as run:
+        run.mark_fault()
         old = lose_the_primary(clients)
-        old.must(f"rm {data_of(old)}/pg_wal/0*[0-9A-F]")
+        old.must(f"rm {data_directory(old)}/pg_wal/0*[0-9A-F]")
         done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
         assert "it cannot be rewound: its WAL before" in done.output, done.output[-3000:]
-        clients.wait_whole()
+        clients.wait_healthy()
 
 
-def test_a_rewind_under_which_the_primary_removes_the_fork_ends_in_a_copy(clients: Cluster, book: Book) -> None:
-    """The server would replay its own WAL beyond the fork, and then wait for ever for the primary's."""
-    with book.trial(clients, "WAL of the fork goes") as trial:
-        trial.strike()
+def test_a_rewind_falls_back_to_a_clone_if_the_primary_removes_needed_wal(
+    clients: Cluster, fault_log: FaultLog
+) -> None:
+    """Otherwise the node would replay its own WAL past the divergence point and wait forever for the primary's."""
+    with fault_log.run(clients, "WAL of the divergence point removed") as run:
+        run.mark_fault()
         old = lose_the_primary(clients)
         primary = clients.other(old)
-        # The one after the promotion is spread over a while, and would remove it before anybody asks.
+        # The checkpoint after the promotion is spread out and would remove the WAL too early.
         clients.must_sql(primary, "CHECKPOINT", timeout=60)
         with little_wal(clients):
-            # It is there until the next checkpoint, which is the one that a rewind asks for.
-            clients.must_sql(primary, PAST_THE_FORK.format(slot=slot_name(old.name)))
+            # The WAL stays until the next checkpoint, which is the one that the rewind requests.
+            clients.must_sql(primary, PAST_THE_DIVERGENCE.format(slot=slot_name(old.name)))
             done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
             assert "a rewind failed (After pg_rewind the WAL from" in done.output, done.output[-3000:]
             assert done.decision == "(clone)"
-            clients.wait_whole()
+            clients.wait_healthy()
 
 
-def test_a_server_that_diverged_and_stopped_in_order_is_rewound(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "diverged in order") as trial:
-        trial.strike()
+def test_a_diverged_node_that_shut_down_cleanly_is_rewound(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "diverged, clean shutdown") as run:
+        run.mark_fault()
         old = lose_the_primary(clients)
-        # As after the start by hand that every operator tries once: recovered, written to, and stopped in order.
-        tools, data = old.must("ls -d /usr/lib/postgresql/*/bin").strip(), data_of(old)
+        # As after an operator starts it by hand: recovered, written to, and shut down cleanly.
+        tools, data = old.must("ls -d /usr/lib/postgresql/*/bin").strip(), data_directory(old)
         config = data.replace("/var/lib", "/etc", 1)
         options = f"-c config_file={config}/postgresql.conf -c synchronous_standby_names="
         alone = f"pgha-start-permit run runuser -u postgres -- {tools}/postgres --single -D {data} {options} postgres"
@@ -109,16 +111,18 @@ def test_a_server_that_diverged_and_stopped_in_order_is_rewound(clients: Cluster
         assert " MB to copy" in announced.output, announced.output[-3000:]
         done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
         assert done.decision == "(rewind)", done.output[-3000:]
-        clients.wait_whole()
+        clients.wait_healthy()
         assert clients.must_sql(old, "SELECT to_regclass('diverged') IS NULL") == "t"
 
 
-def test_a_copy_that_a_power_cut_ends_is_no_data_and_leaves_nothing(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "power cut in a clone") as trial:
-        trial.strike()
+def test_a_clone_interrupted_by_a_power_cut_is_not_used_and_is_cleaned_up(
+    clients: Cluster, fault_log: FaultLog
+) -> None:
+    with fault_log.run(clients, "power cut in a clone") as run:
+        run.mark_fault()
         old = lose_the_primary(clients)
-        half = f"{data_of(old)}.pgha-clone"
-        # Halted in the middle, as soon as there is one.
+        half = f"{data_directory(old)}.pgha-clone"
+        # Freeze pg_basebackup as soon as it has copied something.
         halt = f"until [ -e {half}/base ]; do :; done; pkill -STOP -x pg_basebackup"
         slowly = {"pgha_rebuild": "clone", "pgha_clone_max_rate": "1024"}
         with clients.playbooks.running("rebuild_standby", pgha_target=old.name, **slowly):
@@ -127,22 +131,24 @@ def test_a_copy_that_a_power_cut_ends_is_no_data_and_leaves_nothing(clients: Clu
             with faults.power_cut(old):
                 pass
         wait_until(lambda: f"pgha_target={old.name}" in str(clients.status()["next"]), 120, "advice")
-        assert clients.roles()[old.name] == "", "PostgreSQL runs on half a copy"
+        assert clients.roles()[old.name] == "", "PostgreSQL runs on a partial clone"
         old.must(f"ls {half}/base")
         done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
         assert done.decision == "(rewind)", done.output[-3000:]
-        clients.wait_whole()
-        assert old.must(f"ls -d {half} 2>/dev/null || true") == "", "the disk is full of half a copy"
+        clients.wait_healthy()
+        assert old.must(f"ls -d {half} 2>/dev/null || true") == "", "the partial clone still uses disk space"
 
 
-def test_a_copy_follows_however_much_is_written_while_it_is_checked(clients: Cluster, book: Book) -> None:
-    """Halted, the check of a small copy takes as long as that of a large one."""
+def test_a_clone_catches_up_however_much_is_written_during_its_verification(
+    clients: Cluster, fault_log: FaultLog
+) -> None:
+    """Frozen, the verification of a small clone takes as long as that of a large one."""
     with (
-        book.trial(clients, "long check of a clone") as trial,
+        fault_log.run(clients, "long check of a clone") as run,
         ThreadPoolExecutor() as pool,
         contextlib.ExitStack() as undo,
     ):
-        trial.strike()
+        run.mark_fault()
         old = lose_the_primary(clients)
         primary = clients.other(old)
 
@@ -160,4 +166,4 @@ def test_a_copy_follows_however_much_is_written_while_it_is_checked(clients: Clu
             write_a_file()
         old.must("pkill -CONT -x pg_verifybackup")
         assert done.result().decision == "(clone)"
-        clients.wait_whole()
+        clients.wait_healthy()

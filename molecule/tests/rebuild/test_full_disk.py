@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A disk that is full ends a rebuild, and loses nothing (S4)."""
+"""A full disk aborts a rebuild without losing data (S4)."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ from collections.abc import Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory, full_only, lose_the_primary
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.stacks import FAR
-from ansible_collections.pgha.cluster.tests.support.strikes import data_of, full_only, lose_the_primary
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
 
 
 @contextlib.contextmanager
 def no_space(server: Server) -> Iterator[None]:
-    """Let a server, whose PostgreSQL is down, have next to no space where a tablespace is."""
+    """Leave almost no space for the tablespace on a node whose PostgreSQL is down."""
     server.must(f"mount -t tmpfs -o size=4m,mode=700,uid=$(id -u postgres),gid=$(id -g postgres) full {FAR}")
     try:
         yield
@@ -29,20 +29,20 @@ def no_space(server: Server) -> Iterator[None]:
 
 
 @pytest.mark.parametrize("how", ["cheapest", "clone"])
-def test_a_disk_that_is_full_ends_a_rebuild_and_the_next_one_completes_it(
-    clients: Cluster, book: Book, how: str
+def test_a_full_disk_aborts_a_rebuild_and_the_next_one_completes(
+    clients: Cluster, fault_log: FaultLog, how: str
 ) -> None:
-    with book.trial(clients, f"disk full, {how}") as trial:
-        trial.strike()
+    with fault_log.run(clients, f"disk full, {how}") as run:
+        run.mark_fault()
         old = lose_the_primary(clients)
         with no_space(old):
             failed = clients.playbooks.run("rebuild_standby", pgha_target=old.name, pgha_rebuild=how)
             assert failed.rc != 0, failed.output[-3000:]
             assert "No space left on device" in failed.output, failed.output[-3000:]
-            assert clients.roles()[old.name] == "", "PostgreSQL runs on half a copy"
+            assert clients.roles()[old.name] == "", "PostgreSQL runs on a partial copy"
             assert f"rebuild_standby.yml -e pgha_target={old.name}" in str(clients.status()["next"])
-        # Only what pg_rewind had begun to change cannot be rewound any more: a clone stands beside the data.
-        half = old.ssh(f"test -e {data_of(old)}.pgha-rewind.json").rc == 0
+        # Only data that pg_rewind has begun to change needs a clone; a failed clone leaves the data untouched.
+        half = old.ssh(f"test -e {data_directory(old)}.pgha-rewind.json").rc == 0
         done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
         assert done.decision == ("(clone)" if half else "(rewind)"), done.output[-3000:]
-        clients.wait_whole()
+        clients.wait_healthy()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A web server that runs already, with pages that a user of its own writes; tests/after/test_web.py looks for them."""
+"""A web server that already runs, with pages owned by its own user; test_web.py expects them after the deploy."""
 
 from __future__ import annotations
 

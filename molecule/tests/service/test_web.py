@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A web server moves with what it serves, on purpose and after a power cut, and nothing but the cluster starts it."""
+"""A web server moves with its content in a switchover and after a power cut, and only the cluster starts it."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ UNIT, DIRECTORY = "nginx", "/var/www/html"
 
 @pytest.fixture(name="web")
 def _web(cluster: Cluster) -> Cluster:
-    """The cluster, with a service in PostgreSQL's place, and whole."""
+    """The healthy cluster, with nginx in place of PostgreSQL."""
     service = {"unit": UNIT, "packages": ["nginx-light"], "directory": DIRECTORY}
     cluster.playbooks.variables = {**cluster.playbooks.variables, "pgha_service": service}
-    wait_until(lambda: cluster.status()["state"] == "ok", 300, "the status calls the cluster whole")
+    wait_until(lambda: cluster.status()["state"] == "ok", 300, "the status is OK")
     return cluster
 
 
 def holder(web: Cluster) -> Server:
-    """Return the one server on which the unit runs, with the disk mounted where it serves from."""
+    """Return the one node on which the unit runs with the disk mounted."""
     runs = f"systemctl is-active --quiet {UNIT} && mountpoint --quiet {DIRECTORY}"
     found = [server for server in web.servers() if server.is_on() and server.ssh(runs, timeout=15).rc == 0]
     assert len(found) == 1, f"it runs on {[server.name for server in found]}"
@@ -36,7 +36,7 @@ def holder(web: Cluster) -> Server:
 
 
 def served(web: Cluster, name: str) -> str:
-    """Return what a client gets from the write address; nothing when nobody answers."""
+    """Return the page that a client gets from the write VIP, or an empty string without a response."""
     try:
         with urllib.request.urlopen(f"http://{web.write}/{name}", timeout=2) as answer:
             return str(answer.read().decode())
@@ -45,7 +45,7 @@ def served(web: Cluster, name: str) -> str:
 
 
 def written(server: Server) -> tuple[str, str]:
-    """Write a page on the disk as a program would that must not lose it; return its name and its content."""
+    """Write a page to the disk with fsync; return its name and content."""
     name, content = f"{secrets.token_hex(4)}.txt", secrets.token_hex(16)
     server.must(f"printf %s {content} | dd of={DIRECTORY}/{name} conv=fsync status=none")
     return name, content
@@ -53,12 +53,12 @@ def written(server: Server) -> tuple[str, str]:
 
 @pytest.mark.requires("test_a_web_server_serves_pages_before_the_deploy")
 def test_the_pages_from_before_the_deploy_are_on_the_disk(web: Cluster) -> None:
-    """As tests/before/test_pages.py has left them on one server, and whichever server has the disk now."""
+    """test_existing_pages.py created them on one node; either node may have the disk now."""
     server = holder(web)
     assert served(web, "old/page.txt") == "from before"
     seen = server.must(f"cd {DIRECTORY} && stat --format '%U:%G %a %n' . old old/page.txt").splitlines()
     assert seen == ["www-data:www-data 2775 .", "www-data:www-data 750 old", "www-data:www-data 640 old/page.txt"]
-    # What the service runs as can write, which it could not on a disk that is root's.
+    # The service's user can write, which it could not if root owned the file system.
     server.must(f"runuser -u www-data -- touch {DIRECTORY}/written")
 
 
@@ -76,11 +76,11 @@ def test_what_was_written_is_served_after_a_power_cut(web: Cluster) -> None:
     assert served(web, name) == content
 
 
-def test_the_service_moves_on_purpose_with_its_content(web: Cluster) -> None:
+def test_a_switchover_moves_the_service_with_its_content(web: Cluster) -> None:
     old = holder(web)
     name, content = written(old)
-    played = web.playbooks.must("switchover")
-    assert ": OK: everything is as it should be" in played.output, played.output[-3000:]
+    result = web.playbooks.must("switchover")
+    assert ": OK: everything is as it should be" in result.output, result.output[-3000:]
     assert holder(web).name == web.other(old).name
     assert served(web, name) == content
 
@@ -91,8 +91,8 @@ def test_only_the_cluster_starts_the_unit(web: Cluster) -> None:
     assert holder(web).name == web.status()["primary"]
 
 
-def test_nobody_starts_the_unit_without_its_disk(web: Cluster) -> None:
-    """It would write below the mount, and go on there when the disk comes."""
+def test_the_unit_does_not_start_without_its_disk(web: Cluster) -> None:
+    """It would write under the mount point, and keep doing so after the disk is mounted."""
     refused = web.other(holder(web)).ssh(f"systemctl start {UNIT}")
     assert refused.rc != 0
     assert "ssertion failed" in refused.stderr, refused.stderr
@@ -100,7 +100,7 @@ def test_nobody_starts_the_unit_without_its_disk(web: Cluster) -> None:
 
 
 @pytest.mark.parametrize("playbook", ["reload", "rolling_restart"])
-def test_what_is_postgresql_s_alone_is_refused(web: Cluster, playbook: str) -> None:
+def test_playbooks_that_need_postgresql_are_refused(web: Cluster, playbook: str) -> None:
     refused = web.playbooks.run(playbook)
     assert refused.rc != 0
     assert f"runs {UNIT} and not PostgreSQL" in refused.output, refused.output[-3000:]

@@ -1,42 +1,42 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deploy has set, and changes for which the service would restart, and does."""
+"""Settings on the drbd stack, including changes that restart the service."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 
 pytestmark = [pytest.mark.scenarios("drbd_operations", "shared_disk"), pytest.mark.usefixtures("healed"), full_only]
 
 
-def test_a_restart_of_the_service_is_refused(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "restart refused") as trial:
-        trial.strike()
+def test_a_restart_of_the_service_is_refused(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "restart refused") as run:
+        run.mark_fault()
         refused = clients.playbooks.run("deploy", stack_drbd_mount_options="noatime,nodiratime")
         assert refused.rc != 0
-        for said in (f"would restart postgresql on {trial.primary.name}", "-e pgha_accept=restart"):
+        for said in (f"would restart postgresql on {run.primary.name}", "-e pgha_accept=restart"):
             assert said in refused.output, refused.output[-3000:]
-        trial.must_stay()
+        run.must_stay()
 
 
-def test_a_setting_is_lowered_with_which_no_standby_would_start(clients: Cluster, book: Book) -> None:
-    """There is none: PostgreSQL starts on the other server as the primary that it was."""
+def test_max_connections_can_be_lowered(clients: Cluster, fault_log: FaultLog) -> None:
+    """A streaming standby would not start with it, but here PostgreSQL starts on the other node as the primary."""
     with clients.deployed(pgha_postgresql_settings={"max_connections": "50"}):
-        with book.trial(clients, "fewer connections") as trial:
-            trial.strike()
+        with fault_log.run(clients, "fewer connections") as run:
+            run.mark_fault()
             clients.playbooks.must("rolling_restart")
-            trial.primary_is(trial.standby)
+            run.primary_is(run.standby)
         assert clients.sql(clients.primary(), "SHOW max_connections") == "50"
     clients.playbooks.must("rolling_restart")
     assert clients.status()["restart_pending"] == {}
 
 
-def test_servers_with_a_clock_of_their_own_keep_it_in_time(clients: Cluster) -> None:
+def test_nodes_with_their_own_clock_run_chrony(clients: Cluster) -> None:
     for server in clients.servers():
         assert server.must("systemctl is-enabled chrony; systemctl is-active chrony").split() == ["enabled", "active"]
-        # It rules the clock, with no time server in reach.
+        # chrony controls the clock although no time server is reachable.
         assert "Leap status" in server.must("chronyc -n tracking")

@@ -1,22 +1,22 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ordinary spellings change nothing on a running cluster, and ordinary YAML takes effect in PostgreSQL."""
+"""Alternative spellings change nothing on a running cluster, and YAML lists take effect in PostgreSQL."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 
 
 @full_only
-def test_a_deploy_with_ordinary_spellings_changes_nothing(clients: Cluster) -> None:
+def test_a_deploy_with_alternative_spellings_changes_nothing(clients: Cluster) -> None:
     networks = ", ".join(clients.playbooks.variables["pgha_client_networks"])
-    played = clients.playbooks.must(
+    result = clients.playbooks.must(
         "deploy",
         "--check",
         pgha_stack=f" {chosen_stack().name.title()}",
@@ -30,7 +30,7 @@ def test_a_deploy_with_ordinary_spellings_changes_nothing(clients: Cluster) -> N
         postgresql_hba=None,
         corosync_settings=None,
     )
-    assert not played.changed, played.changes
+    assert not result.changed, result.changes
 
 
 @full_only
@@ -45,7 +45,7 @@ def test_lists_apply_and_a_local_reject_does_not_lock_the_cluster_out(clients: C
     try:
         clients.playbooks.must("reload", postgresql_hba=entries, pgha_postgresql_settings=settings)
         assert primary.must("psql -XAtw -d postgres -c 'SHOW search_path'").strip() == "app, public"
-        clients.wait_whole()
+        clients.wait_healthy()
     finally:
         clients.playbooks.must("reload")
         clients.must_sql(primary, "DROP ROLE root")

@@ -1,15 +1,15 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Settings and an archive with which PostgreSQL could not go on: refused, named, and nothing is lost by them."""
+"""Invalid settings and a failing archive are refused or reported, and cause no loss."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.stacks import ARCHIVE
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 
@@ -25,7 +25,7 @@ ENTRY = {"database": "app", "user": "app", "address": "10.0.0.0/8", "method": "l
         ("reload", {"postgresql_hba": [ENTRY]}, 'authentication method "ldap" requires argument'),
     ],
 )
-def test_what_postgresql_cannot_read_replaces_nothing(
+def test_an_invalid_configuration_replaces_no_file(
     clients: Cluster, playbook: str, wrong: dict[str, object], said: str
 ) -> None:
     def placed() -> list[str]:
@@ -40,19 +40,19 @@ def test_what_postgresql_cannot_read_replaces_nothing(
 
 
 @full_only
-def test_deploy_places_no_setting_that_a_standby_could_not_start_with(clients: Cluster) -> None:
+def test_deploy_refuses_a_setting_that_a_standby_could_not_start_with(clients: Cluster) -> None:
     before = [server.must("cat /etc/postgresql/*/main/conf.d/50-pgha.conf") for server in clients.servers()]
-    played = clients.playbooks.run("deploy", pgha_postgresql_settings={"max_connections": "150"})
-    assert played.rc != 0
-    assert f"max_connections = 150 on {' and '.join(server.name for server in clients.servers())}" in played.output
-    assert "set it back in pgha_postgresql_settings" in played.output
-    assert not played.changed
+    result = clients.playbooks.run("deploy", pgha_postgresql_settings={"max_connections": "150"})
+    assert result.rc != 0
+    assert f"max_connections = 150 on {' and '.join(server.name for server in clients.servers())}" in result.output
+    assert "set it back in pgha_postgresql_settings" in result.output
+    assert not result.changed
     assert [server.must("cat /etc/postgresql/*/main/conf.d/50-pgha.conf") for server in clients.servers()] == before
 
 
 @full_only
-def test_a_setting_that_no_standby_could_start_with_is_not_restarted_for(clients: Cluster) -> None:
-    """The settings are placed by hand: what is tested is what the servers say of them, and the refusal."""
+def test_rolling_restart_refuses_a_setting_that_a_standby_could_not_start_with(clients: Cluster) -> None:
+    """The setting is written by hand, to test what the nodes report and the refusal."""
     try:
         for server in clients.servers():
             server.must(
@@ -71,21 +71,21 @@ def test_a_setting_that_no_standby_could_start_with_is_not_restarted_for(clients
 
 
 @full_only
-def test_an_archive_that_fails_is_told_and_leaves_no_gap_behind_a_switchover(clients: Cluster) -> None:
+def test_a_failing_archive_is_reported_and_blocks_a_switchover(clients: Cluster) -> None:
     primary = clients.primary()
     fill = "SELECT pg_create_restore_point('archive'); SELECT pg_switch_wal()"
 
-    def told() -> bool:
+    def reported() -> bool:
         return f"the archive of {primary.name} takes no WAL" in str(clients.status()["problems"])
 
     primary.must(f"chmod u-w {ARCHIVE}")
     try:
         clients.must_sql(primary, fill)
-        wait_until(told, 60, "the status tells of the archive")
+        wait_until(reported, 60, "status reports the archive")
         refused = clients.playbooks.run("switchover")
         assert refused.rc != 0
         assert "-e pgha_accept=not_archived" in refused.output, refused.output[-3000:]
     finally:
         primary.must(f"chmod u+w {ARCHIVE}")
     clients.must_sql(primary, fill)
-    wait_until(lambda: not told(), 120, "the archive goes on")
+    wait_until(lambda: not reported(), 120, "archiving works again")

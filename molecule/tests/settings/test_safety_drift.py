@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Status names each change to what a safety rule depends on, and the deploy that it advises undoes them."""
+"""Status reports each change to something a safety rule depends on, and the deploy that it advises reverts them."""
 
 from __future__ import annotations
 
@@ -47,17 +47,19 @@ def test_the_installed_resource_agent_has_every_hook_and_a_changed_one_has_not(c
         assert any(one.what.startswith(hook) for one in missing(text.replace(old, new))), old
 
 
-def test_drift_is_named_and_undone(clients: Cluster) -> None:
-    clients.wait_whole()
+def test_drift_is_reported_and_reverted(clients: Cluster) -> None:
+    clients.wait_healthy()
     assert clients.status()["problems"] == []
     standby = clients.other(clients.primary())
     standby.must(f"sed --in-place=.packaged 's/SELECT pg_create_physical/select pg_create_physical/' {AGENT}")
     try:
         standby.must(" && ".join(CHANGES))
-        told = clients.status()
-        assert told["state"] == "degraded"
-        assert [said for said in (*CHANGES.values(), "no longer creates slots") if said not in str(told)] == [], told
-        assert "deploy.yml -e pgha_thorough=true" in str(told["next"])
+        report = clients.status()
+        assert report["state"] == "degraded"
+        assert [said for said in (*CHANGES.values(), "no longer creates slots") if said not in str(report)] == [], (
+            report
+        )
+        assert "deploy.yml -e pgha_thorough=true" in str(report["next"])
     finally:
         deployed = clients.playbooks.run("deploy", pgha_thorough=True)
         standby.must(f"mv {AGENT}.packaged {AGENT}")

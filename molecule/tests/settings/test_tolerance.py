@@ -10,8 +10,8 @@ import time
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.stalls import continuity, processes
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd_operations", "shared_disk"),
@@ -19,17 +19,17 @@ pytestmark = [
 ]
 
 
-def test_a_higher_tolerance_is_in_effect_at_once_and_can_be_taken_back(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "tolerance changed") as trial:
+def test_a_higher_tolerance_takes_effect_at_once_and_can_be_reverted(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "tolerance changed") as run:
         started = processes(clients)
-        trial.strike()
+        run.mark_fault()
         with clients.deployed(pgha_failure_tolerance_seconds="20"):
-            before = continuity(clients, trial.primary)
-            for server in (trial.primary, trial.standby):
+            before = continuity(clients, run.primary)
+            for server in (run.primary, run.standby):
                 faults.stall(server, 18)
-                trial.traffic.wait_writes(time.monotonic(), 30, "clients commit")
-                assert continuity(clients, trial.primary) == before, clients.shown()
-        trial.must_stay(2)
+                run.traffic.wait_writes(time.monotonic(), 30, "clients commit")
+                assert continuity(clients, run.primary) == before, clients.diagnostics()
+        run.must_stay(2)
         assert processes(clients) == started
         if clients.stack.reads_on_standbys:
-            assert "-cwal_sender_timeout=9000" in clients.sql(trial.standby, "SHOW primary_conninfo")
+            assert "-cwal_sender_timeout=9000" in clients.sql(run.standby, "SHOW primary_conninfo")

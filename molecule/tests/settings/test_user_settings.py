@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
@@ -45,7 +45,7 @@ def put_into_effect(cluster: Cluster) -> None:
     cluster.playbooks.must("reload")
     if cluster.status()["restart_pending"]:
         cluster.playbooks.must("rolling_restart")
-    cluster.wait_whole()
+    cluster.wait_healthy()
 
 
 @pytest.fixture(name="configured", scope="module")
@@ -82,27 +82,27 @@ def stubborn_clients(cluster: Cluster, primary: Server) -> Iterator[None]:
         primary.must(f"rm -f {HANG}; systemctl stop cdc wal")
 
 
-def test_no_client_lengthens_a_switchover(configured: Cluster, book: Book) -> None:
-    with book.trial(configured, "switchover with stubborn clients") as trial:
-        old = trial.primary
-        assert configured.must_sql(trial.standby, "SHOW restore_command") == SETTINGS["restore_command"]
+def test_no_client_lengthens_a_switchover(configured: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(configured, "switchover with stubborn clients") as run:
+        old = run.primary
+        assert configured.must_sql(run.standby, "SHOW restore_command") == SETTINGS["restore_command"]
         with stubborn_clients(configured, old):
             report = configured.status()
             assert not report["problems"]
             assert f"slot cdc on {old.name} is not replicated" in str(report["warnings"])
-            trial.strike()
+            run.mark_fault()
             configured.playbooks.must("switchover", pgha_accept="slot_left_behind")
-            trial.primary_is(trial.standby)
-        pause = trial.traffic.outages(trial.struck)[0]
-        configured.wait_whole()
+            run.primary_is(run.standby)
+        pause = run.traffic.outages(run.fault_time)[0]
+        configured.wait_healthy()
         assert f"slot cdc is on {old.name}, which is not the primary" in str(configured.status()["warnings"])
         configured.must_sql(old, "SELECT pg_drop_replication_slot('cdc')", DATABASE)
     assert pause < PAUSE_SECONDS
 
 
-def test_a_dead_postmaster_fails_over(configured: Cluster, book: Book) -> None:
-    with book.trial(configured, "kill -9 with the user's settings") as trial:
-        trial.strike()
-        with faults.killed(trial.primary, "postgres"):
-            trial.writes_return(30)
-        trial.primary_is(trial.standby)
+def test_a_dead_postmaster_fails_over(configured: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(configured, "kill -9 with the user's settings") as run:
+        run.mark_fault()
+        with faults.killed(run.primary, "postgres"):
+            run.writes_return(30)
+        run.primary_is(run.standby)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What only a disk can have: it answers with errors, it is still catching up, it has parted from the other one."""
+"""DRBD-specific faults: a disk with I/O errors, a disk that is still resyncing, and split brain."""
 
 from __future__ import annotations
 
@@ -11,80 +11,85 @@ from collections.abc import Iterator
 import pytest
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.disks import Worn, is_barred, on_the_primary, part
+from ansible_collections.pgha.cluster.tests.support.disks import (
+    FaultyDisk,
+    cause_split_brain,
+    is_banned,
+    on_the_primary,
+)
 from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import (
+from ansible_collections.pgha.cluster.tests.support.fault_cases import (
     full_only,
     must_refuse_switchover,
 )
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 
 pytestmark = [pytest.mark.scenarios("drbd"), pytest.mark.usefixtures("healed"), full_only]
 
 
 @contextlib.contextmanager
-def wearing(cluster: Cluster) -> Iterator[Worn]:
-    """Let the service run on a disk that can be let fail; DRBD gets it by hand, while it is the standby's."""
-    cluster.wait_whole()
-    worn = Worn(cluster, cluster.other(cluster.primary()))
-    server = worn.server
+def on_faulty_disk(cluster: Cluster) -> Iterator[FaultyDisk]:
+    """Run the service on a disk that can be made to fail; it is attached by hand while its node is the standby."""
+    cluster.wait_healthy()
+    faulty = FaultyDisk(cluster, cluster.other(cluster.primary()))
+    server = faulty.server
     server.must("drbdadm detach pgha")
     try:
-        worn.create()
-        other = f"drbdadm dump pgha | sed 's,{worn.usual[server.name]},{worn.name},' >/run/worn.res"
+        faulty.create()
+        other = f"drbdadm dump pgha | sed 's,{faulty.usual[server.name]},{faulty.name},' >/run/worn.res"
         server.must(f"umask 077 && {other} && drbdadm --config-file=/run/worn.res attach pgha")
-        cluster.wait_whole()
-        worn.bear_the_service()
-        yield worn
+        cluster.wait_healthy()
+        faulty.host_the_service()
+        yield faulty
     finally:
-        # After an error DRBD has let go of it already.
+        # After an I/O error DRBD has already detached it.
         server.ssh("drbdadm detach pgha")
         server.must("dmsetup remove --retry worn && drbdadm attach pgha")
 
 
-def test_a_disk_that_answers_with_errors_is_let_go_of(clients: Cluster, book: Book) -> None:
-    with contextlib.ExitStack() as mended:
-        worn = mended.enter_context(wearing(clients))
-        with book.trial(clients, "primary's disk answers with errors") as trial:
-            trial.strike()
-            worn.become(sound=False)
-            trial.primary_is(trial.standby, 180)
-            told = clients.status()
-            assert not told["redundant"]
-            assert f"{trial.primary.name} works without its own disk" in str(told["problems"]), told
-            mended.close()
+def test_a_disk_with_io_errors_is_detached_and_the_service_moves(clients: Cluster, fault_log: FaultLog) -> None:
+    with contextlib.ExitStack() as repaired:
+        faulty = repaired.enter_context(on_faulty_disk(clients))
+        with fault_log.run(clients, "primary's disk answers with errors") as run:
+            run.mark_fault()
+            faulty.set_state(working=False)
+            run.primary_is(run.standby, 180)
+            report = clients.status()
+            assert not report["redundant"]
+            assert f"{run.primary.name} works without its own disk" in str(report["problems"]), report
+            repaired.close()
 
 
 @contextlib.contextmanager
 def catching_up(cluster: Cluster) -> Iterator[None]:
-    """A standby whose disk lacks something and is not given it."""
+    """A standby whose disk is Inconsistent, with the resync paused."""
     standby = cluster.other(cluster.primary())
     standby.must("drbdadm pause-sync pgha && drbdadm invalidate pgha")
     try:
-        wait_until(lambda: disk_state(standby) == "Inconsistent/UpToDate", 60, "it lacks something")
+        wait_until(lambda: disk_state(standby) == "Inconsistent/UpToDate", 60, "the disk is Inconsistent")
         yield
     finally:
         standby.must("drbdadm resume-sync pgha")
-        cluster.wait_whole()
+        cluster.wait_healthy()
 
 
-def test_a_disk_that_is_catching_up_does_not_take_over(clients: Cluster) -> None:
+def test_a_resyncing_disk_does_not_take_over(clients: Cluster) -> None:
     must_refuse_switchover(clients, catching_up, "", ["does not stream"])
     with catching_up(clients):
         primary, standby = clients.primary(), clients.other(clients.primary())
-        # The verdict is one guard and the disk itself another: told to move without a verdict, pacemaker does nothing.
+        # The playbook's check is one safeguard and DRBD another: Pacemaker ignores a manual move, too.
         standby.ssh(f"crm_resource --move --resource service --node {standby.name}")
         clients.stack.settle([primary])
         assert clients.roles()[primary.name] == "primary"
         standby.must("crm_resource --clear --resource service")
-    # The disk is whole, and the cluster learns that up to 20 seconds later.
+    # The disk is UpToDate, which Pacemaker learns up to 20 seconds later.
     clients.playbooks.must("switchover")
     assert clients.primary().name == standby.name
 
 
-def asked_of_the_copy(server: Server, *asked: str) -> list[str]:
-    """Return what a PostgreSQL on the kept copy of a disk answers to each, word for word as the runbook starts it."""
+def query_the_copy(server: Server, *asked: str) -> list[str]:
+    """Start PostgreSQL on the saved disk image exactly as the runbook does, and return the result of each query."""
     rows = "/var/lib/postgresql/given-up"
     server.must(
         f"""disk=$(losetup --find --show --read-only $(ls -t /var/lib/pgha-copies/split-brain-*.img | head -1))
@@ -101,12 +106,12 @@ def asked_of_the_copy(server: Server, *asked: str) -> list[str]:
         server.must(f"runuser -u postgres -- /usr/lib/postgresql/*/bin/pg_ctl stop -w -D {rows}; rm -r {rows}")
 
 
-def test_a_split_brain_is_reported_and_ended_with_a_copy_of_what_is_given_up(clients: Cluster) -> None:
-    old, new, old_has, new_has = part(clients, broken_off=True)
+def test_a_split_brain_is_reported_and_resolved_with_a_copy_of_the_discarded_data(clients: Cluster) -> None:
+    old, new, old_has, new_has = cause_split_brain(clients, interrupted=True)
     wrong = clients.playbooks.run("drbd_resolve_split_brain", pgha_victim=new.name)
     assert wrong.rc != 0 and "runs the service on its disk" in wrong.output, wrong.output[-3000:]
     clients.playbooks.must("drbd_resolve_split_brain", pgha_victim=old.name)
-    clients.wait_whole()
+    clients.wait_healthy()
     assert on_the_primary(clients, old_has, new_has) == ["f", "t"]
-    assert not is_barred(new), "the bar goes by itself"
-    assert asked_of_the_copy(old, old_has, new_has) == ["t", "f"]
+    assert not is_banned(new), "the ban is removed automatically"
+    assert query_the_copy(old, old_has, new_has) == ["t", "f"]

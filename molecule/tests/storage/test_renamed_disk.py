@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A disk that gets another name by a deploy, and then dies under a primary that is alone."""
+"""A deploy changes the path of a disk, which then fails under a primary without a standby."""
 
 from __future__ import annotations
 
@@ -9,70 +9,70 @@ from collections.abc import Callable, Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.disks import Worn, has_score
+from ansible_collections.pgha.cluster.tests.support.disks import FaultyDisk, has_score
 from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("drbd_operations"), pytest.mark.usefixtures("healed"), full_only]
 
 
-def take(worn: Worn, names: dict[str, str], meanwhile: Callable[[], object]) -> None:
-    """Let the server have another name for its disk, word for word as the runbook says it."""
-    clients, server = worn.clients, worn.server
+def change_path(faulty: FaultyDisk, names: dict[str, str], meanwhile: Callable[[], object]) -> None:
+    """Change the path of a node's disk exactly as the runbook describes it."""
+    clients, server = faulty.clients, faulty.server
     server.must(f"crm node standby {server.name} && crm_resource --wait", timeout=120)
     meanwhile()
     clients.playbooks.must("deploy", pgha_disk=f"{{{{ {names}.get(inventory_hostname) }}}}")
     server.must(f"crm node online {server.name}")
-    clients.wait_whole(240)
+    clients.wait_healthy(240)
     assert server.must("drbdadm sh-ll-dev pgha") == names[server.name]
 
 
-@pytest.fixture(name="worn", scope="module")
-def _worn(clients: Cluster) -> Iterator[Worn]:
-    """A standby's disk gets the other name: for DRBD that is another disk."""
-    clients.wait_whole()
+@pytest.fixture(name="faulty", scope="module")
+def _faulty(clients: Cluster) -> Iterator[FaultyDisk]:
+    """The standby's disk under its second path, which DRBD treats as another disk."""
+    clients.wait_healthy()
     standby = clients.other(clients.primary())
-    worn = Worn(clients, standby)
-    refused = clients.playbooks.run("deploy", pgha_disk=standby.must(f"realpath {worn.usual[standby.name]}"))
+    faulty = FaultyDisk(clients, standby)
+    refused = clients.playbooks.run("deploy", pgha_disk=standby.must(f"realpath {faulty.usual[standby.name]}"))
     assert refused.rc != 0 and "would let go of the disk that it runs on" in refused.output, refused.output[-3000:]
     assert disk_state(standby) == "UpToDate/UpToDate"
     try:
-        take(worn, {**worn.usual, standby.name: worn.name}, worn.create)
-        yield worn
+        change_path(faulty, {**faulty.usual, standby.name: faulty.name}, faulty.create)
+        yield faulty
     finally:
-        # Whatever failed, the tests after this one need both disks, by their usual names.
-        worn.become(sound=True)
-        clients.wait_whole(240)
+        # Even after a failure, later tests need both disks under their usual paths.
+        faulty.set_state(working=True)
+        clients.wait_healthy(240)
         if clients.primary().name == standby.name:
             clients.playbooks.must("switchover")
-        take(worn, worn.usual, lambda: standby.must("dmsetup remove worn"))
+        change_path(faulty, faulty.usual, lambda: standby.must("dmsetup remove worn"))
 
 
-def test_a_standby_that_left_before_does_not_take_over_from_a_disk_that_died(
-    clients: Cluster, book: Book, worn: Worn
+def test_a_standby_that_left_earlier_does_not_take_over_from_a_failed_disk(
+    clients: Cluster, fault_log: FaultLog, faulty: FaultyDisk
 ) -> None:
-    """It left in order, so that nobody barred it. DRBD calls its disk up to date when it meets a server without one."""
-    worn.bear_the_service()
-    with book.trial(clients, "standby left, primary's disk died") as trial:
-        primary, standby = trial.primary, trial.standby
-        trial.strike()
+    """It left cleanly and so was not banned. DRBD marks its disk UpToDate when it connects to a diskless peer."""
+    faulty.host_the_service()
+    with fault_log.run(clients, "standby left, primary's disk died") as run:
+        primary, standby = run.primary, run.standby
+        run.mark_fault()
         standby.must(f"crm node standby {standby.name} && crm_resource --wait", timeout=120)
-        trial.writes_return(60)
-        worn.become(sound=False)
-        wait_until(lambda: disk_state(primary).startswith("Diskless"), 120, "the disk is let go of")
-        # As a primary it would turn the other one away, and for good. A demotion that fails takes the device down.
+        run.writes_return(60)
+        faulty.set_state(working=False)
+        wait_until(lambda: disk_state(primary).startswith("Diskless"), 120, "the disk is detached")
+        # As Primary it would reject the peer permanently. A failed demotion takes the device down.
         wait_until(lambda: "ro:Primary" not in primary.must("cat /proc/drbd"), 120, "it is demoted")
-        # From here on nobody has the data that counts.
-        trial.strike()
+        # From here on no node has the current data.
+        run.mark_fault()
         standby.must(f"crm node online {standby.name}")
-        wait_until(lambda: "UpToDate" in disk_state(standby), 240, "DRBD calls its disk up to date")
-        wait_until(lambda: has_score(standby), 120, "the cluster knows of the disk")
+        wait_until(lambda: "UpToDate" in disk_state(standby), 240, "DRBD reports the disk as UpToDate")
+        wait_until(lambda: has_score(standby), 120, "the disk has a promotion score")
         clients.stack.settle([standby])
-        trial.nobody_takes_writes()
+        run.assert_no_writes()
         refused = clients.playbooks.run("failover", pgha_target=standby.name)
         assert refused.rc != 0, refused.output[-3000:]
         assert f"its data is recorded as older than that of {primary.name}" in refused.output, refused.output[-3000:]
-        worn.become(sound=True)
-        trial.writes_return(240)
+        faulty.set_state(working=True)
+        run.writes_return(240)

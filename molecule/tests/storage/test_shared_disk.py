@@ -1,37 +1,37 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps one disk from being mounted twice: the disk itself, and before that fencing."""
+"""What prevents a shared disk from being mounted twice: fencing first, then multi-mount protection."""
 
 from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.stacks import Shared
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [pytest.mark.scenarios("shared_disk"), pytest.mark.usefixtures("healed")]
 DISK = Shared.disk
 
 
 def has_mounted(server: Server) -> bool:
-    """Return whether a server has the disk mounted."""
+    """Return whether a node has the disk mounted."""
     return server.ssh(f"findmnt --source $(readlink -f {DISK})", timeout=15).rc == 0
 
 
-def test_both_servers_see_who_has_the_disk_mounted(clients: Cluster) -> None:
-    clients.wait_whole()
+def test_both_nodes_report_which_one_has_the_disk_mounted(clients: Cluster) -> None:
+    clients.wait_healthy()
     primary = clients.primary()
-    told = clients.status()
-    assert told["redundant"], told
-    assert len(told["disks"]) == 2
-    assert all(line.endswith(f"held by {primary.name}") for line in told["disks"]), told["disks"]
+    report = clients.status()
+    assert report["redundant"], report
+    assert len(report["disks"]) == 2
+    assert all(line.endswith(f"held by {primary.name}") for line in report["disks"]), report["disks"]
 
 
-def test_the_server_that_has_the_disk_is_not_fenced_for_a_test(clients: Cluster) -> None:
-    clients.wait_whole()
+def test_a_fence_test_of_the_active_node_is_refused(clients: Cluster) -> None:
+    clients.wait_healthy()
     primary = clients.primary()
     refused = clients.playbooks.run("fence_check", pgha_fence_test=primary.name)
     assert refused.rc != 0
@@ -39,33 +39,33 @@ def test_the_server_that_has_the_disk_is_not_fenced_for_a_test(clients: Cluster)
     assert clients.primary().name == primary.name
 
 
-def test_a_second_mount_is_refused_by_the_disk(clients: Cluster, book: Book) -> None:
-    """As root and by hand, past the cluster: nothing but the disk is left to refuse it."""
-    with book.trial(clients, "a second mount") as trial:
-        trial.strike()
+def test_a_second_mount_is_refused_by_the_disk(clients: Cluster, fault_log: FaultLog) -> None:
+    """Mounted by hand as root, bypassing the cluster, so only multi-mount protection can refuse it."""
+    with fault_log.run(clients, "a second mount") as run:
+        run.mark_fault()
         try:
-            refused = trial.standby.ssh(f"mount {DISK} /mnt", timeout=120)
+            refused = run.standby.ssh(f"mount {DISK} /mnt", timeout=120)
             assert refused.rc != 0
-            assert not has_mounted(trial.standby)
-            assert "Device is already active on another node" in trial.standby.must("dmesg")
-            trial.must_stay()
+            assert not has_mounted(run.standby)
+            assert "Device is already active on another node" in run.standby.must("dmesg")
+            run.must_stay()
         finally:
-            trial.standby.ssh("mountpoint --quiet /mnt && umount /mnt")
+            run.standby.ssh("mountpoint --quiet /mnt && umount /mnt")
 
 
-def test_nothing_is_mounted_before_the_lost_server_is_proven_off(clients: Cluster, book: Book) -> None:
-    """The power is off, and the management controller with it: the cluster cannot know, and waits for a person."""
-    with book.trial(clients, "power cut, and no proof of it") as trial:
-        primary, standby = trial.primary, trial.standby
+def test_nothing_is_mounted_before_the_lost_node_is_proven_off(clients: Cluster, fault_log: FaultLog) -> None:
+    """The node and its BMC have no power, so fencing fails and the cluster waits for the operator."""
+    with fault_log.run(clients, "power cut, and no proof of it") as run:
+        primary, standby = run.primary, run.standby
         with faults.bmc_blind(primary), faults.power_cut(primary):
-            trial.strike()
+            run.mark_fault()
             wait_until(lambda: clients.stack.fencing_failed(standby, primary), 240, "fencing has failed")
             clients.stack.settle([standby])
             assert not has_mounted(standby)
-            trial.nobody_takes_writes()
-            told = clients.status()
-            assert told["primary"] is None
-            assert f"{primary.name} is lost and nobody has proven that it is off" in str(told["problems"]), told
+            run.assert_no_writes()
+            report = clients.status()
+            assert report["primary"] is None
+            assert f"{primary.name} is lost and nobody has proven that it is off" in str(report["problems"]), report
             standby.must(f"stonith_admin --confirm {primary.name}")
-            trial.primary_is(standby, 240)
+            run.primary_is(standby, 240)
             assert has_mounted(standby)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clients behind a real pgbouncer, which stands on the vote host: a switchover is a wait for them and no error."""
+"""Clients behind a real PgBouncer on the witness: a switchover delays them but causes no error."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ import psycopg2
 import pytest
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, Measurement
 from ansible_collections.pgha.cluster.tests.support.history import Outcome
-from ansible_collections.pgha.cluster.tests.support.strikes import full_only
-from ansible_collections.pgha.cluster.tests.support.traffic import Place, Traffic
-from ansible_collections.pgha.cluster.tests.support.trial import Book, Measured
+from ansible_collections.pgha.cluster.tests.support.traffic import Endpoints, Traffic
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker"),
@@ -54,18 +54,18 @@ systemctl restart pgbouncer
 
 @dataclass(frozen=True)
 class Pool:
-    """A running pgbouncer before the cluster."""
+    """A running PgBouncer in front of the cluster."""
 
     address: str
     password: str
 
     def as_variable(self) -> dict[str, object]:
-        """Return what stands in pgha_poolers."""
+        """Return its entry for pgha_poolers."""
         return {"host": self.address, "port": PORT, "user": "pgha_pooler", "password": self.password}
 
 
 class Pooled(Traffic):
-    """A writer alone."""
+    """Only a writer, without reader or observers."""
 
     def _start_all(self) -> None:
         place = ["--address", self.place.write, "--port", str(self.place.port)]
@@ -74,7 +74,7 @@ class Pooled(Traffic):
 
 @pytest.fixture(scope="module")
 def pool(clients: Cluster) -> Iterator[Pool]:
-    """The pgbouncer; it is gone afterwards."""
+    """The PgBouncer; it is removed afterwards."""
     vote = clients.lab["v1"]
     password = "only-in-this-lab"
     users = f'"{USER}" "{clients.password}"\n"pgha_pooler" "{password}"\n'
@@ -92,24 +92,24 @@ def pool(clients: Cluster) -> Iterator[Pool]:
 def pooled_writer(cluster: Cluster, pool: Pool) -> Iterator[Traffic]:
     """A client that writes through the pool."""
     name = f"pooled-{time.time():.0f}"
-    with Pooled(Place({}, pool.address, "", "", cluster.password, PORT), cluster.work / name, name) as writer:
+    with Pooled(Endpoints({}, pool.address, "", "", cluster.password, PORT), cluster.work / name, name) as writer:
         yield writer
 
 
-def test_clients_of_a_pool_see_no_error_in_a_switchover(clients: Cluster, pool: Pool, book: Book) -> None:
-    with book.trial(clients, "switchover, no pool") as trial, pooled_writer(clients, pool) as writer:
-        trial.strike()
+def test_clients_of_a_pool_see_no_error_in_a_switchover(clients: Cluster, pool: Pool, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "switchover, no pool") as run, pooled_writer(clients, pool) as writer:
+        run.mark_fault()
         clients.playbooks.must("switchover", pgha_poolers=[pool.as_variable()])
-        trial.primary_is(trial.standby)
-        longest = writer.outages(trial.struck)[0]
+        run.primary_is(run.standby)
+        longest = writer.outages(run.fault_time)[0]
     wrong = [one for one in writer.ledger() if one.outcome is not Outcome.ACKNOWLEDGED]
     assert not wrong, wrong[:3]
-    writer.judge(clients.rows(writer))
-    book.measured.append(Measured("switchover, pgbouncer paused", "-", "-", longest))
+    writer.check_guarantees(clients.rows(writer))
+    fault_log.measured.append(Measurement("switchover, pgbouncer paused", "-", "-", longest))
 
 
-def test_a_pool_that_does_not_come_to_rest_keeps_the_primary_from_stopping(clients: Cluster, pool: Pool) -> None:
-    clients.wait_whole()
+def test_a_pause_that_times_out_leaves_the_primary_running(clients: Cluster, pool: Pool) -> None:
+    clients.wait_healthy()
     primary = clients.primary()
     with pooled_writer(clients, pool) as writer:
         held = psycopg2.connect(
@@ -120,6 +120,6 @@ def test_a_pool_that_does_not_come_to_rest_keeps_the_primary_from_stopping(clien
             refused = clients.playbooks.run("switchover", pgha_poolers=[pool.as_variable()])
             assert refused.rc != 0
             assert "PgBouncer PAUSE on" in refused.output, refused.output[-3000:]
-        writer.wait_writes(time.monotonic(), 30, "clients of the pool go on")
-    clients.wait_whole()
+        writer.wait_writes(time.monotonic(), 30, "clients of the pool commit again")
+    clients.wait_healthy()
     assert clients.primary().name == primary.name

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Switching over on purpose, under load: back and forth, and refused."""
+"""Switchovers under load on the streaming stacks: back and forth, and refusals."""
 
 from __future__ import annotations
 
@@ -11,26 +11,26 @@ from collections.abc import Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.stacks import FAR
-from ansible_collections.pgha.cluster.tests.support.strikes import (
+from ansible_collections.pgha.cluster.tests.support.fault_cases import (
     SHORT,
     State,
-    as_it_is,
     full_only,
     must_refuse_switchover,
     must_switch_in_a_row,
+    unchanged,
 )
-from ansible_collections.pgha.cluster.tests.support.trial import Book
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.stacks import FAR
 
-# A run of all scenarios takes fewer: each is half a minute, and ten tell more of the pause than of what breaks.
+# `make test` runs fewer: each takes half a minute, and ten mostly refine the measured outage.
 TIMES = 2 if SHORT else int(os.environ.get("PGHA_SWITCHOVERS", "10"))
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
 
 @pytest.mark.core("pacemaker", "keepalived", "vote-trixie")
-def test_switchovers_in_a_row(clients: Cluster, book: Book) -> None:
-    must_switch_in_a_row(clients, book, TIMES, whole=clients.wait_whole)
+def test_switchovers_in_a_row(clients: Cluster, fault_log: FaultLog) -> None:
+    must_switch_in_a_row(clients, fault_log, TIMES, healthy=clients.wait_healthy)
 
 
 @contextlib.contextmanager
@@ -45,17 +45,17 @@ def foreign_slot(cluster: Cluster) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def deaf_standby(cluster: Cluster) -> Iterator[None]:
-    """A standby that receives nothing and has not been missed yet."""
+def frozen_wal_receiver(cluster: Cluster) -> Iterator[None]:
+    """A standby that receives nothing."""
     primary, standby = cluster.primary(), cluster.other(cluster.primary())
     standby.must("pkill -STOP -f 'postgres.*walreceiver'")
     try:
-        # The primary ends the connection that gives no sign of life.
-        wait_until(lambda: f"{standby.name} streaming sync" not in cluster.followers(primary), 60, "it is missed")
+        # The primary closes the connection after wal_sender_timeout.
+        wait_until(lambda: f"{standby.name} streaming sync" not in cluster.standbys(primary), 60, "it has timed out")
         yield
     finally:
         standby.must("pkill -CONT -f 'postgres.*walreceiver'")
-        cluster.wait_whole()
+        cluster.wait_healthy()
 
 
 SLEEPERS_END = (
@@ -64,14 +64,14 @@ SLEEPERS_END = (
 
 
 @contextlib.contextmanager
-def much_under_way(cluster: Cluster) -> Iterator[None]:
-    """What a person may accept to be cut: a transaction that takes long, a base backup, and a slot of somebody else."""
+def work_in_progress(cluster: Cluster) -> Iterator[None]:
+    """Work whose interruption the operator may accept: a long transaction, a base backup, and a foreign slot."""
     primary = cluster.primary()
     began = "SELECT count(*) FROM pg_stat_activity WHERE xact_start < now() - interval '31 s' AND query LIKE '%sleep%'"
     copies = "SELECT count(*) FROM pg_stat_progress_basebackup"
     with foreign_slot(cluster), contextlib.ExitStack() as undo:
         undo.callback(primary.must, "systemctl stop transaction copy; rm -rf /tmp/copy /tmp/copy-far")
-        # Its client is gone by then, and a backend that sleeps does not notice that.
+        # Its client is gone by then, which a sleeping backend does not notice.
         undo.callback(cluster.must_sql, primary, SLEEPERS_END)
         run = "systemd-run -q -p User=postgres --collect"
         primary.must(f"{run} --unit transaction psql -c 'SELECT pg_sleep(300)'")
@@ -82,13 +82,13 @@ def much_under_way(cluster: Cluster) -> Iterator[None]:
 
 
 REFUSALS: dict[str, tuple[State, str, list[str]]] = {
-    "nobody by that name": (as_it_is, "n9", ["pgha_target names n9"]),
-    "work would be cut": (
-        much_under_way,
+    "unknown target": (unchanged, "n9", ["pgha_target names n9"]),
+    "work would be interrupted": (
+        work_in_progress,
         "",
         ["the replication slots warehouse", "a transaction on ", "a base backup of ", "-e pgha_accept="],
     ),
-    "the standby does not stream": (deaf_standby, "", ["does not stream"]),
+    "the standby does not stream": (frozen_wal_receiver, "", ["does not stream"]),
 }
 
 

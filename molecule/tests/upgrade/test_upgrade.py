@@ -5,15 +5,18 @@
 
 from __future__ import annotations
 
+import contextlib
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
 from ansible_collections.pgha.cluster.tests.support import releases
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 from ansible_collections.pgha.cluster.tests.support.stacks import Agents
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 pytestmark = [
     pytest.mark.core("upgrade-pacemaker", "upgrade-vote"),
@@ -23,12 +26,15 @@ pytestmark = [
 
 # Long enough for every monitor to have run on the new files.
 OBSERVE_SECONDS = 15
+OLD_AGENT_CODE = "/usr/lib/pgha/ansible_collections"
+OBSOLETE = (OLD_AGENT_CODE, "/usr/local/lib/pgha/python", "/run/pgha-bytecode")
+AGENT_FILES = "/usr/bin/pgha-agent /usr/lib/pgha/pgha-agent-hand /etc/pgha/agent.json"
 
 
 def instances(cluster: Cluster) -> dict[str, tuple[str, str]]:
     """Return each node's role and the start time of its postmaster."""
     return {
-        server.name: (cluster.look(server).role, cluster.sql(server, "SELECT pg_postmaster_start_time()"))
+        server.name: (cluster.node_state(server).role, cluster.sql(server, "SELECT pg_postmaster_start_time()"))
         for server in cluster.servers()
     }
 
@@ -39,10 +45,21 @@ def reports(cluster: Cluster) -> dict[str, object]:
     assert (status["state"], status["redundant"]) == ("ok", True), status
     if not isinstance(cluster.stack, Agents):
         return {"status": status}
-    return {"status": status, **{server.name: cluster.stack.says(server) for server in cluster.servers()}}
+    return {"status": status, **{server.name: cluster.stack.agent_status(server) for server in cluster.servers()}}
 
 
-def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, book: Book, tmp_path: Path) -> None:
+@contextlib.contextmanager
+def old_agent(server: Server) -> Iterator[None]:
+    """Run the earlier release's pgha-agent on one node, as between the restarts of the two agents in an upgrade."""
+    server.must(f"tar -cPf /root/new-agent.tar {AGENT_FILES}")
+    try:
+        server.must("tar -xpPf /root/old-agent.tar && systemctl restart pgha-agent")
+        yield
+    finally:
+        server.must(f"tar -xpPf /root/new-agent.tar && systemctl restart pgha-agent && rm -r {OLD_AGENT_CODE}")
+
+
+def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, fault_log: FaultLog, tmp_path: Path) -> None:
     for server in cluster.servers():
         assert server.ssh("test -e /etc/pgha").rc == 1, f"{server.name} already has a cluster; use a new lab"
     tree = releases.export(releases.FORMAT_1, tmp_path / "release")
@@ -53,27 +70,38 @@ def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, book: 
     first = cluster.playbooks.must("deploy", "-vv").output
     assert f"task path: {tree}/.collections/" in first
     assert f"task path: {PROJECT}/" not in first
-    cluster.wait_whole()
+    cluster.wait_healthy()
     cluster.prepare_clients()
     before, promised = instances(cluster), shape_of(reports(cluster))
     assert all(started for role, started in before.values() if role == "primary"), before
+    with_agents = cluster.servers() if isinstance(cluster.stack, Agents) else []
+    for server in with_agents:
+        server.must(f"tar -cPf /root/old-agent.tar {AGENT_FILES} {OLD_AGENT_CODE}")
 
     cluster.playbooks = Playbooks(inventory, variables)
-    # On leaving a trial: no acknowledged commit lost, never two writable primaries, earlier rows still there.
-    with book.trial(cluster, "upgrade") as trial:
-        trial.writes_return(30)
-        trial.strike()
+    # Checked at the end of a run: no acknowledged commit lost, never two writable primaries, earlier rows still there.
+    with fault_log.run(cluster, "upgrade") as run:
+        run.writes_return(30)
+        run.mark_fault()
         cluster.playbooks.must("deploy")
         again = cluster.playbooks.must("deploy", pgha_thorough=True)
         assert not again.changed, again.changes
-        trial.must_stay(OBSERVE_SECONDS)
-        cluster.wait_whole()
+        run.must_stay(OBSERVE_SECONDS)
+        cluster.wait_healthy()
         assert not breaks(promised, shape_of(reports(cluster)))
         assert instances(cluster) == before
+        for server in cluster.servers():
+            assert server.ssh(f"ls -d {' '.join(OBSOLETE)}").stdout == ""
+        # Healthy means that each agent reports its peer as ready, in the same term.
+        for server in with_agents:
+            with old_agent(server):
+                cluster.wait_healthy()
+                run.must_stay()
+            cluster.wait_healthy()
 
-    with book.trial(cluster, "switchover after the upgrade") as trial:
-        trial.strike()
+    with fault_log.run(cluster, "switchover after the upgrade") as run:
+        run.mark_fault()
         cluster.playbooks.must("switchover")
-        trial.primary_is(trial.standby)
-        trial.writes_return(30)
-        cluster.wait_whole()
+        run.primary_is(run.standby)
+        run.writes_return(30)
+        cluster.wait_healthy()

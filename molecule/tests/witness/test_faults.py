@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A vote host that is down, slow or cut off moves nothing by itself, and without its word nobody takes over (S3)."""
+"""A witness that is down, slow or isolated causes no failover, and without its answer no node is promoted (S3)."""
 
 from __future__ import annotations
 
@@ -12,65 +12,67 @@ from collections.abc import Callable
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.fault_cases import Fault, each, full_only, must_survive
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, FaultRun
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.strikes import Fault, each, full_only, must_survive
-from ansible_collections.pgha.cluster.tests.support.trial import Book, Trial
 
 pytestmark = [pytest.mark.scenarios("vote"), pytest.mark.usefixtures("healed")]
-Strike = Callable[[Trial], contextlib.AbstractContextManager[None]]
+Injector = Callable[[FaultRun], contextlib.AbstractContextManager[None]]
 
 
-def vote(trial: Trial) -> Server:
-    """Return the vote host."""
-    return trial.cluster.lab["v1"]
+def vote(run: FaultRun) -> Server:
+    """Return the witness."""
+    return run.cluster.lab["v1"]
 
 
-def unseen(trial: Trial, server: Server) -> contextlib.AbstractContextManager[None]:
-    """Cut the vote host off from one of the servers, and from the primary's address with it."""
-    also = [trial.cluster.write] if server is trial.primary else []
-    return faults.parted(vote(trial), server, also=also)
+def unseen(run: FaultRun, server: Server) -> contextlib.AbstractContextManager[None]:
+    """Partition the witness from one node; for the primary, also from the write VIP."""
+    also = [run.cluster.write] if server is run.primary else []
+    return faults.partitioned(vote(run), server, also=also)
 
 
-# The primary goes on all the time as if nothing had happened.
+# The primary must keep running undisturbed.
 AWAY = [
-    Fault(name, strike, False, alone=False, steady=True, short=short, core=("vote-trixie",) if short else ())
-    for name, short, strike in (
-        ("vote host's power cut", True, lambda trial: faults.power_cut(vote(trial))),
-        ("vote host slow", True, lambda trial: faults.frozen(vote(trial))),
-        ("vote host's public cable cut", False, lambda trial: faults.cables_cut(vote(trial), "public")),
-        ("all the vote host's cables cut", False, lambda trial: faults.cables_cut(vote(trial))),
-        ("vote host cut off from the primary", False, lambda trial: unseen(trial, trial.primary)),
-        ("vote host cut off from the standby", False, lambda trial: unseen(trial, trial.standby)),
+    Fault(name, inject, False, alone=False, steady=True, short=short, core=("vote-trixie",) if short else ())
+    for name, short, inject in (
+        ("witness's power cut", True, lambda run: faults.power_cut(vote(run))),
+        ("witness slow", True, lambda run: faults.frozen(vote(run))),
+        ("witness's public cable cut", False, lambda run: faults.cables_cut(vote(run), "public")),
+        ("all the witness's cables cut", False, lambda run: faults.cables_cut(vote(run))),
+        ("witness cut off from the primary", False, lambda run: unseen(run, run.primary)),
+        ("witness cut off from the standby", False, lambda run: unseen(run, run.standby)),
     )
 ]
 
-# With an arbiter that sees both, the primary goes on: it is the first one to have the other one powered off.
+# If the witness reaches both nodes, the primary continues, because it fences the standby first.
 FOUND = [
-    Fault("servers parted", lambda trial: faults.parted(trial.standby, trial.primary), False, 60, False),
-    Fault("primary's public network dead", lambda trial: faults.network_dead(trial.primary, "public"), True, 60, False),
+    Fault("nodes partitioned", lambda run: faults.partitioned(run.standby, run.primary), False, 60, False),
+    Fault("primary's public network dead", lambda run: faults.network_dead(run.primary, "public"), True, 60, False),
 ]
 
 SILENT = [
-    pytest.param(lambda trial: faults.power_cut(vote(trial)), id="down"),
-    # It takes connections and says nothing: that is no word on the primary.
-    pytest.param(lambda trial: faults.frozen(vote(trial)), id="slow", marks=full_only),
-    pytest.param(lambda trial: unseen(trial, trial.standby), id="cut-off", marks=full_only),
+    pytest.param(lambda run: faults.power_cut(vote(run)), id="down"),
+    # It accepts connections and never responds, which is no answer about the primary.
+    pytest.param(lambda run: faults.frozen(vote(run)), id="slow", marks=full_only),
+    pytest.param(lambda run: unseen(run, run.standby), id="cut-off", marks=full_only),
 ]
 
 
 @each(AWAY)
-def test_a_vote_host_that_is_away_moves_nothing(clients: Cluster, book: Book, fault: Fault) -> None:
-    must_survive(clients, book, fault)
+def test_losing_the_witness_causes_no_failover(clients: Cluster, fault_log: FaultLog, fault: Fault) -> None:
+    must_survive(clients, fault_log, fault)
 
 
 @each(FOUND)
-def test_with_the_vote_host_there_writes_go_on_where_they_can(clients: Cluster, book: Book, fault: Fault) -> None:
-    must_survive(clients, book, fault)
+def test_writes_continue_after_a_partition_if_the_witness_is_reachable(
+    clients: Cluster, fault_log: FaultLog, fault: Fault
+) -> None:
+    must_survive(clients, fault_log, fault)
 
 
 @full_only
-def test_the_status_says_that_the_vote_host_is_away_before_it_is_needed(clients: Cluster) -> None:
-    clients.wait_whole()
+def test_status_reports_a_missing_witness_before_it_is_needed(clients: Cluster) -> None:
+    clients.wait_healthy()
     with faults.power_cut(clients.lab["v1"]):
         wait_until(
             lambda: "v1 does not vote" in str(clients.status()["problems"]), 90, "the status misses the vote host"
@@ -79,46 +81,46 @@ def test_the_status_says_that_the_vote_host_is_away_before_it_is_needed(clients:
 
 
 @pytest.mark.parametrize("silence", SILENT)
-def test_without_the_vote_host_s_word_nobody_takes_over_from_a_silent_primary(
-    clients: Cluster, book: Book, silence: Strike
+def test_a_failed_primary_is_not_replaced_without_an_answer_from_the_witness(
+    clients: Cluster, fault_log: FaultLog, silence: Injector
 ) -> None:
-    with book.trial(clients, "vote host silent, then power cut") as trial:
-        with silence(trial), faults.power_cut(trial.primary):
-            trial.strike()
+    with fault_log.run(clients, "witness silent, then power cut") as run:
+        with silence(run), faults.power_cut(run.primary):
+            run.mark_fault()
             moment = time.monotonic()
             # Longer than any failover takes.
-            trial.watch(15)
-            assert not trial.traffic.accepting_since(moment), "a server took writes without the arbiter's word"
-            assert clients.roles()[trial.standby.name] == "standby"
-        trial.writes_return(90)
-    # The vote host is back, and so is what it is there for.
-    with book.trial(clients, "power cut, vote host back") as trial:
-        trial.strike()
-        with faults.power_cut(trial.primary):
-            trial.writes_return(30)
-            trial.primary_is(trial.standby)
+            run.watch(15)
+            assert not run.traffic.accepting_since(moment), "a node accepted writes without the witness"
+            assert clients.roles()[run.standby.name] == "standby"
+        run.writes_return(90)
+    # With the witness back, failover works again.
+    with fault_log.run(clients, "power cut, witness back") as run:
+        run.mark_fault()
+        with faults.power_cut(run.primary):
+            run.writes_return(30)
+            run.primary_is(run.standby)
 
 
 @full_only
-def test_a_person_may_decide_where_the_vote_host_cannot(clients: Cluster, book: Book) -> None:
-    with book.trial(clients, "power cut, vote host down") as trial, contextlib.ExitStack() as down:
-        down.enter_context(faults.power_cut(vote(trial)))
-        trial.strike()
-        down.enter_context(faults.power_cut(trial.primary))
-        clients.playbooks.must("failover", pgha_target=trial.standby.name)
-        trial.traffic.wait_writes(time.monotonic(), 60, "clients commit on the server that the person chose")
-        trial.primary_is(trial.standby)
+def test_the_operator_can_fail_over_without_the_witness(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "power cut, witness down") as run, contextlib.ExitStack() as down:
+        down.enter_context(faults.power_cut(vote(run)))
+        run.mark_fault()
+        down.enter_context(faults.power_cut(run.primary))
+        clients.playbooks.must("failover", pgha_target=run.standby.name)
+        run.traffic.wait_writes(time.monotonic(), 60, "clients commit on the node that the operator chose")
+        run.primary_is(run.standby)
 
 
 @full_only
-def test_servers_that_lose_sight_of_each_other_and_of_the_vote_host_wait(clients: Cluster, book: Book) -> None:
-    """Each may be the one that is cut off: nobody is promoted, and the primary stops what it could not acknowledge."""
-    with book.trial(clients, "servers parted, vote host slow") as trial:
-        trial.strike()
-        with faults.frozen(vote(trial)), faults.parted(trial.standby, trial.primary):
+def test_nodes_that_lose_each_other_and_the_witness_wait(clients: Cluster, fault_log: FaultLog) -> None:
+    """Either node may be the isolated one, so the standby is not promoted and the primary acknowledges no commit."""
+    with fault_log.run(clients, "nodes partitioned, witness slow") as run:
+        run.mark_fault()
+        with faults.frozen(vote(run)), faults.partitioned(run.standby, run.primary):
             moment = time.monotonic()
-            trial.watch(15)
-            assert trial.standby.name not in trial.traffic.accepting_since(moment)
-            assert clients.roles()[trial.standby.name] == "standby"
-            assert not trial.traffic.acknowledged_since(moment)
-        trial.traffic.wait_writes(time.monotonic(), 90, "clients commit again")
+            run.watch(15)
+            assert run.standby.name not in run.traffic.accepting_since(moment)
+            assert clients.roles()[run.standby.name] == "standby"
+            assert not run.traffic.acknowledged_since(moment)
+        run.traffic.wait_writes(time.monotonic(), 90, "clients commit again")

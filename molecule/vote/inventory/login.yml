@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Who logs in is not root; given as a second inventory beside inventories/lab_vote.
+# Log in as a user other than root; passed as a second inventory after inventories/lab_vote.
 all:
   hosts:
     n1: {ansible_user: dba, ansible_become: true}

@@ -1,19 +1,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an agent costs, from the lines that Linux says of processes."""
+"""The cost of pgha-agent, computed from /proc/<pid>/stat."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.bench.cost import Look, between, costs, look_of, ticks
+from ansible_collections.pgha.cluster.tests.bench.cost import Sample, between, costs, sample_of, ticks
 from ansible_collections.pgha.cluster.tests.support.lab import Answer, Server
 
 
 def stat(pid: int, parent: int, name: str, *times: int) -> str:
-    """Return a line of a process: user, system, and both of its children that have ended."""
+    """Return a stat line; the times are user and system, for the process and for its exited children."""
     return f"{pid} ({name}) S {parent} 1 1 0 -1 4194560 1 2 3 4 {' '.join(map(str, times))} 10 -10 3 0 99 1000 30"
 
 
@@ -28,7 +28,7 @@ STATS = "\n".join(
 )
 
 
-def test_a_process_is_counted_with_all_below_it_and_nothing_else() -> None:
+def test_a_process_is_counted_with_its_descendants_only() -> None:
     assert ticks(STATS, 70) == 10 + 20 + 3 + 4 + 100 + 200
     assert ticks(STATS, 75) == 200
 
@@ -38,28 +38,28 @@ def test_a_process_that_is_not_there_has_no_cost() -> None:
         ticks(STATS, 71)
 
 
-def test_an_answer_is_read() -> None:
-    assert look_of(f"70 100 1234.56 30720\n{STATS}") == Look(70, 1234.56, 3.37, 30)
+def test_a_sample_is_parsed() -> None:
+    assert sample_of(f"70 100 1234.56 30720\n{STATS}") == Sample(70, 1234.56, 3.37, 30)
 
 
 @pytest.mark.parametrize("heading", ["0 100 1234.56", "", "100 1234.56"])
-def test_a_server_without_an_agent_has_no_cost(heading: str) -> None:
+def test_a_node_without_an_agent_has_no_cost(heading: str) -> None:
     with pytest.raises(ValueError, match="no agent runs"):
-        look_of(f"{heading}\n{STATS}")
+        sample_of(f"{heading}\n{STATS}")
 
 
-def test_a_cost_is_that_of_the_time_in_between_and_of_the_memory_in_the_end() -> None:
-    cost = between(Look(70, 100, 5, 30), Look(70, 160, 5.3, 31))
+def test_the_cost_is_the_cpu_time_in_between_and_the_final_memory() -> None:
+    cost = between(Sample(70, 100, 5, 30), Sample(70, 160, 5.3, 31))
     assert cost.percent == pytest.approx(0.5)
     assert cost.megabytes == 31
 
 
-def test_an_agent_that_was_started_anew_is_not_measured() -> None:
-    with pytest.raises(ValueError, match="started anew"):
-        between(Look(70, 100, 5, 30), Look(71, 160, 0.1, 31))
+def test_a_restarted_agent_is_not_measured() -> None:
+    with pytest.raises(ValueError, match="restarted"):
+        between(Sample(70, 100, 5, 30), Sample(71, 160, 0.1, 31))
 
 
-def test_each_server_is_asked_twice() -> None:
+def test_each_node_is_sampled_twice() -> None:
     asked: dict[str, int] = {"10.0.0.11": 0, "10.0.0.12": 0}
 
     def runner(argv: object, *, timeout: float, stdin: str | None = None) -> Answer:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bench of a stack with one disk on paper: what it tells which server, in which order, and what it reads."""
+"""The DRBD benchmark against fake nodes: the commands it sends, their order, and how it parses the output."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from ansible.template import Templar
 from ansible.vars.manager import VariableManager
 from ansible_collections.pgha.cluster.tests.bench import commits, disk, raw, resync
 from ansible_collections.pgha.cluster.tests.bench.figures import MEGABYTE, Resync
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster, Look
+from ansible_collections.pgha.cluster.tests.support.cluster import Cluster, NodeState
 from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES
+from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Answer, Lab, Server
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.stacks import STACKS
-from ansible_collections.pgha.cluster.tests.support.trial import Book
 
 PGBENCH = """pgbench (15.14 (Debian 15.14-0+deb12u1))
 transaction type: <builtin: TPC-B (sort of)>
@@ -36,18 +36,18 @@ tps = 896.967014 (without initial connection time)
 
 
 def shows(name: str) -> str:
-    """Return what a kernel shows of the disks in some state."""
+    """Return /proc/drbd for a state."""
     return (FIXTURES / f"{name}.txt").read_text(encoding="utf-8")
 
 
-ALONE, BUSY, ALIKE = shows("ahead-n1"), shows("syncing-n1"), shows("primary-n1")
+ALONE, BUSY, IN_SYNC = shows("ahead-n1"), shows("syncing-n1"), shows("primary-n1")
 UNSURE = ALONE.replace("Outdated C r", "DUnknown C s")
 
 
-class OnPaper(Cluster):
-    """Two servers of which n1 is primary; they write down what they are told and answer what a test says.
+class FakeCluster(Cluster):
+    """Two nodes with n1 as primary, which log their commands and return prepared output.
 
-    :ivar answers: what a command is answered whose text holds the key; of several answers each time the next one.
+    :ivar answers: the outputs for a command that contains the key, returned in turn.
     """
 
     def __init__(self, answers: Mapping[str, Sequence[str]], stack: str = "drbd") -> None:
@@ -78,47 +78,47 @@ class OnPaper(Cluster):
     def primary(self) -> Server:
         return self.two[0]
 
-    def look(self, server: Server) -> Look:
-        raise AssertionError("nobody is asked for its role")
+    def node_state(self, server: Server) -> NodeState:
+        raise AssertionError("no role is queried")
 
-    def wait_whole(self, deadline: float = 0) -> None:
+    def wait_healthy(self, deadline: float = 0) -> None:
         self.said.append("whole")
 
     def place_of(self, *words: str) -> list[int]:
-        """Return when such words were said first, for each of them."""
+        """Return the index of the first command that contains each of these words."""
         return [next(at for at, one in enumerate(self.said) if word in one) for word in words]
 
 
-def test_a_primary_writes_alone_when_the_other_disk_is_barred_and_its_own_writes_go_on() -> None:
-    seen = [resync.state(OnPaper({"proc": [said]}).primary()) for said in (ALIKE, UNSURE, ALONE)]
-    assert [resync.barred(one) for one in seen] == [False, False, True]
+def test_the_primary_writes_alone_when_the_peer_is_outdated_and_io_is_not_suspended() -> None:
+    seen = [resync.state(FakeCluster({"proc": [said]}).primary()) for said in (IN_SYNC, UNSURE, ALONE)]
+    assert [resync.peer_outdated(one) for one in seen] == [False, False, True]
 
 
-def looked(*looks: tuple[float, str]) -> str:
-    """Return what the watching program prints."""
-    return "".join(f"{json.dumps(look)}\n" for look in looks)
+def polled(*polls: tuple[float, str]) -> str:
+    """Return the output of the polling script."""
+    return "".join(f"{json.dumps(node_state)}\n" for node_state in polls)
 
 
-def test_a_resync_lasts_from_the_connection_until_the_disks_are_alike() -> None:
-    assert resync.lasted(looked((3, ALONE), (41.5, BUSY), (42, BUSY), (44, ALIKE))) == 2.5
+def test_a_resync_lasts_from_the_connection_until_both_disks_are_up_to_date() -> None:
+    assert resync.lasted(polled((3, ALONE), (41.5, BUSY), (42, BUSY), (44, IN_SYNC))) == 2.5
     with pytest.raises(ValueError, match="never seen connected"):
-        resync.lasted(looked((3, ALONE)))
+        resync.lasted(polled((3, ALONE)))
 
 
 def watching(directory: Path, said: str, seconds: str) -> subprocess.CompletedProcess[str]:
-    """Run the program that watches, on a file in the kernel's place."""
+    """Run the polling script on a file in place of /proc/drbd."""
     (directory / "drbd").write_text(said, encoding="utf-8")
     program = resync.WATCH.replace("/proc/drbd", str(directory / "drbd"))
     argv = [sys.executable, "-", seconds]
     return subprocess.run(argv, input=program, capture_output=True, text=True, check=False, timeout=30)
 
 
-def test_the_watch_ends_when_the_disks_are_alike(tmp_path: Path) -> None:
-    done = watching(tmp_path, ALIKE, "20")
+def test_polling_ends_when_both_disks_are_up_to_date(tmp_path: Path) -> None:
+    done = watching(tmp_path, IN_SYNC, "20")
     assert (done.returncode, resync.lasted(done.stdout)) == (0, 0)
 
 
-def test_the_watch_does_not_wait_for_ever_and_says_what_it_saw(tmp_path: Path) -> None:
+def test_polling_times_out_and_prints_the_last_state(tmp_path: Path) -> None:
     done = watching(tmp_path, BUSY, "0.1")
     assert done.returncode == 1
     assert "SyncSource" in done.stderr
@@ -127,11 +127,11 @@ def test_the_watch_does_not_wait_for_ever_and_says_what_it_saw(tmp_path: Path) -
 COUNTED = '[{}, {"stats64": {"rx": {"bytes": %d}}}]'
 
 
-def test_the_standby_is_off_and_barred_while_so_much_is_written_and_can_be_fenced_when_it_comes_back() -> None:
-    cluster = OnPaper(
+def test_the_standby_is_off_during_the_write_and_can_be_fenced_when_it_returns() -> None:
+    cluster = FakeCluster(
         {
-            "cat /proc/drbd": [ALIKE, UNSURE, ALONE],
-            "python3 -": [looked((0, ALONE), (50, BUSY), (52, ALIKE))],
+            "cat /proc/drbd": [IN_SYNC, UNSURE, ALONE],
+            "python3 -": [polled((0, ALONE), (50, BUSY), (52, IN_SYNC))],
             "ip -json": [COUNTED % (102 * MEGABYTE)],
         }
     )
@@ -139,18 +139,18 @@ def test_the_standby_is_off_and_barred_while_so_much_is_written_and_can_be_fence
     assert (one.written, round(one.lacking, 2), one.received, one.seconds) == (100, 100.07, 102, 2)
     order = ("whole", "CHECKPOINT", "n2: ", "n1: dd ", "ip -json", "n1: rm ")
     assert cluster.place_of(*order) == sorted(cluster.place_of(*order))
-    told = [word for word in cluster.said if word.startswith(("n2: bmc", "n2: server", "n1: dd"))]
-    assert [word.split(" if=")[0] for word in told[:5]] == [
+    report = [word for word in cluster.said if word.startswith(("n2: bmc", "n2: server", "n1: dd"))]
+    assert [word.split(" if=")[0] for word in report[:5]] == [
         *("n2: bmc lie", "n2: server off", "n1: dd", "n2: bmc start", "n2: server on")
     ]
-    assert cluster.said.index(told[2]) - cluster.said.index(told[1]) == 4, (
-        "three looks, until the third shows it barred"
+    assert cluster.said.index(report[2]) - cluster.said.index(report[1]) == 4, (
+        "three polls, the third of which shows it Outdated"
     )
 
 
-def test_what_was_written_elsewhere_is_no_measurement() -> None:
+def test_a_write_that_missed_the_disk_is_not_measured() -> None:
     with pytest.raises(AssertionError, match=r"128 MB were written, and n2 lacks 100\.1 MB"):
-        resync.resynced(OnPaper({"proc": [ALONE]}), 128)
+        resync.resynced(FakeCluster({"proc": [ALONE]}), 128)
 
 
 def test_the_commits_are_those_that_pgbench_counts() -> None:
@@ -159,16 +159,16 @@ def test_the_commits_are_those_that_pgbench_counts() -> None:
         commits.rate_of("it was broken off")
 
 
-def rated() -> OnPaper:
+def rated() -> FakeCluster:
     """Return a cluster on which all three were measured, twice each."""
-    cluster = OnPaper({"ls /usr/lib": ["15"], "psql": ["1"], "protocol": [PGBENCH]})
-    cluster.followers = lambda primary: ["n2 streaming sync"]  # type: ignore[method-assign]
-    found = dict(commits.measured(commits.Place(cluster), 2))
+    cluster = FakeCluster({"ls /usr/lib": ["15"], "psql": ["1"], "protocol": [PGBENCH]})
+    cluster.standbys = lambda primary: ["n2 streaming sync"]  # type: ignore[method-assign]
+    found = dict(commits.measured(commits.Setup(cluster), 2))
     assert found == dict.fromkeys((commits.REPLICATED, commits.ALONE, commits.STREAMED), [896.967014] * 2)
     return cluster
 
 
-def test_the_same_is_asked_of_all_three_on_the_same_server() -> None:
+def test_all_three_setups_get_the_same_load_on_the_same_node() -> None:
     cluster = rated()
     assert not [one for one in cluster.said if one.startswith("n2: ") and "pgbench" in one]
     measured = [one for one in cluster.said if "/bin/pgbench" in one]
@@ -176,7 +176,7 @@ def test_the_same_is_asked_of_all_three_on_the_same_server() -> None:
     assert measured == measured[:3] * 3
 
 
-def test_no_disk_is_overwritten_before_the_cluster_has_ended_on_both_servers() -> None:
+def test_no_disk_is_overwritten_before_the_cluster_has_stopped_on_both_nodes() -> None:
     cluster = rated()
     ended = [one[:3] for one in cluster.said if "systemctl stop" in one]
     assert ended == ["n2:", "n1:"], "the standby first, so that nothing moves"
@@ -197,13 +197,13 @@ def test_a_second_disk_is_measured_where_there_is_one(
     monkeypatch.setattr(disk, "caught_up", lambda *_: "resync")
     monkeypatch.setattr(disk, "committed", lambda *_: "commits")
     monkeypatch.setenv("PGHA_TEST_PATIENCE", "2")
-    assert list(disk.tables(OnPaper({}, stack), Book(Path("/nonexistent")), 3)) == tables
+    assert list(disk.tables(FakeCluster({}, stack), FaultLog(Path("/nonexistent")), 3)) == tables
     assert made == [1024], "one lab, with larger disks than the usual one's"
 
 
 def test_each_amount_is_measured_as_often_as_wanted(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(disk, "resynced", lambda _cluster, megabytes: Resync(megabytes, megabytes, megabytes, 1, 9))
-    lines = disk.caught_up(OnPaper({}), 2).splitlines()
+    lines = disk.caught_up(FakeCluster({}), 2).splitlines()
     assert [line.split()[:2] for line in lines[1:]] == [["1", "MB"], ["16", "MB"], ["128", "MB"]]
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The numbers of the rebuild bench: medians, table and plot, over measurements that nobody had to take."""
+"""Medians, tables and the plot, from synthetic measurements."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def test_a_list_of_numbers_is_read_in_order() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "1,,2", "one", "0,1", "-1"])
-def test_what_is_no_list_of_sizes_is_refused(text: str) -> None:
+def test_an_invalid_list_of_sizes_is_refused(text: str) -> None:
     with pytest.raises(ValueError):
         figures.listed(text)
 
@@ -83,7 +83,7 @@ def test_everything_drawn_lies_inside_of_the_picture() -> None:
     assert all(0 <= x <= plot.WIDTH and plot.TOP <= y <= plot.BOTTOM for x, y in places)
 
 
-def test_more_is_higher_and_ten_times_the_size_is_always_as_far() -> None:
+def test_the_y_axis_points_up_and_the_x_axis_is_logarithmic() -> None:
     panel = plot.Panel(left=100, least=0.1, most=10, top=40)
     assert panel.y(0) == plot.BOTTOM
     assert panel.y(40) == plot.TOP
@@ -102,7 +102,7 @@ def test_a_scale_ends_at_a_round_number(value: float, top: float) -> None:
     assert plot.rounded_up(value) == pytest.approx(top)
 
 
-def test_resyncs_have_a_line_for_each_amount_with_the_least_first() -> None:
+def test_resyncs_have_a_line_for_each_amount_in_ascending_order() -> None:
     measured = [
         figures.Resync(written, written + 0.5, written + 1, seconds, 60)
         for written, seconds in ((128, 13), (1, 0.4), (128, 15), (1, 0.6))
@@ -114,7 +114,7 @@ def test_resyncs_have_a_line_for_each_amount_with_the_least_first() -> None:
     assert {len(line) for line in lines} == {len(heading)}
 
 
-def test_commits_are_shown_as_parts_of_those_on_the_disk_alone() -> None:
+def test_commit_rates_are_shown_relative_to_the_bare_disk() -> None:
     heading, *lines = figures.rates({"both": [150, 100, 140], "alone": [400, 200, 190]}, "alone").splitlines()
     assert [line.split()[0] for line in lines] == ["both", "alone"]
     assert lines[0].endswith(" 140.0 (100.0 to 150.0)               70 %")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the rebuild bench goes on, without a server: what it measures in which order, and what it does not accept."""
+"""The rebuild benchmark against a fake pair: what it measures, in which order, and what it rejects."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 
 
-class OnPaper(Pair):
-    """A pair that writes down what it is told, and whose modules answer what a test says."""
+class FakePair(Pair):
+    """A pair that logs its calls, and whose modules return prepared results."""
 
     def __init__(self, **answers: str) -> None:
         super().__init__(Cluster("paper", "10.99", "bookworm", Path("/nonexistent")))
@@ -59,7 +59,7 @@ class OnPaper(Pair):
 
 
 def test_each_divergence_is_rewound_and_then_one_clone_is_made_for_each_run_and_size() -> None:
-    pair = OnPaper()
+    pair = FakePair()
     measured = list(rebuild.measurements(pair, [0.5, 2], [16, 64], 2))
     assert [(one.size, one.diverged) for one in measured] == [
         (size, way) for size in (0.5, 2) for _run in range(2) for way in (16, 64, CLONE)
@@ -69,10 +69,10 @@ def test_each_divergence_is_rewound_and_then_one_clone_is_made_for_each_run_and_
     assert [word for word in pair.said if word.startswith("diverge")] == ["diverge 16", "diverge 64", "diverge 64"] * 4
 
 
-def test_the_old_primary_is_brought_back_and_follows_the_new_one_before_the_next() -> None:
-    pair = OnPaper()
-    rebuild.brought_back(pair, 1, 16, 16)
-    rebuild.brought_back(pair, 1, 16, CLONE)
+def test_the_old_primary_is_rebuilt_and_streams_before_the_next_measurement() -> None:
+    pair = FakePair()
+    rebuild.measure_rebuild(pair, 1, 16, 16)
+    rebuild.measure_rebuild(pair, 1, 16, CLONE)
     assert pair.said == [
         *("diverge 16", "pg_standby n2 config_file", "start n2", "follows n1", "tidy n2"),
         *("diverge 16", "pg_basebackup n1 force", "start n1", "follows n2", "tidy n1"),
@@ -80,9 +80,9 @@ def test_the_old_primary_is_brought_back_and_follows_the_new_one_before_the_next
 
 
 @pytest.mark.parametrize("decision", ["clone", "keep"])
-def test_what_is_no_rewind_is_not_measured_as_one(decision: str) -> None:
+def test_a_fallback_is_not_measured_as_a_rewind(decision: str) -> None:
     with pytest.raises(AssertionError, match=f"{decision}: of the test no room"):
-        rebuild.brought_back(OnPaper(pg_standby=decision), 1, 16, 16)
+        rebuild.measure_rebuild(FakePair(pg_standby=decision), 1, 16, 16)
 
 
 def test_the_answer_of_a_module_is_read_from_what_ansible_prints() -> None:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the tests about this repository itself share: its files, and its YAML as plain data."""
+"""Helpers for the tests about this repository itself: its files, and its YAML as plain data."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ MODULES = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py
 
 
 class _Loader(yaml.CSafeLoader):
-    """Reads Ansible's own tags (!vault, !unsafe) as what they hold."""
+    """Reads Ansible's own tags (!vault, !unsafe) as plain scalars."""
 
 
 _Loader.add_multi_constructor("!", lambda loader, _suffix, node: loader.construct_scalar(node))
@@ -32,7 +32,7 @@ def files(*patterns: str) -> list[Path]:
 
 
 def name_of(path: Path) -> str:
-    """Return a file's name for a person."""
+    """Return a file's path relative to the repository."""
     return str(path.relative_to(ROOT))
 
 
@@ -42,7 +42,7 @@ def load(path: Path) -> Any:
 
 
 def mappings(data: Any) -> Iterator[dict[str, Any]]:
-    """Return every mapping inside of some YAML: plays, tasks, blocks and what they hold."""
+    """Yield every mapping nested in YAML data: plays, tasks, blocks and their arguments."""
     if isinstance(data, dict):
         yield data
         for value in data.values():

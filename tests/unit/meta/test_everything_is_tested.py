@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nothing without a test, no test that asserts nothing, no fixture of unknown origin."""
+"""All code has a test, every test asserts something, and every fixture names its source."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ import pytest
 
 from . import house
 
-# The doors to a server, and the boundary to Ansible, are passed by the modules' own tests, against real processes.
-DOORS = {"__init__.py", "gateway.py", "boundary.py"}
-UTILS = [path for path in house.files("plugins/module_utils/*.py") if path.name not in DOORS]
+# Gateways and the boundary to Ansible are covered by the modules' own tests, against real processes.
+GATEWAYS = {"__init__.py", "gateway.py", "boundary.py"}
+UTILS = [path for path in house.files("plugins/module_utils/*.py") if path.name not in GATEWAYS]
 FILTERS = [path for path in house.files("plugins/filter/*.py") if path.name != "__init__.py"]
 UNIT_TESTS = house.files("tests/unit/*.py")
 TESTS = [path for path in house.files("tests/*.py", "molecule/*.py") if path.name.startswith("test_")]
 FIXTURES = sorted({path.parent for path in house.files("tests/fixtures/*")})
-# Helpers that fail by themselves; their names say so.
-JUDGES = ("assert", "check", "fail", "judge", "must", "refuse", "wait", "writes_return", "primary_is", "nobody")
+# Prefixes of helpers that contain their own assertions.
+ASSERTING = ("assert", "check", "fail", "judge", "must", "refuse", "wait", "writes_return", "primary_is", "nobody")
 
 
 @pytest.mark.parametrize("module", house.MODULES)
@@ -55,14 +55,14 @@ def _imports(test: Path) -> list[tuple[str, frozenset[str]]]:
     return found
 
 
-def _judges(node: ast.AST) -> bool:
-    """Tell whether a piece of a test can fail it on purpose."""
+def _asserts(node: ast.AST) -> bool:
+    """Return whether a node of a test's syntax tree is an assertion."""
     if isinstance(node, ast.Assert):
         return True
     if not isinstance(node, ast.Call):
         return False
     called = node.func.attr if isinstance(node.func, ast.Attribute) else getattr(node.func, "id", "")
-    return called == "raises" or called.lstrip("_").startswith(JUDGES)
+    return called == "raises" or called.lstrip("_").startswith(ASSERTING)
 
 
 def test_every_test_asserts_something() -> None:
@@ -72,13 +72,15 @@ def test_every_test_asserts_something() -> None:
         tests = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef) and node.name.startswith("test_")]
         assert tests, f"no test in {house.name_of(path)}"
         idle += [
-            f"{house.name_of(path)}: {test.name}" for test in tests if not any(_judges(node) for node in ast.walk(test))
+            f"{house.name_of(path)}: {test.name}"
+            for test in tests
+            if not any(_asserts(node) for node in ast.walk(test))
         ]
     assert not idle
 
 
 def test_every_fixture_says_where_it_comes_from() -> None:
-    # One page for all versions of a tool is as good as one in each.
+    # One page for all versions of a tool is enough.
     top = house.ROOT / "tests" / "fixtures"
     silent = []
     for directory in FIXTURES:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must not stand in this repository: hidden failures, shells, foreign host names."""
+"""What this repository must not contain: hidden failures, shell tasks, and names of outside hosts."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ YAML = house.files("roles/*.yml", "playbooks/*.yml", "molecule/*.yml")
 PYTHON = house.files("*.py")
 TEXT = [path for path in house.files("*") if "tests/fixtures" not in str(path) and path.name != "LICENSE"]
 LICENCE = "SPDX-License-Identifier: GPL-3.0-or-later"
-# A shell hides what fails inside of it; a pause hides what it should have waited for.
+# A shell hides failures inside it; a pause hides the condition that should have been awaited.
 FORBIDDEN = {f"{prefix}{name}" for prefix in ("", "ansible.builtin.") for name in ("shell", "raw", "pause")}
 SENDING = {"pgha.cluster.place", *(f"ansible.builtin.{name}" for name in ("copy", "script", "template", "unarchive"))}
 # In pieces, so that this file does not name them itself.
@@ -45,7 +45,7 @@ def test_no_task_hides_its_failure_or_runs_a_shell() -> None:
 
 
 def test_no_file_is_sent_as_one_user_and_placed_as_another() -> None:
-    """That needs access control lists on the server unless root logs in; and where it has them, no mode can be set."""
+    """That needs ACLs on the node unless root logs in; and with ACLs, no mode can be set."""
     found = [
         f"{house.name_of(path)}: {task.get('name')}"
         for path in house.files("roles/*.yml")
@@ -57,8 +57,8 @@ def test_no_file_is_sent_as_one_user_and_placed_as_another() -> None:
     assert not found
 
 
-def test_no_result_has_the_name_of_what_a_person_sets() -> None:
-    """What is set with -e hides every result of that name. Seen: a rebuild with -e pgha_rebuild=clone never began."""
+def test_no_registered_result_has_the_name_of_an_extra_variable() -> None:
+    """An extra variable hides a result of the same name: a rebuild with -e pgha_rebuild=clone would never start."""
     texts = {path: path.read_text(encoding="utf-8") for path in house.files("playbooks/*.yml", "*.md")}
     chosen = {name for text in texts.values() for name in re.findall(r"-e '?{?\"?(\w+)", text)}
     assert "pgha_rebuild" in chosen
@@ -68,7 +68,7 @@ def test_no_result_has_the_name_of_what_a_person_sets() -> None:
 
 
 def test_every_collection_that_is_used_is_installed_with_this_one() -> None:
-    """The package that is called ansible has them all; ansible-core has its own only, and what is named here."""
+    """The ansible package bundles many collections; ansible-core has only its own and those declared here."""
     declared = {"ansible.builtin", "pgha.cluster", *house.load(house.ROOT / "galaxy.yml")["dependencies"]}
     found = {
         f"{house.name_of(path)}: {key}"
@@ -80,7 +80,7 @@ def test_every_collection_that_is_used_is_installed_with_this_one() -> None:
     assert not found
 
 
-def test_no_registry_and_no_place_of_one_machine_is_named() -> None:
+def test_no_registry_host_and_no_machine_specific_path_is_named() -> None:
     found = []
     for path in TEXT:
         content = path.read_bytes()
@@ -93,12 +93,12 @@ def test_every_source_names_its_licence() -> None:
     assert not [house.name_of(path) for path in sources if LICENCE not in path.read_text(encoding="utf-8")[:400]]
 
 
-def test_nothing_is_excused_from_ansible_test() -> None:
+def test_ansible_test_has_no_ignore_entries() -> None:
     assert not [house.name_of(path) for path in house.files("tests/sanity/ignore*") if path.stat().st_size]
 
 
-def test_what_runs_as_root_lies_where_only_root_may_write() -> None:
-    """Whoever makes the directory first owns it, and may swap what lies in it before root runs it."""
+def test_remote_tmp_is_writable_only_by_its_user() -> None:
+    """In a shared location, whoever creates the directory first could replace its files before root runs them."""
     settings = configparser.ConfigParser(interpolation=None)
     assert settings.read(house.ROOT / "ansible.cfg")
     place = settings.get("defaults", "remote_tmp", fallback="~/.ansible/tmp")
@@ -115,7 +115,7 @@ def test_every_python_package_is_locked_by_its_hash() -> None:
     assert {name.lower() for name in wanted if name} <= locked
 
 
-def test_the_words_of_the_trade_are_used() -> None:
+def test_primary_and_standby_are_the_only_terms_for_roles() -> None:
     old = re.compile(r"\b(" + "mas" + r"ter|sla" + r"ve)s?\b", re.IGNORECASE)
     found = [
         house.name_of(path)

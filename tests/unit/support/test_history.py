@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must hold of a history of writes, servers and addresses: each check has to fail when it is broken."""
+"""The invariants on recorded writes, nodes and VIPs; each check must fail when its invariant is violated."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ ledgers = st.lists(outcomes, max_size=30).map(
 )
 
 
-def seen(server: str, *times: float, state: State = State.ACCEPTS, reign: str = "r1") -> list[Sample]:
-    return [Sample(server, state, time, time + 0.01, reign) for time in times]
+def seen(server: str, *times: float, state: State = State.ACCEPTS, term: str = "r1") -> list[Sample]:
+    return [Sample(server, state, time, time + 0.01, term) for time in times]
 
 
 @given(ledgers, st.data())
-def test_exactly_the_acknowledged_rows_may_not_be_missing(ledger: list[Attempt], data: st.DataObject) -> None:
+def test_only_acknowledged_rows_count_as_lost(ledger: list[Attempt], data: st.DataObject) -> None:
     rows = data.draw(st.sets(st.integers(1, 30)))
     lost = history.lost_commits(ledger, rows)
     assert all(number not in rows for number in lost)
@@ -55,12 +55,12 @@ def test_an_acknowledged_row_that_is_gone_is_lost_and_an_unknown_one_is_not() ->
         pytest.param([1, 2, 4, 6], [3], id="a hole before, and another one after"),
     ],
 )
-def test_without_waiting_only_the_newest_may_be_lost(rows: list[int], missed: list[int]) -> None:
+def test_asynchronous_replication_may_lose_only_the_latest_commits(rows: list[int], missed: list[int]) -> None:
     ledger = [Attempt(number, Outcome.ACKNOWLEDGED, number, number + 0.5) for number in range(1, 7)]
     assert history.lost_in_between(ledger, rows) == missed
 
 
-def test_a_row_whose_writer_was_told_no_is_impossible() -> None:
+def test_a_row_reported_as_failed_must_not_exist() -> None:
     ledger = [
         Attempt(1, Outcome.ACKNOWLEDGED, 0, 1),
         Attempt(2, Outcome.UNKNOWN, 1, 2),
@@ -76,11 +76,11 @@ def test_a_row_whose_writer_was_told_no_is_impossible() -> None:
         pytest.param(seen("n1", 1, 2, 3), seen("n2", 4, 5, 6), False, id="one after the other"),
         pytest.param(seen("n1", 1, 2, 3), seen("n2", 2.5, 4), True, id="the second began before the first ended"),
         pytest.param(seen("n1", 1, 9), seen("n2", 4, 5), True, id="the first was unseen for a while and came back"),
-        pytest.param(seen("n1", 1, 9), seen("n2", 4), True, id="a single write inside the other's reign"),
+        pytest.param(seen("n1", 1, 9), seen("n2", 4), True, id="a single write inside the other's term"),
         pytest.param(seen("n1", 1, 2), seen("n2", 2.005), False, id="a single write that may have come just after"),
         pytest.param(seen("n1", 1), seen("n2", 1), False, id="two single writes at no certain moment"),
         pytest.param(
-            seen("n1", 1, 2) + seen("n1", 8, 9, reign="r2"),
+            seen("n1", 1, 2) + seen("n1", 8, 9, term="r2"),
             seen("n2", 4, 5),
             False,
             id="stopped, and later primary again",
@@ -97,17 +97,17 @@ def test_two_writers(n1: list[Sample], n2: list[Sample], broken: bool) -> None:
 
 
 @given(st.lists(st.tuples(st.sampled_from(["n1", "n2"]), st.floats(0.1, 5)), max_size=20))
-def test_servers_that_take_turns_are_never_two_writers(turns: list[tuple[str, float]]) -> None:
+def test_nodes_that_take_turns_are_never_two_writers(turns: list[tuple[str, float]]) -> None:
     clock, records = 0.0, []
     for index, (server, length) in enumerate(turns):
         times = [clock + length * part / 4 for part in range(4)]
-        records += seen(server, *times, reign=f"{index}")
+        records += seen(server, *times, term=f"{index}")
         clock += length + 1
     assert history.two_writers(records) == []
 
 
 @given(st.floats(1, 100), st.floats(0.5, 50), st.floats(-0.9, 0.9))
-def test_a_second_server_inside_a_reign_is_always_found(begin: float, length: float, shift: float) -> None:
+def test_a_second_writer_inside_a_term_is_always_found(begin: float, length: float, shift: float) -> None:
     middle = begin + length / 2 + shift * length / 2.5
     assert history.two_writers(seen("n1", begin, begin + length) + seen("n2", middle, middle + length))
 
@@ -136,13 +136,13 @@ def test_read_outage_counts_only_answered_queries() -> None:
 
 
 @given(ledgers, st.integers(0, 200))
-def test_a_record_cut_off_at_its_end_is_left_out(ledger: list[Attempt], cut: int) -> None:
+def test_a_truncated_last_record_is_ignored(ledger: list[Attempt], cut: int) -> None:
     text = "".join(history.to_line(attempt) for attempt in ledger)
     shorter = text[: max(0, len(text) - cut)]
     assert history.attempts(shorter) == ledger[: shorter.count("\n")]
 
 
-def test_samples_readings_and_holdings_survive_their_files() -> None:
+def test_samples_readings_and_holdings_round_trip() -> None:
     sample = seen("n1", 1.0)[0]
     reading = Reading(1, 2, False, reason="x")
     holding = Holding("10.86.0.1", 1, ("n1", "n2"))
@@ -168,13 +168,13 @@ class Refused(psycopg2.Error):  # type: ignore[misc]
         (NoAnswerError("no answer in time"), True, False, "", Outcome.UNKNOWN),
     ],
 )
-def test_what_a_writer_may_conclude(
+def test_the_writer_classifies_each_attempt(
     error: BaseException | None, asked: bool, connected: bool, warnings: str, expected: Outcome
 ) -> None:
-    assert classify(error, asked=asked, still_connected=connected, warnings=warnings) is expected
+    assert classify(error, sent=asked, still_connected=connected, warnings=warnings) is expected
 
 
-def test_an_answer_on_the_wire_is_read_and_a_question_is_not() -> None:
+def test_an_arp_reply_is_parsed_and_a_request_is_not() -> None:
     asked = holders.question(b"\x02\x00\x00\x00\x00\x01", "10.86.0.1", "10.86.0.100")
     assert holders.answer(asked) is None
     assert holders.answer(b"short") is None

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hands of the tests: waiting, and what a lab's server is told."""
+"""Waiting for conditions, and the commands that the faults send to a lab."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.tests.support.labs import some_lab
 
 
 class Clock:
-    """Time that passes only while somebody waits."""
+    """A clock that advances only during a pause."""
 
     def __init__(self) -> None:
         self.now = 0.0
@@ -35,7 +35,7 @@ def test_waiting_returns_what_was_found() -> None:
     assert clock.now < 4
 
 
-def test_waiting_ends_at_the_deadline_and_says_what_for(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_timeout_names_the_awaited_condition(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("PGHA_TEST_PATIENCE", raising=False)
     clock = Clock()
     with pytest.raises(AssertionError, match="not within 5 seconds: a yes; last seen: ''"):
@@ -43,19 +43,19 @@ def test_waiting_ends_at_the_deadline_and_says_what_for(monkeypatch: pytest.Monk
     assert clock.now > 5
 
 
-def test_between_two_questions_as_much_time_goes_by_as_one_takes() -> None:
-    clock, asked = Clock(), []
+def test_the_pause_between_polls_is_as_long_as_a_poll() -> None:
+    clock, sent = Clock(), []
 
     def question() -> bool:
-        asked.append(clock.now)
+        sent.append(clock.now)
         clock.now += 2
-        return len(asked) == 3
+        return len(sent) == 3
 
     wait_until(question, 60, "the third", clock=clock.time, pause=clock.pause)
-    assert asked == [0, 4, 8]
+    assert sent == [0, 4, 8]
 
 
-def test_a_slow_machine_has_one_knob() -> None:
+def test_one_variable_scales_all_timeouts() -> None:
     assert patient(10, {}) == 10
     assert patient(10, {"PGHA_TEST_PATIENCE": "2.5"}) == 25
 
@@ -93,7 +93,7 @@ class Programs:
 
 @pytest.fixture
 def programs() -> Programs:
-    """Return programs of a healthy server."""
+    """Return the programs of a healthy node."""
     return Programs()
 
 
@@ -105,18 +105,18 @@ def lab(tmp_path: Path, programs: Programs) -> Lab:
     return Lab("demo", tmp_path, programs)
 
 
-def test_a_lab_that_does_not_exist_says_how_to_make_it(tmp_path: Path) -> None:
+def test_the_error_for_a_missing_lab_names_the_playbook(tmp_path: Path) -> None:
     with pytest.raises(LabError, match=r"playbooks/lab\.yml"):
         Lab("demo", tmp_path)
 
 
-def test_a_lab_knows_its_servers(lab: Lab) -> None:
+def test_a_lab_lists_its_nodes(lab: Lab) -> None:
     assert [server.name for server in lab] == ["n1", "n2", "v1"]
     assert lab.release == "bookworm"
     assert lab["n1"].addresses["public"] == "10.78.0.11"
 
 
-def test_a_program_that_refuses_is_the_labs_error_and_no_test_result(lab: Lab, programs: Programs) -> None:
+def test_a_failing_lab_program_raises_lab_error(lab: Lab, programs: Programs) -> None:
     programs.fails = "freeze"
     with pytest.raises(LabError, match="freeze: refused"):
         lab["n1"].freeze()
@@ -136,18 +136,18 @@ def test_commands_go_over_ssh_with_the_labs_own_known_hosts(lab: Lab) -> None:
     assert "StrictHostKeyChecking=yes" in seen[0]
 
 
-def test_a_command_that_has_to_succeed_and_does_not(lab: Lab) -> None:
+def test_a_required_command_that_fails_raises(lab: Lab) -> None:
     lab["n1"].runner = lambda *_args, **_options: Answer(3, "", "no such thing")
     with pytest.raises(AssertionError, match="exit status 3: no such thing"):
         lab["n1"].must("false")
 
 
-def test_an_answer_that_does_not_come_is_an_answer() -> None:
+def test_a_timeout_is_returned_as_an_exit_status() -> None:
     assert run(["sleep", "5"], timeout=0.1).rc == 124
     assert run(["echo", "x"], timeout=5).stdout == "x\n"
 
 
-def test_power_is_back_and_the_server_has_booted_after_a_power_cut(lab: Lab, programs: Programs) -> None:
+def test_a_power_cut_ends_with_a_booted_node(lab: Lab, programs: Programs) -> None:
     with faults.power_cut(lab["n1"]):
         assert not lab["n1"].is_on()
     assert programs.said == ["server off", "server on", "ssh true"]
@@ -160,7 +160,7 @@ def test_a_fault_is_undone_when_the_test_fails(lab: Lab) -> None:
     assert not lab["n1"].is_frozen()
 
 
-def test_a_frozen_server_that_was_fenced_is_not_thawed(lab: Lab, programs: Programs) -> None:
+def test_a_frozen_node_that_was_fenced_is_not_thawed(lab: Lab, programs: Programs) -> None:
     with faults.frozen(lab["n1"]):
         lab["n1"].power_cut()
     assert "server thaw" not in programs.said
@@ -186,7 +186,7 @@ BMC_FAULTS = [
 
 
 @pytest.mark.parametrize(("fault", "said"), BMC_FAULTS)
-def test_management_controllers_come_back(fault, said: str, lab: Lab, programs: Programs) -> None:  # type: ignore[no-untyped-def]
+def test_bmc_faults_are_undone(fault, said: str, lab: Lab, programs: Programs) -> None:  # type: ignore[no-untyped-def]
     with fault(lab["n1"], lab["n2"]):
         assert programs.said == [said, said]
     assert programs.said == [said, said, "bmc start", "bmc start"]
@@ -199,7 +199,7 @@ def test_healing_undoes_whatever_is_left(lab: Lab, programs: Programs) -> None:
 
 
 def answering(lab: Lab, *answers: str) -> list[str]:
-    """Let a server answer commands one after the other, the last one for ever; return what it is told."""
+    """Make a node return these outputs in turn, repeating the last; return the list of its commands."""
     said: list[str] = []
     left = list(answers)
 
@@ -211,21 +211,21 @@ def answering(lab: Lab, *answers: str) -> list[str]:
     return said
 
 
-def test_a_killed_service_is_over_when_it_runs_anew(lab: Lab) -> None:
+def test_a_service_kill_ends_when_the_service_has_restarted(lab: Lab) -> None:
     said = answering(lab, "12", "", "0", "12", "34")
-    with faults.service_struck(lab["n1"], "agent", "KILL"):
+    with faults.service_signaled(lab["n1"], "agent", "KILL"):
         assert said[-1] == "systemctl kill --signal KILL agent"
-        asked = len(said)
-    # Not while it is gone, nor while it is the old one.
-    assert len([one for one in said[asked:] if one.startswith("systemctl show")]) == 3
+        sent = len(said)
+    # It keeps polling while there is no process, or still the old one.
+    assert len([one for one in said[sent:] if one.startswith("systemctl show")]) == 3
     assert said[-1].endswith("|| systemctl kill --signal CONT agent")
 
 
-def test_a_service_that_does_not_run_cannot_be_struck(lab: Lab) -> None:
+def test_a_stopped_service_cannot_be_signaled(lab: Lab) -> None:
     said = answering(lab, "0")
     with (
         pytest.raises(AssertionError, match="agent does not run on n1"),
-        faults.service_struck(lab["n1"], "agent", "KILL"),
+        faults.service_signaled(lab["n1"], "agent", "KILL"),
     ):
         raise NotImplementedError
     assert len(said) == 1
@@ -238,7 +238,7 @@ def test_a_stopped_service_runs_again_also_when_the_test_fails(lab: Lab) -> None
     assert said == ["systemctl stop agent", "systemctl start agent"]
 
 
-def test_vrrp_is_blocked_the_ways_that_are_asked_for_and_free_again(lab: Lab) -> None:
+def test_vrrp_is_blocked_in_the_given_directions_and_unblocked(lab: Lab) -> None:
     said = answering(lab, "")
     with faults.vrrp_blocked(lab["n1"], "input"):
         assert said[0].count("112") == 1
@@ -247,9 +247,9 @@ def test_vrrp_is_blocked_the_ways_that_are_asked_for_and_free_again(lab: Lab) ->
     assert said[-1] == "nft delete table inet pgha_fault"
 
 
-def test_servers_are_parted_on_every_network_and_both_ways(lab: Lab) -> None:
+def test_a_partition_covers_every_network_and_both_directions(lab: Lab) -> None:
     said = answering(lab, "")
-    with faults.parted(lab["n1"], lab["n2"], also=["10.99.0.100"]):
+    with faults.partitioned(lab["n1"], lab["n2"], also=["10.99.0.100"]):
         for address in ("10.99.0.100", *lab["n2"].addresses.values()):
             assert said[0].count(f"{address},") + said[0].count(f"{address} }}") == 2
         assert "ip saddr" in said[0]

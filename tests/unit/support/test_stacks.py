@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a test knows of a stack: which one is meant, and when two agents have settled."""
+"""The tests' view of a stack: which one is selected, and when it has settled."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.stacks import STACKS, chosen_stack, still_to_do, unsettled
+from ansible_collections.pgha.cluster.tests.support.stacks import STACKS, chosen_stack, pending_actions, unsettled
 
 SETTLED: dict[str, dict[str, Any]] = {
     "n1": {"role": "primary", "reign": 4, "redundant": True, "paused": False},
@@ -69,14 +69,14 @@ MOVES = SIMULATED.format(
         ("S_IDLE", IDLE, "S_POLICY_ENGINE", "the controller is in S_IDLE, then in S_POLICY_ENGINE"),
     ],
 )
-def test_a_cluster_manager_has_settled_when_it_would_do_nothing(
+def test_pacemaker_has_settled_when_it_has_no_pending_action(
     before: str, simulated: str, after: str, left: str
 ) -> None:
-    assert still_to_do(f"{before}\n{simulated}{after}\n") == left
+    assert pending_actions(f"{before}\n{simulated}{after}\n") == left
 
 
-def test_no_answer_of_a_cluster_manager_is_not_settled() -> None:
-    assert still_to_do("")
+def test_an_unresponsive_pacemaker_has_not_settled() -> None:
+    assert pending_actions("")
 
 
 def test_one_primary_whose_standby_may_take_over_is_settled() -> None:
@@ -95,7 +95,7 @@ def test_one_primary_whose_standby_may_take_over_is_settled() -> None:
         ("n2", {"paused": True}),
     ],
 )
-def test_anything_less_is_not(server: str, change: dict[str, Any]) -> None:
+def test_agents_in_any_other_state_have_not_settled(server: str, change: dict[str, Any]) -> None:
     assert unsettled({**SETTLED, server: SETTLED[server] | change}, "n1")
 
 
@@ -112,11 +112,11 @@ def test_the_wrong_primary_and_an_agent_that_does_not_answer_are_not_settled() -
         (True, "WFConnection UpToDate/Outdated Primary/Unknown", "f\n"),
         (False, "Connected UpToDate/UpToDate Secondary/Primary", "t\n"),
         (False, "Connected Inconsistent/UpToDate Secondary/Primary", ""),
-        # Nobody runs it: this is no standby of anybody.
+        # Neither node is Primary, so this one is not a standby.
         (False, "Connected UpToDate/UpToDate Secondary/Secondary", ""),
     ],
 )
-def test_a_server_without_postgresql_is_a_standby_by_its_disk(
+def test_a_drbd_node_without_postgresql_is_a_standby_if_its_disk_is_in_sync(
     tmp_path: Path, postgres: bool, disk: str, answer: str
 ) -> None:
     connection, states, roles = disk.split()
@@ -126,7 +126,7 @@ def test_a_server_without_postgresql_is_a_standby_by_its_disk(
     for name, text in programs.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
-    asked = STACKS["drbd"].asked("echo f", "n2")
+    asked = STACKS["drbd"].state_command("echo f", "n2")
     done = subprocess.run(
         ["sh", "-c", asked], capture_output=True, text=True, check=False, env={"PATH": f"{tmp_path}:/usr/bin:/bin"}
     )
@@ -142,13 +142,13 @@ def test_a_server_without_postgresql_is_a_standby_by_its_disk(
         (False, False, ""),
     ],
 )
-def test_a_server_without_postgresql_is_a_standby_if_it_reads_the_shared_disk(
+def test_a_node_without_postgresql_is_a_standby_if_it_reads_the_shared_disk(
     tmp_path: Path, postgres: bool, reads: bool, answer: str
 ) -> None:
     for name, works in (("pgrep", postgres), ("dd", reads)):
         (tmp_path / name).write_text(f"#!/bin/sh\n{'true' if works else 'false'}\n")
         (tmp_path / name).chmod(0o755)
-    asked = STACKS["shared"].asked("echo f", "n2")
+    asked = STACKS["shared"].state_command("echo f", "n2")
     done = subprocess.run(
         ["sh", "-c", asked], capture_output=True, text=True, check=False, env={"PATH": f"{tmp_path}:/usr/bin:/bin"}
     )

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make clean` leaves nothing of the labs behind, and takes nothing away from one that is there."""
+"""`make clean` removes the labs' images and volumes, except those that a lab still uses."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ esac
 """
 
 
-def test_what_no_lab_is_made_of_is_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unused_images_and_volumes_are_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     programs.add("podman", PODMAN)
     programs.add("id", "echo 0")
@@ -39,6 +39,6 @@ def test_a_machine_that_never_had_a_lab_is_clean(tmp_path: Path, monkeypatch: py
     assert subprocess.run([PROJECT / "tools/clean-images"], capture_output=True, check=True).stdout == b""
 
 
-def test_make_clean_does_it() -> None:
+def test_make_clean_runs_the_script() -> None:
     done = subprocess.run(["make", "-n", "clean"], cwd=PROJECT, capture_output=True, text=True, check=True)
     assert "tools/clean-images" in done.stdout.splitlines()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `make` would run, and what it tells a person to run."""
+"""The commands that `make` would run, and those that it prints for the user."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def would_run(*words: str) -> str:
     return subprocess.run(["make", "-n", *words], cwd=PROJECT, capture_output=True, text=True, check=True).stdout
 
 
-def test_a_demo_in_other_subnets_is_found_there_again() -> None:
+def test_the_demo_passes_its_prefix_to_every_command() -> None:
     plays = [line for line in would_run("demo", "PREFIX=172.28").splitlines() if "ansible-playbook" in line]
     assert len(plays) == 4
     assert [line for line in plays if "-e lab_prefix=172.28" not in line] == []

@@ -1,0 +1,53 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Running jobs against a fake `molecule`: results, time limits, and removing the lab."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+from ansible_collections.pgha.cluster.tests.runner import execution, journal, parts
+from ansible_collections.pgha.cluster.tests.runner.execution import Executor
+from ansible_collections.pgha.cluster.tests.runner.journal import SCENARIO
+from ansible_collections.pgha.cluster.tests.runner.plan import Job
+from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+
+JOB = Job("vote", parts.PARTS["vote"], [])
+
+
+@pytest.fixture(name="programs")
+def _programs(tmp_path, monkeypatch):
+    monkeypatch.setattr(execution, "PROJECT", tmp_path)
+    monkeypatch.setattr(execution, "BUILD", tmp_path)
+    return FakePrograms(tmp_path / "bin", monkeypatch)
+
+
+def outcome(executor):
+    return journal.read(executor.journal_of("vote"))[SCENARIO].outcome
+
+
+@pytest.mark.parametrize(("status", "expected", "cleanup"), [(0, "passed", []), (2, "failed", ["destroy -s vote"])])
+def test_the_exit_status_of_molecule_is_recorded(tmp_path, programs, status, expected, cleanup) -> None:
+    programs.add("molecule", f'[ "$1" = destroy ] || {{ echo "$PGHA_LAB"; exit {status}; }}')
+    executor = Executor(tmp_path, "r")
+    executor.run_all([JOB], labs=2, checks=False)
+    assert outcome(executor) == expected
+    assert programs.calls("molecule") == ["destroy -s vote", "test -s vote", *cleanup]
+    assert (tmp_path / "vote.log").read_text() == f"{JOB.part.lab}\n"
+
+
+def test_a_job_is_terminated_at_the_limit_and_its_lab_is_removed(tmp_path, programs) -> None:
+    programs.add("molecule", '[ "$1" = destroy ] || sleep 600')
+    executor = Executor(tmp_path, "r", limit=time.time() + 2)
+    executor.run_all([JOB], labs=1, checks=False)
+    assert outcome(executor) == "started"
+    assert programs.calls("molecule")[-1] == "destroy -s vote"
+
+
+def test_the_deadline_holds_back_a_slice_but_not_the_core(tmp_path, programs) -> None:
+    programs.add("molecule", "")
+    executor = Executor(tmp_path, "r", deadline=time.time())
+    executor.run_all([Job("slice", parts.PARTS["web"], [], optional=True), JOB], labs=1, checks=False)
+    assert programs.calls("molecule") == ["destroy -s vote", "test -s vote"]
