@@ -51,7 +51,7 @@ def test_nodes_separated_by_a_firewall_are_not_fenced(cluster: Cluster) -> None:
     with faults.partitioned(first, second):
         refused = cluster.playbooks.run("deploy", corosync_wait=20)
     assert refused.rc != 0
-    assert "open UDP 5405 to 5412 between the servers" in refused.output, refused.output[-3000:]
+    assert "open UDP 5405 to 5412 between the nodes" in refused.output, refused.output[-3000:]
     for server in (first, second):
         assert server.ssh("systemctl is-active pacemaker").stdout.strip() != "active"
     assert second.must(booted) == before

@@ -48,7 +48,7 @@ def test_a_restart_deferred_by_maintenance_mode_is_refused(clients: Cluster, fau
         finally:
             run.primary.must("crm_attribute --name maintenance-mode --delete")
         assert refused.rc != 0
-        assert "when the maintenance ends" in refused.output, refused.output[-3000:]
+        assert "when maintenance mode ends" in refused.output, refused.output[-3000:]
         run.must_stay()
 
 

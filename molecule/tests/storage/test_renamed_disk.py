@@ -36,7 +36,7 @@ def _faulty(clients: Cluster) -> Iterator[FaultyDisk]:
     standby = clients.other(clients.primary())
     faulty = FaultyDisk(clients, standby)
     refused = clients.playbooks.run("deploy", pgha_disk=standby.must(f"realpath {faulty.usual[standby.name]}"))
-    assert refused.rc != 0 and "would let go of the disk that it runs on" in refused.output, refused.output[-3000:]
+    assert refused.rc != 0 and "DRBD would detach the disk" in refused.output, refused.output[-3000:]
     assert disk_state(standby) == "UpToDate/UpToDate"
     try:
         change_path(faulty, {**faulty.usual, standby.name: faulty.name}, faulty.create)

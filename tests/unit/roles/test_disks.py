@@ -53,8 +53,8 @@ def test_the_disks_are_compared_before_either_is_attached() -> None:
     [
         ("/dev/a", 0, ""),
         ("", None, ""),
-        ("/dev/b", 0, "is to have /dev/a"),
-        ("/dev/a", 1, "runs as /dev/drbd1 here, and drbd_minor is 0"),
+        ("/dev/b", 0, "the inventory has /dev/a"),
+        ("/dev/a", 1, "runs as /dev/drbd1 on this node, but drbd_minor is 0"),
     ],
 )
 def test_an_active_device_keeps_its_backing_disk_and_minor(
@@ -64,7 +64,7 @@ def test_an_active_device_keeps_its_backing_disk_and_minor(
     play = {
         "hosts": "localhost",
         "gather_facts": False,
-        "tasks": [one for one in _tasks("preflight", "drbd") if "device that runs" in one["name"]],
+        "tasks": [one for one in _tasks("preflight", "drbd") if "running device" in one["name"]],
         "vars": {
             "drbd_resource": "pgha",
             "drbd_minor": 0,
