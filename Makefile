@@ -92,9 +92,10 @@ programs: venv
 	@tools/prerequisites tests
 
 .PHONY: lint
-lint: venv ## ruff, yamllint, shellcheck and ansible-lint (the unit tests check the rendered shell templates)
+lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the unit tests check the rendered shell templates)
 	ruff check .
 	ruff format --check .
+	cd plugins && lint-imports --config ../pyproject.toml --no-cache
 	yamllint --strict .
 	shellcheck $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
 	ansible-lint --offline --profile production --strict
