@@ -39,10 +39,10 @@ while "ds:UpToDate/UpToDate" not in last:
     if time.monotonic() > end:
         sys.exit("the resync did not finish in time:\\n" + last)
     with open("/proc/drbd") as file:
-        said = file.read()
-    if said != last:
-        last = said
-        print(json.dumps([time.monotonic(), said]))
+        proc = file.read()
+    if proc != last:
+        last = proc
+        print(json.dumps([time.monotonic(), proc]))
     time.sleep(0.05)
 """
 
@@ -65,7 +65,7 @@ def lasted(output: str) -> float:
     :raises ValueError: they were never connected.
     """
     polls = [json.loads(line) for line in output.splitlines()]
-    found = [(at, parse_proc(said, MINOR)) for at, said in polls]
+    found = [(at, parse_proc(proc, MINOR)) for at, proc in polls]
     connected = [at for at, one in found if one is not None and one.connected]
     if not connected:
         raise ValueError("the disks were never seen connected")

@@ -213,5 +213,5 @@ def lose_the_primary(cluster: Cluster) -> Server:
     old.must("pkill -KILL -o -x postgres")
     other = cluster.other(old)
     wait_until(lambda: cluster.roles()[other.name] == "primary", 60, f"{other.name} is primary")
-    wait_until(lambda: f"rebuild_standby.yml -e pgha_target={old.name}" in str(cluster.status()["next"]), 60, "advice")
+    wait_until(lambda: f"rebuild_standby.yml -e pgha_target={old.name}" in cluster.first_steps(), 60, "advice")
     return old

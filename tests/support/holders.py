@@ -76,9 +76,9 @@ class Wire:
                 self.socket.send(question(self.hardware, self.own, address))
             while (left := end - time.monotonic()) > 0:
                 self.socket.settimeout(left)
-                said = answer(self.socket.recv(2048))
-                if said and said[0] in found:
-                    found[said[0]].add(said[1])
+                reply = answer(self.socket.recv(2048))
+                if reply and reply[0] in found:
+                    found[reply[0]].add(reply[1])
         except TimeoutError:
             return found
         except OSError as gone:

@@ -52,8 +52,8 @@ def full(server: Server) -> Iterator[None]:
     """Fill the file system completely, including the blocks reserved for root."""
     with contextlib.ExitStack() as undo:
         undo.callback(repair, server, f"mountpoint -q {DISK} && rm -f {DISK}/filler || ")
-        said = server.ssh(f"LC_ALL=C dd if=/dev/zero of={DISK}/filler bs=4k").stderr
-        assert "No space left on device" in said, said
+        output = server.ssh(f"LC_ALL=C dd if=/dev/zero of={DISK}/filler bs=4k").stderr
+        assert "No space left on device" in output, output
         yield
 
 

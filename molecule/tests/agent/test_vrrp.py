@@ -124,8 +124,8 @@ def test_the_agent_tracks_the_latest_vrrp_state(clients: Cluster) -> None:
         primary.must("pkill -STOP keepalived; sleep 0.6; pkill -CONT keepalived; sleep 0.4")
     wait_until(lambda: losses() > before, 15, "the standby has missed the primary's advertisements")
 
-    def said() -> tuple[str, str]:
+    def vrrp_state() -> tuple[str, str]:
         words = stack.agent_status(standby)
         return words["vrrp"], words["arbiter"]
 
-    wait_until(lambda: said() == ("BACKUP", "alive"), 15, "the agent knows that the primary is seen again")
+    wait_until(lambda: vrrp_state() == ("BACKUP", "alive"), 15, "the agent knows that the primary is seen again")

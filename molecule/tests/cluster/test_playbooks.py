@@ -76,7 +76,7 @@ def test_deploy_in_check_mode_has_nothing_to_change(clients: Cluster) -> None:
 
 
 @pytest.mark.parametrize(
-    ("wrong", "said"),
+    ("wrong", "message"),
     [
         (
             {"pgha_virtual_addresses": {kind: address for kind, address in FOREIGN.items() if kind in VIRTUAL}},
@@ -87,11 +87,11 @@ def test_deploy_in_check_mode_has_nothing_to_change(clients: Cluster) -> None:
     ],
 )
 def test_deploy_refuses_bad_input_before_it_touches_a_node(
-    clients: Cluster, wrong: dict[str, object], said: str
+    clients: Cluster, wrong: dict[str, object], message: str
 ) -> None:
     result = clients.playbooks.run("deploy", **wrong)
     assert result.rc != 0
-    assert said in result.output
+    assert message in result.output
     assert "hosts: n1" not in result.output
     assert not result.changed
 

@@ -51,13 +51,13 @@ def _pair(cluster: Cluster) -> Cluster:
     return cluster
 
 
-def refused(cluster: Cluster, *said: str, **variables: str) -> None:
+def refused(cluster: Cluster, *messages: str, **variables: str) -> None:
     """Fail unless a deploy is refused with these messages and leaves the nodes unchanged."""
     look = "dpkg-query -W; ls -lR /etc; pgrep -o -x postgres"
     before = [server.must(look) for server in cluster.servers()]
     result = cluster.playbooks.run("deploy", **variables)
     assert result.rc != 0
-    for words in (*said, "Nothing was changed"):
+    for words in (*messages, "Nothing was changed"):
         assert words in result.output, result.output[-3000:]
     assert [server.must(look) for server in cluster.servers()] == before
 

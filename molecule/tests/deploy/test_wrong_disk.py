@@ -18,7 +18,7 @@ def test_a_wrong_disk_is_refused_before_any_node_is_changed(cluster: Cluster) ->
     assert refused.rc != 0
     assert "/dev/disk/by-id/lab-dat does not exist" in refused.output, refused.output[-3000:]
     second = cluster.servers()[1]
-    second.must(f"printf somebody | dd of={DISK} conv=fsync status=none")
+    second.must(f"printf foreign-data | dd of={DISK} conv=fsync status=none")
     try:
         refused = cluster.playbooks.run("deploy")
     finally:

@@ -30,15 +30,15 @@ pytestmark = [pytest.mark.scenarios("drbd"), pytest.mark.usefixtures("healed")]
 
 def bans(server: Server) -> int:
     """Return how often this node's fence handler has banned the peer since boot."""
-    said = "placed constraint 'drbd-fence-by-handler"
-    return server.ssh("journalctl --boot --no-pager --identifier crm-fence-peer.sh").stdout.count(said)
+    text = "placed constraint 'drbd-fence-by-handler"
+    return server.ssh("journalctl --boot --no-pager --identifier crm-fence-peer.sh").stdout.count(text)
 
 
 def copied(server: Server) -> list[tuple[int, int]]:
     """Return the size of each resync since boot, with the size of the disk, in kilobytes."""
-    said = server.must("journalctl --boot --dmesg --no-pager")
-    size = int(re.findall(r"drbd\d+: size = .*\((\d+) KB\)", said)[-1])
-    return [(int(one), size) for one in re.findall(r"\(will sync (\d+) KB", said)]
+    text = server.must("journalctl --boot --dmesg --no-pager")
+    size = int(re.findall(r"drbd\d+: size = .*\((\d+) KB\)", text)[-1])
+    return [(int(one), size) for one in re.findall(r"\(will sync (\d+) KB", text)]
 
 
 @contextlib.contextmanager

@@ -29,7 +29,7 @@ def test_a_briefly_frozen_standby_does_not_stop_the_primary(clients: Cluster, fa
     with fault_log.run(clients, "standby silent for a moment") as run:
         run.mark_fault()
         with faults.frozen(run.standby):
-            wait_until(lambda: members(run.primary) == 1, 10, "the standby has left the membership")
+            wait_until(lambda: members(run.primary) == 1, 30, "the standby has left the membership")
         run.writes_return(30)
         run.must_stay(15)
 

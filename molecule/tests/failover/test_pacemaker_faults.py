@@ -55,8 +55,10 @@ def test_a_killed_standby_and_its_failed_start_are_detected_at_once(clients: Clu
         with unstartable(standby):
             run.mark_fault()
             with faults.killed(standby, "postgres"):
-                said = f"journalctl --no-pager -o cat -u pgha-watch --since @{begun}"
-                wait_until(lambda: "failure reported to Pacemaker" in standby.must(said), 10, "pgha-watch has reported")
+                journal = f"journalctl --no-pager -o cat -u pgha-watch --since @{begun}"
+                wait_until(
+                    lambda: "failure reported to Pacemaker" in standby.must(journal), 10, "pgha-watch has reported"
+                )
                 run.writes_return(30)
                 run.primary_is(run.primary)
                 assert "asyncmon" in failures(standby), failures(standby)

@@ -34,8 +34,8 @@ def query_disk(server: Server, what: str) -> str:
     """Query the disk from a node. The first query may fail with a unit attention about the node's key."""
 
     def answer() -> str:
-        said = server.ssh(" ".join(read_argv(DISK, what)))
-        return said.stdout if said.rc == 0 else ""
+        result = server.ssh(" ".join(read_argv(DISK, what)))
+        return result.stdout if result.rc == 0 else ""
 
     return wait_until(answer, 30, f"the disk answers {server.name}")
 
@@ -66,9 +66,9 @@ def test_each_node_has_a_registered_key_and_may_write(clients: Cluster) -> None:
     """It does not matter which node holds the reservation: every registrant may write."""
     clients.wait_healthy()
     for server in clients.servers():
-        said = keys_seen_by(server)
-        assert said.keys == keys_of(*clients.servers())
-        assert said.holder in said.keys
+        seen = keys_seen_by(server)
+        assert seen.keys == keys_of(*clients.servers())
+        assert seen.holder in seen.keys
         assert "Write Exclusive, registrants only" in query_disk(server, "reservation")
         assert server.ssh(REWRITE_BLOCK).rc == 0
 

@@ -130,7 +130,7 @@ def test_a_clone_interrupted_by_a_power_cut_is_not_used_and_is_cleaned_up(
             assert "--max-rate=1024k" in old.must("ps -C pg_basebackup -o args")
             with faults.power_cut(old):
                 pass
-        wait_until(lambda: f"pgha_target={old.name}" in str(clients.status()["next"]), 120, "advice")
+        wait_until(lambda: f"pgha_target={old.name}" in clients.first_steps(), 120, "advice")
         assert clients.roles()[old.name] == "", "PostgreSQL runs on a partial clone"
         old.must(f"ls {half}/base")
         done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)

@@ -32,8 +32,8 @@ def test_a_setting_that_needs_a_corosync_restart_is_refused_and_changes_nothing(
         run.mark_fault()
         refused = clients.playbooks.run("deploy", corosync_settings={"quorum": {"wait_for_all": 1}})
         assert refused.rc != 0
-        for said in ("quorum.wait_for_all: (not set) -> 1", "-e pgha_restart=corosync"):
-            assert said in refused.output, refused.output[-3000:]
+        for message in ("quorum.wait_for_all: (not set) -> 1", "-e pgha_restart=corosync"):
+            assert message in refused.output, refused.output[-3000:]
         assert not refused.changed, refused.changes
         assert not [server.name for server in clients.servers() if "wait_for_all" in server.must(f"cat {COROSYNC}")]
         run.must_stay()

@@ -18,8 +18,8 @@ def test_a_restart_of_the_service_is_refused(clients: Cluster, fault_log: FaultL
         run.mark_fault()
         refused = clients.playbooks.run("deploy", stack_drbd_mount_options="noatime,nodiratime")
         assert refused.rc != 0
-        for said in (f"would restart postgresql on {run.primary.name}", "-e pgha_accept=restart"):
-            assert said in refused.output, refused.output[-3000:]
+        for message in (f"would restart postgresql on {run.primary.name}", "-e pgha_accept=restart"):
+            assert message in refused.output, refused.output[-3000:]
         run.must_stay()
 
 

@@ -18,7 +18,7 @@ ENTRY = {"database": "app", "user": "app", "address": "10.0.0.0/8", "method": "l
 
 @full_only
 @pytest.mark.parametrize(
-    ("playbook", "wrong", "said"),
+    ("playbook", "wrong", "message"),
     [
         ("deploy", {"pgha_postgresql_settings": {"shared_bufers": "1GB"}}, 'configuration parameter "shared_bufers"'),
         ("reload", {"pgha_postgresql_settings": {"work_men": "6MB"}}, 'configuration parameter "work_men"'),
@@ -26,7 +26,7 @@ ENTRY = {"database": "app", "user": "app", "address": "10.0.0.0/8", "method": "l
     ],
 )
 def test_an_invalid_configuration_replaces_no_file(
-    clients: Cluster, playbook: str, wrong: dict[str, object], said: str
+    clients: Cluster, playbook: str, wrong: dict[str, object], message: str
 ) -> None:
     def placed() -> list[str]:
         files = "/etc/postgresql/*/main/conf.d/50-pgha.conf /etc/postgresql/*/main/pg_hba.conf"
@@ -35,7 +35,7 @@ def test_an_invalid_configuration_replaces_no_file(
     before = placed()
     refused = clients.playbooks.run(playbook, **wrong)
     assert refused.rc != 0
-    assert said in refused.output
+    assert message in refused.output
     assert placed() == before
 
 

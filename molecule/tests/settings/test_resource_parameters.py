@@ -65,8 +65,8 @@ def test_a_restart_of_all_nodes_is_refused_and_an_accepted_one_loses_nothing(
         ]
         refused = clients.playbooks.run("deploy", pgha_virtual_addresses=addresses)
         assert refused.rc != 0
-        for said in ("would restart postgresql on n1 and postgresql on n2", "-e pgha_accept=restart"):
-            assert said in refused.output, refused.output[-3000:]
+        for message in ("would restart postgresql on n1 and postgresql on n2", "-e pgha_accept=restart"):
+            assert message in refused.output, refused.output[-3000:]
         run.must_stay()
     with fault_log.run(clients, "restart accepted, back and forth") as run:
         try:

@@ -107,10 +107,10 @@ def test_reload_applies_settings_and_names_those_that_need_a_restart(clients: Cl
         return clients.playbooks.must("reload", pgha_postgresql_settings=settings)
 
     before = int(clients.must_sql(clients.primary(), "SHOW max_files_per_process"))
-    said = load(before + 1).output
+    output = load(before + 1).output
     assert [clients.sql(server, "SHOW work_mem") for server in clients.servers()] == ["6MB", "6MB"]
-    assert "max_files_per_process waits for a restart on n1, n2" in said
-    assert "rolling_restart.yml" in said
+    assert "max_files_per_process waits for a restart on n1, n2" in output
+    assert "rolling_restart.yml" in output
     assert "No setting waits for a restart" in load(before).output
     again = load(before)
     assert not again.changed, again.changes

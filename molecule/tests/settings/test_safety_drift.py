@@ -56,9 +56,9 @@ def test_drift_is_reported_and_reverted(clients: Cluster) -> None:
         standby.must(" && ".join(CHANGES))
         report = clients.status()
         assert report["state"] == "degraded"
-        assert [said for said in (*CHANGES.values(), "no longer creates slots") if said not in str(report)] == [], (
-            report
-        )
+        assert [
+            message for message in (*CHANGES.values(), "no longer creates slots") if message not in str(report)
+        ] == [], report
         assert "deploy.yml -e pgha_thorough=true" in str(report["next"])
     finally:
         deployed = clients.playbooks.run("deploy", pgha_thorough=True)

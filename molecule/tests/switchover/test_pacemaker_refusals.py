@@ -142,8 +142,8 @@ REFUSALS: dict[str, tuple[State, str]] = {
 @full_only
 @pytest.mark.parametrize("reason", [pytest.param(reason, id=reason.replace(" ", "-")) for reason in REFUSALS])
 def test_a_switchover_is_refused(clients: Cluster, reason: str) -> None:
-    state, said = REFUSALS[reason]
-    must_refuse_switchover(clients, state, "", [said])
+    state, message = REFUSALS[reason]
+    must_refuse_switchover(clients, state, "", [message])
 
 
 @full_only

@@ -52,7 +52,7 @@ class FakeCluster(Cluster):
 
     def __init__(self, answers: Mapping[str, Sequence[str]], stack: str = "drbd") -> None:
         super().__init__("paper", "10.99", "bookworm", Path("/nonexistent"), stack=STACKS[stack])
-        self.said: list[str] = []
+        self.calls: list[str] = []
         self.answers = {key: list(values) for key, values in answers.items()}
         self.two = [self._server(number) for number in (1, 2)]
 
@@ -60,7 +60,7 @@ class FakeCluster(Cluster):
         def runner(argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Answer:
             program = Path(argv[0]).name
             words = argv[-1] if program == "ssh" else f"{program} {argv[-1]}"
-            self.said.append(f"n{number}: {words}" + (f" <<< {stdin}" if "psql" in words else ""))
+            self.calls.append(f"n{number}: {words}" + (f" <<< {stdin}" if "psql" in words else ""))
             found = next((values for key, values in self.answers.items() if key in words), [""])
             return Answer(0, found.pop(0) if len(found) > 1 else found[0], "")
 
@@ -82,15 +82,15 @@ class FakeCluster(Cluster):
         raise AssertionError("no role is queried")
 
     def wait_healthy(self, deadline: float = 0) -> None:
-        self.said.append("whole")
+        self.calls.append("whole")
 
     def place_of(self, *words: str) -> list[int]:
         """Return the index of the first command that contains each of these words."""
-        return [next(at for at, one in enumerate(self.said) if word in one) for word in words]
+        return [next(at for at, one in enumerate(self.calls) if word in one) for word in words]
 
 
 def test_the_primary_writes_alone_when_the_peer_is_outdated_and_io_is_not_suspended() -> None:
-    seen = [resync.state(FakeCluster({"proc": [said]}).primary()) for said in (IN_SYNC, UNSURE, ALONE)]
+    seen = [resync.state(FakeCluster({"proc": [calls]}).primary()) for calls in (IN_SYNC, UNSURE, ALONE)]
     assert [resync.peer_outdated(one) for one in seen] == [False, False, True]
 
 
@@ -105,9 +105,9 @@ def test_a_resync_lasts_from_the_connection_until_both_disks_are_up_to_date() ->
         resync.lasted(polled((3, ALONE)))
 
 
-def watching(directory: Path, said: str, seconds: str) -> subprocess.CompletedProcess[str]:
+def watching(directory: Path, state: str, seconds: str) -> subprocess.CompletedProcess[str]:
     """Run the polling script on a file in place of /proc/drbd."""
-    (directory / "drbd").write_text(said, encoding="utf-8")
+    (directory / "drbd").write_text(state, encoding="utf-8")
     program = resync.WATCH.replace("/proc/drbd", str(directory / "drbd"))
     argv = [sys.executable, "-", seconds]
     return subprocess.run(argv, input=program, capture_output=True, text=True, check=False, timeout=30)
@@ -139,11 +139,11 @@ def test_the_standby_is_off_during_the_write_and_can_be_fenced_when_it_returns()
     assert (one.written, round(one.lacking, 2), one.received, one.seconds) == (100, 100.07, 102, 2)
     order = ("whole", "CHECKPOINT", "n2: ", "n1: dd ", "ip -json", "n1: rm ")
     assert cluster.place_of(*order) == sorted(cluster.place_of(*order))
-    report = [word for word in cluster.said if word.startswith(("n2: bmc", "n2: server", "n1: dd"))]
+    report = [word for word in cluster.calls if word.startswith(("n2: bmc", "n2: server", "n1: dd"))]
     assert [word.split(" if=")[0] for word in report[:5]] == [
         *("n2: bmc lie", "n2: server off", "n1: dd", "n2: bmc start", "n2: server on")
     ]
-    assert cluster.said.index(report[2]) - cluster.said.index(report[1]) == 4, (
+    assert cluster.calls.index(report[2]) - cluster.calls.index(report[1]) == 4, (
         "three polls, the third of which shows it Outdated"
     )
 
@@ -155,8 +155,8 @@ def test_a_write_that_missed_the_disk_is_not_measured() -> None:
 
 def test_the_commits_are_those_that_pgbench_counts() -> None:
     assert commits.rate_of(PGBENCH) == pytest.approx(896.967014)
-    with pytest.raises(ValueError, match="no transactions: it was broken off"):
-        commits.rate_of("it was broken off")
+    with pytest.raises(ValueError, match="no transactions: it was interrupted"):
+        commits.rate_of("it was interrupted")
 
 
 def rated() -> FakeCluster:
@@ -170,19 +170,19 @@ def rated() -> FakeCluster:
 
 def test_all_three_setups_get_the_same_load_on_the_same_node() -> None:
     cluster = rated()
-    assert not [one for one in cluster.said if one.startswith("n2: ") and "pgbench" in one]
-    measured = [one for one in cluster.said if "/bin/pgbench" in one]
+    assert not [one for one in cluster.calls if one.startswith("n2: ") and "pgbench" in one]
+    measured = [one for one in cluster.calls if "/bin/pgbench" in one]
     assert len(set(measured)) == 2
     assert measured == measured[:3] * 3
 
 
 def test_no_disk_is_overwritten_before_the_cluster_has_stopped_on_both_nodes() -> None:
     cluster = rated()
-    ended = [one[:3] for one in cluster.said if "systemctl stop" in one]
+    ended = [one[:3] for one in cluster.calls if "systemctl stop" in one]
     assert ended == ["n2:", "n1:"], "the standby first, so that nothing moves"
-    made = [at for at, one in enumerate(cluster.said) if "mkfs" in one]
-    assert [cluster.said[at][:3] for at in made] == ["n1:", "n2:"]
-    assert made[0] > max(at for at, one in enumerate(cluster.said) if "systemctl stop" in one)
+    made = [at for at, one in enumerate(cluster.calls) if "mkfs" in one]
+    assert [cluster.calls[at][:3] for at in made] == ["n1:", "n2:"]
+    assert made[0] > max(at for at, one in enumerate(cluster.calls) if "systemctl stop" in one)
     order = ("n1: set -e", "initdb", "n2: set -e", "pg_basebackup", "synchronous_standby_names")
     assert cluster.place_of(*order) == sorted(cluster.place_of(*order))
 

@@ -23,22 +23,22 @@ class FakePair(Pair):
         super().__init__(Cluster("paper", "10.99", "bookworm", Path("/nonexistent")))
         self.version = "15"
         self.answers = {"pg_standby": "rewind", "pg_basebackup": "clone"} | answers
-        self.said: list[str] = []
+        self.calls: list[str] = []
         self.bytes = 0
         names = ("n1", "n2")
         self.two = [Server(Path("/nonexistent"), {"name": name, "addresses": {}, "bmc_address": ""}) for name in names]
         self.cluster.servers = lambda: self.two  # type: ignore[method-assign]
 
     def fill(self, size: int) -> None:
-        self.said.append(f"fill {size}")
+        self.calls.append(f"fill {size}")
 
     def diverge(self, megabytes: float) -> Server:
-        self.said.append(f"diverge {megabytes:g}")
+        self.calls.append(f"diverge {megabytes:g}")
         self.two.reverse()
         return self.two[0]
 
     def module(self, server: Server, name: str, **more: Any) -> dict[str, Any]:
-        self.said.append(f"{name} {server.name} {' '.join(more)}")
+        self.calls.append(f"{name} {server.name} {' '.join(more)}")
         self.bytes += 5 * MEGABYTE
         return {"decision": self.answers[name], "reason": "of the test", "seconds": 1.5, "rewind_failed": "no room"}
 
@@ -49,13 +49,13 @@ class FakePair(Pair):
         return 7 * MEGABYTE
 
     def start(self, server: Server) -> None:
-        self.said.append(f"start {server.name}")
+        self.calls.append(f"start {server.name}")
 
     def wait_replayed(self, primary: Server) -> None:
-        self.said.append(f"follows {primary.name}")
+        self.calls.append(f"follows {primary.name}")
 
     def tidy(self, server: Server) -> None:
-        self.said.append(f"tidy {server.name}")
+        self.calls.append(f"tidy {server.name}")
 
 
 def test_each_divergence_is_rewound_and_then_one_clone_is_made_for_each_run_and_size() -> None:
@@ -65,15 +65,15 @@ def test_each_divergence_is_rewound_and_then_one_clone_is_made_for_each_run_and_
         (size, way) for size in (0.5, 2) for _run in range(2) for way in (16, 64, CLONE)
     ]
     assert {(one.seconds, one.received, one.wal) for one in measured} == {(1.5, 5.0, 7.0)}
-    assert [word for word in pair.said if word.startswith("fill")] == [f"fill {GIGABYTE // 2}", f"fill {2 * GIGABYTE}"]
-    assert [word for word in pair.said if word.startswith("diverge")] == ["diverge 16", "diverge 64", "diverge 64"] * 4
+    assert [word for word in pair.calls if word.startswith("fill")] == [f"fill {GIGABYTE // 2}", f"fill {2 * GIGABYTE}"]
+    assert [word for word in pair.calls if word.startswith("diverge")] == ["diverge 16", "diverge 64", "diverge 64"] * 4
 
 
 def test_the_old_primary_is_rebuilt_and_streams_before_the_next_measurement() -> None:
     pair = FakePair()
     rebuild.measure_rebuild(pair, 1, 16, 16)
     rebuild.measure_rebuild(pair, 1, 16, CLONE)
-    assert pair.said == [
+    assert pair.calls == [
         *("diverge 16", "pg_standby n2 config_file", "start n2", "follows n1", "tidy n2"),
         *("diverge 16", "pg_basebackup n1 force", "start n1", "follows n2", "tidy n1"),
     ]

@@ -21,7 +21,7 @@ UNIT_TESTS = house.files("tests/unit/*.py")
 TESTS = [path for path in house.files("tests/*.py", "molecule/*.py") if path.name.startswith("test_")]
 FIXTURES = sorted({path.parent for path in house.files("tests/fixtures/*")})
 # Prefixes of helpers that contain their own assertions.
-ASSERTING = ("assert", "check", "fail", "judge", "must", "refuse", "wait", "writes_return", "primary_is", "nobody")
+ASSERTING = ("assert", "check", "fail", "must", "refuse", "wait", "writes_return", "primary_is")
 
 
 @pytest.mark.parametrize("module", house.MODULES)

@@ -65,16 +65,16 @@ class Programs:
 
     def __init__(self) -> None:
         self.words = {"on"}
-        self.said: list[str] = []
+        self.calls: list[str] = []
         self.fails = ""
 
     def __call__(self, argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Answer:
         if argv[0] == "ssh":
-            self.said.append(f"ssh {argv[-1]}")
+            self.calls.append(f"ssh {argv[-1]}")
             return Answer(0 if "on" in self.words else 255, "", "")
         program, words = Path(argv[0]).name, list(argv[2:])
         if words != ["status"]:
-            self.said.append(" ".join([program, *words]))
+            self.calls.append(" ".join([program, *words]))
         if self.fails and self.fails in words:
             return Answer(1, "", "refused")
         if program == "server":
@@ -150,7 +150,7 @@ def test_a_timeout_is_returned_as_an_exit_status() -> None:
 def test_a_power_cut_ends_with_a_booted_node(lab: Lab, programs: Programs) -> None:
     with faults.power_cut(lab["n1"]):
         assert not lab["n1"].is_on()
-    assert programs.said == ["server off", "server on", "ssh true"]
+    assert programs.calls == ["server off", "server on", "ssh true"]
 
 
 def test_a_fault_is_undone_when_the_test_fails(lab: Lab) -> None:
@@ -163,7 +163,7 @@ def test_a_fault_is_undone_when_the_test_fails(lab: Lab) -> None:
 def test_a_frozen_node_that_was_fenced_is_not_thawed(lab: Lab, programs: Programs) -> None:
     with faults.frozen(lab["n1"]):
         lab["n1"].power_cut()
-    assert "server thaw" not in programs.said
+    assert "server thaw" not in programs.calls
 
 
 def test_all_cables_are_restored_also_after_half_of_them_failed(lab: Lab, programs: Programs) -> None:
@@ -185,11 +185,11 @@ BMC_FAULTS = [
 ]
 
 
-@pytest.mark.parametrize(("fault", "said"), BMC_FAULTS)
-def test_bmc_faults_are_undone(fault, said: str, lab: Lab, programs: Programs) -> None:  # type: ignore[no-untyped-def]
+@pytest.mark.parametrize(("fault", "calls"), BMC_FAULTS)
+def test_bmc_faults_are_undone(fault, calls: str, lab: Lab, programs: Programs) -> None:  # type: ignore[no-untyped-def]
     with fault(lab["n1"], lab["n2"]):
-        assert programs.said == [said, said]
-    assert programs.said == [said, said, "bmc start", "bmc start"]
+        assert programs.calls == [calls, calls]
+    assert programs.calls == [calls, calls, "bmc start", "bmc start"]
 
 
 def test_healing_undoes_whatever_is_left(lab: Lab, programs: Programs) -> None:
@@ -200,70 +200,70 @@ def test_healing_undoes_whatever_is_left(lab: Lab, programs: Programs) -> None:
 
 def answering(lab: Lab, *answers: str) -> list[str]:
     """Make a node return these outputs in turn, repeating the last; return the list of its commands."""
-    said: list[str] = []
+    calls: list[str] = []
     left = list(answers)
 
     def run_it(argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Answer:
-        said.append(" ".join(filter(None, (argv[-1], (stdin or "").strip()))))
+        calls.append(" ".join(filter(None, (argv[-1], (stdin or "").strip()))))
         return Answer(0, left.pop(0) if len(left) > 1 else left[0], "")
 
     lab["n1"].runner = run_it
-    return said
+    return calls
 
 
 def test_a_service_kill_ends_when_the_service_has_restarted(lab: Lab) -> None:
-    said = answering(lab, "12", "", "0", "12", "34")
+    calls = answering(lab, "12", "", "0", "12", "34")
     with faults.service_signaled(lab["n1"], "agent", "KILL"):
-        assert said[-1] == "systemctl kill --signal KILL agent"
-        sent = len(said)
+        assert calls[-1] == "systemctl kill --signal KILL agent"
+        sent = len(calls)
     # It keeps polling while there is no process, or still the old one.
-    assert len([one for one in said[sent:] if one.startswith("systemctl show")]) == 3
-    assert said[-1].endswith("|| systemctl kill --signal CONT agent")
+    assert len([one for one in calls[sent:] if one.startswith("systemctl show")]) == 3
+    assert calls[-1].endswith("|| systemctl kill --signal CONT agent")
 
 
 def test_a_stopped_service_cannot_be_signaled(lab: Lab) -> None:
-    said = answering(lab, "0")
+    calls = answering(lab, "0")
     with (
         pytest.raises(AssertionError, match="agent does not run on n1"),
         faults.service_signaled(lab["n1"], "agent", "KILL"),
     ):
         raise NotImplementedError
-    assert len(said) == 1
+    assert len(calls) == 1
 
 
 def test_a_stopped_service_runs_again_also_when_the_test_fails(lab: Lab) -> None:
-    said = answering(lab, "")
+    calls = answering(lab, "")
     with pytest.raises(ZeroDivisionError), faults.service_stopped(lab["n1"], "agent"):
         raise ZeroDivisionError
-    assert said == ["systemctl stop agent", "systemctl start agent"]
+    assert calls == ["systemctl stop agent", "systemctl start agent"]
 
 
 def test_vrrp_is_blocked_in_the_given_directions_and_unblocked(lab: Lab) -> None:
-    said = answering(lab, "")
+    calls = answering(lab, "")
     with faults.vrrp_blocked(lab["n1"], "input"):
-        assert said[0].count("112") == 1
-        assert "hook input" in said[0]
-        assert "hook output" not in said[0]
-    assert said[-1] == "nft delete table inet pgha_fault"
+        assert calls[0].count("112") == 1
+        assert "hook input" in calls[0]
+        assert "hook output" not in calls[0]
+    assert calls[-1] == "nft delete table inet pgha_fault"
 
 
 def test_a_partition_covers_every_network_and_both_directions(lab: Lab) -> None:
-    said = answering(lab, "")
+    calls = answering(lab, "")
     with faults.partitioned(lab["n1"], lab["n2"], also=["10.99.0.100"]):
         for address in ("10.99.0.100", *lab["n2"].addresses.values()):
-            assert said[0].count(f"{address},") + said[0].count(f"{address} }}") == 2
-        assert "ip saddr" in said[0]
-        assert "ip daddr" in said[0]
-    assert said[-1] == "nft delete table inet pgha_fault"
+            assert calls[0].count(f"{address},") + calls[0].count(f"{address} }}") == 2
+        assert "ip saddr" in calls[0]
+        assert "ip daddr" in calls[0]
+    assert calls[-1] == "nft delete table inet pgha_fault"
 
 
 def test_a_network_is_dead_on_the_interface_that_has_its_address(lab: Lab) -> None:
-    said = answering(lab, "2: eth7    inet 10.99.0.11/24 scope global eth7")
+    calls = answering(lab, "2: eth7    inet 10.99.0.11/24 scope global eth7")
     with faults.network_dead(lab["n1"], "public"):
-        assert said[0].endswith(f"show to {lab['n1'].addresses['public']}")
-        assert "iifname eth7" in said[1]
-        assert "oifname eth7" in said[1]
-    assert said[-1] == "nft delete table inet pgha_fault"
+        assert calls[0].endswith(f"show to {lab['n1'].addresses['public']}")
+        assert "iifname eth7" in calls[1]
+        assert "oifname eth7" in calls[1]
+    assert calls[-1] == "nft delete table inet pgha_fault"
 
 
 def test_the_console_needs_no_cable(lab: Lab) -> None:

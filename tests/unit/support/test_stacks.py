@@ -120,8 +120,8 @@ def test_a_drbd_node_without_postgresql_is_a_standby_if_its_disk_is_in_sync(
     tmp_path: Path, postgres: bool, disk: str, answer: str
 ) -> None:
     connection, states, roles = disk.split()
-    said = {"cstate": connection, "dstate": states, "role": roles}
-    cases = "".join(f"{word}) echo {text};; " for word, text in said.items())
+    state = {"cstate": connection, "dstate": states, "role": roles}
+    cases = "".join(f"{word}) echo {text};; " for word, text in state.items())
     programs = {"drbdadm": f"case $1 in {cases}esac", "pgrep": "true" if postgres else "false"}
     for name, text in programs.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")

@@ -15,7 +15,7 @@ from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 PODMAN = """
 case "$*" in
 images*) printf '%s\\n' localhost/pgha-lab:bookworm-1 localhost/pgha-lab:trixie-2 localhost/other:1 '<none>:<none>' ;;
-"volume ls"*) printf '%s\\n' pgha-lab-machine-bookworm-3 somebody-s-data pgha-lab-machine-bookworm-4 ;;
+"volume ls"*) printf '%s\\n' pgha-lab-machine-bookworm-3 other-data pgha-lab-machine-bookworm-4 ;;
 ps*=localhost/pgha-lab:trixie-2 | ps*=pgha-lab-machine-bookworm-4) echo 0123456789ab ;;
 esac
 """
