@@ -78,7 +78,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.files import write
+from ..module_utils.common.files import write_atomically
 
 
 def _is_current(path: Path, mode: int, content: bytes) -> bool:
@@ -91,9 +91,9 @@ def _is_current(path: Path, mode: int, content: bytes) -> bool:
 def _keep(module: AnsibleModule) -> dict[str, Any]:
     directory = Path(module.params["directory"])
     wanted = {Path(one["path"]): (int(one["mode"], 8), one["content"].encode()) for one in module.params["files"]}
-    strangers = sorted(str(path) for path in wanted if path.parent != directory)
-    if strangers:
-        raise PghaError(f"{strangers[0]} is not directly in {directory}.", next_step="correct the list of files")
+    outside = sorted(str(path) for path in wanted if path.parent != directory)
+    if outside:
+        raise PghaError(f"{outside[0]} is not directly in {directory}.", next_step="correct the list of files")
     present = set(directory.iterdir()) if directory.is_dir() else set()
     placed = sorted(path for path, (mode, content) in wanted.items() if not _is_current(path, mode, content))
     open_directory = directory.is_dir() and directory.stat().st_mode & 0o077 != 0
@@ -106,7 +106,7 @@ def _keep(module: AnsibleModule) -> dict[str, Any]:
             directory.chmod(0o700)
         for path in placed:
             mode, content = wanted[path]
-            write(path, content, (os.geteuid(), os.getegid(), mode))
+            write_atomically(path, content, mode, (os.geteuid(), os.getegid()))
     return {
         "changed": bool(placed or open_directory or make),
         "placed": [str(path) for path in placed],

@@ -59,8 +59,8 @@ def work(module: AnsibleModule) -> dict[str, Any]:
             f"This version of resource-agents is not supported: {'; '.join(found)}.",
             next_step="install another version of the package resource-agents, or a newer release of pgha.cluster",
         )
-    for complaint in found:
-        module.warn(complaint)
+    for problem in found:
+        module.warn(problem)
     return {"changed": False, "missing": found}
 
 

@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
 MIB = 1024 * 1024
 SIZE = 64 * MIB
-NOBODY = 0xFF4D4D50
+UNMOUNTED = 0xFF4D4D50
 CHECK = 0xE24D4D50
 
 

@@ -15,8 +15,8 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Completed, Runner
-from ..common.systemd import look, newer_than
-from ..common.wait import look_until
+from ..common.systemd import newer_than, read_unit
+from ..common.wait import poll_until
 from .parse import Settings, has_majority_alone, parse_cmap, parse_quorum
 
 # Pacemaker stops its resources before it exits, and PostgreSQL's shutdown checkpoint can take a long time.
@@ -46,7 +46,7 @@ class CorosyncGateway:
 
     def older_than(self, unit: str, paths: list[str]) -> list[str]:
         """Return the files that changed after the unit started, so it cannot have read them."""
-        return newer_than(look(self._run, unit).started, paths)
+        return newer_than(read_unit(self._run, unit).started, paths)
 
     def key_is_stale(self, path: str) -> bool:
         """Return whether the key on disk is newer than the daemon and has not been loaded by a reload.
@@ -140,7 +140,7 @@ class CorosyncGateway:
         def late() -> PghaError:
             return PghaError(f"{otherwise} within {self._wait:g} seconds.", next_step=next_step)
 
-        look_until(reached, time.monotonic() + self._wait, late, 0.25, clock=time.monotonic, pause=self._pause)
+        poll_until(reached, time.monotonic() + self._wait, late, 0.25, clock=time.monotonic, pause=self._pause)
 
     def _must(self, argv: list[str], *, timeout: float = 60, next_step: str | None = None) -> Completed:
         done = self._run(argv, timeout=timeout)

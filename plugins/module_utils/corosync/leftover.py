@@ -56,9 +56,9 @@ def check_leftover(config: bytes | None, checksum: str, cib: str | None, package
     except ElementTree.ParseError as error:
         raise ParseError("The CIB on disk cannot be read", where=f"cib.xml {error}") from error
     nodes = {node.get("uname", "") for node in root.iterfind("./configuration/nodes/node")}
-    strange = sorted(nodes - package_nodes)
-    if strange:
-        return Leftover(ours, f"the CIB contains the nodes {', '.join(strange)}")
+    unknown = sorted(nodes - package_nodes)
+    if unknown:
+        return Leftover(ours, f"the CIB contains the nodes {', '.join(unknown)}")
     for section in ("resources", "constraints"):
         if root.find(f"./configuration/{section}/*") is not None:
             return Leftover(ours, f"the CIB contains {section}")

@@ -130,10 +130,10 @@ def missing(text: str, *, replication: bool = True) -> list[Hook]:
     """Return the hooks that the text of a resource agent lacks."""
     # Functions end at a brace in the first column, so find them before indentation is stripped.
     bodies = {name: _code(body) for name, body in FUNCTION.findall(text)}
-    whole = _code(text)
+    script = _code(text)
 
     def has(hook: Hook) -> bool:
-        code = bodies.get(hook.function, "") if hook.function else whole
+        code = bodies.get(hook.function, "") if hook.function else script
         if hook.outline:
             return re.fullmatch(hook.pattern, outline(code, frozenset(bodies))) is not None
         return re.search(hook.pattern, code) is not None

@@ -152,16 +152,16 @@ def remove_unreadable(root: ET.Element, needed: Collection[str]) -> None:
 
     :param needed: IDs that the text or the diff refers to.
     """
-    whole, gone = configuration(root), set[str]()
-    for resources in whole.iterfind("resources"):
+    config, gone = configuration(root), set[str]()
+    for resources in config.iterfind("resources"):
         for bundle in [one for one in resources.findall("bundle") if resource_ids(one).isdisjoint(needed)]:
             resources.remove(bundle)
             gone |= resource_ids(bundle)
-    for constraints in whole.iterfind("constraints"):
+    for constraints in config.iterfind("constraints"):
         for constraint in [one for one in constraints if references(one) & gone]:
             constraints.remove(constraint)
-    for acls in whole.findall("acls"):
-        whole.remove(acls)
+    for acls in config.findall("acls"):
+        config.remove(acls)
 
 
 def registries(root: ET.Element) -> dict[str, frozenset[Key]]:

@@ -53,9 +53,9 @@ def read_and_plan(gateway: Gateway, wanted: Wanted) -> Plan:
     """Read the live CIB and plan."""
     live = cib.read(gateway.query_cib())
     base = scratch(live, wanted.statements, wanted.name)
-    text, said = gateway.load(cib.write(base), crmtext.portable(wanted.text))
+    text, output = gateway.load(cib.write(base), crmtext.portable(wanted.text))
     hidden = crmtext.secret_values(wanted.text)
-    found = tuple(crmtext.without_secrets(line, hidden) for line in crmtext.error_messages(said, wanted.statements))
+    found = tuple(crmtext.without_secrets(line, hidden) for line in crmtext.error_messages(output, wanted.statements))
     # crmsh accepts a group with a missing member, and silently drops the member.
     missing = [line for line in found if "refers to missing object" in line]
     if text is None and not any(line.startswith("line ") for line in found):
@@ -63,7 +63,7 @@ def read_and_plan(gateway: Gateway, wanted: Wanted) -> Plan:
     if text is None or missing:
         raise PghaError(
             "The configuration is not valid; nothing was changed.",
-            said="\n".join(missing or found) or crmtext.without_secrets(said, hidden),
+            said="\n".join(missing or found) or crmtext.without_secrets(output, hidden),
             next_step="correct the configuration at the line shown",
         )
     return make_plan(live, base, cib.read(text), name=wanted.name)
@@ -77,8 +77,8 @@ def _with_line(gateway: Gateway, base: str, wanted: Wanted, found: Sequence[str]
     statements, hidden = wanted.statements, crmtext.secret_values(wanted.text)
 
     def reproduces(count: int) -> bool:
-        text, said = gateway.load(base, "".join(f"{s.text}\n" for s in statements[:count]))
-        return text is None and found[0] in crmtext.error_messages(crmtext.without_secrets(said, hidden), ())
+        text, output = gateway.load(base, "".join(f"{s.text}\n" for s in statements[:count]))
+        return text is None and found[0] in crmtext.error_messages(crmtext.without_secrets(output, hidden), ())
 
     if not found or not reproduces(len(statements)):
         return tuple(found)
@@ -97,11 +97,11 @@ def check(gateway: Gateway, wanted: Wanted, plan: Plan) -> None:
     alone = copy.deepcopy(plan.desired)
     for status in alone.findall("status"):
         status.clear()
-    said = gateway.verify(cib.write(alone))
-    if said is None:
+    output = gateway.verify(cib.write(alone))
+    if output is None:
         return
     hidden = crmtext.secret_values(wanted.text) | {pair.get("value", "") for pair in cib.secrets(plan.desired)}
-    found = [crmtext.without_secrets(line, hidden) for line in crmtext.error_messages(said, wanted.statements)]
+    found = [crmtext.without_secrets(line, hidden) for line in crmtext.error_messages(output, wanted.statements)]
     raise PghaError(
         "Pacemaker would not accept the configuration; nothing was changed.",
         ran=["crm_verify", "--xml-file", "<the desired configuration>", "--verbose"],
@@ -140,10 +140,10 @@ def apply(gateway: Gateway, plan: Plan) -> None:
     )
 
 
-def _stale(said: str | None = None) -> PghaError:
+def _stale(output: str | None = None) -> PghaError:
     return PghaError(
         "The CIB configuration changed after it was read; nothing was written.",
-        said=said,
+        said=output,
         next_step="run again to plan against the current CIB",
     )
 

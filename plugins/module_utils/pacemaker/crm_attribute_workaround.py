@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..common.files import write
+from ..common.files import write_atomically
 from ..common.runner import Runner
 
 _PROBE_NODE = "pgha-probe"
@@ -111,15 +111,15 @@ class WorkaroundGateway:
             "OCF_RESOURCE_INSTANCE": _PROBE_NODE,
             "OCF_RESKEY_CRM_meta_on_node": _PROBE_NODE,
         }
-        said = self._run(argv, timeout=60, stdin=empty, env=env).stderr
-        if "name=FINITY" in said:
+        output = self._run(argv, timeout=60, stdin=empty, env=env).stderr
+        if "name=FINITY" in output:
             return Reading.WRONG
-        if f"name={_PROBE_NODE}" in said:
+        if f"name={_PROBE_NODE}" in output:
             return Reading.RIGHT
         raise PghaError(
             "Could not determine how this crm_attribute parses a promotion score of -INFINITY.",
             ran=argv,
-            said=said,
+            said=output,
             expected=f"an error about the node {_PROBE_NODE} or, from an affected version, the node FINITY",
             next_step="a standby cannot start with an affected version: try `crm_attribute -p -v -INFINITY` by hand",
         )
@@ -127,13 +127,13 @@ class WorkaroundGateway:
     def take(self, step: Step) -> None:
         """Perform one step."""
         divert = ["dpkg-divert", "--local", "--no-rename", "--divert", str(self._real)]
-        attributes = (os.geteuid(), os.getegid(), 0o755)
+        owner = (os.geteuid(), os.getegid())
         if step is Step.DIVERT:
             self._must([*divert, "--add", str(self._tool)])
         elif step is Step.KEEP_REAL:
-            write(self._real, self._tool.read_bytes(), attributes)
+            write_atomically(self._real, self._tool.read_bytes(), 0o755, owner)
         elif step is Step.WRAP:
-            write(self._tool, self._wrapper.encode("ascii"), attributes)
+            write_atomically(self._tool, self._wrapper.encode("ascii"), 0o755, owner)
         elif step is Step.UNWRAP:
             self._real.replace(self._tool)
         else:

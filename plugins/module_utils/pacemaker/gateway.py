@@ -19,7 +19,7 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Completed, Runner
-from ..common.wait import look_until
+from ..common.wait import poll_until
 from .model import Action
 from .parse import parse_actions, parse_controller, parse_monitor, parse_votes
 
@@ -100,7 +100,7 @@ class Gateway:
 
     def wait_until(self, condition: Callable[[], bool], timeout: float, otherwise: Callable[[], PghaError]) -> None:
         """Poll until the condition holds; on timeout, raise the caller's error."""
-        look_until(condition, self._clock() + timeout, otherwise, 0.2, clock=self._clock, pause=self._pause)
+        poll_until(condition, self._clock() + timeout, otherwise, 0.2, clock=self._clock, pause=self._pause)
 
     def load(self, base: str, text: str) -> tuple[str | None, str]:
         """Load crmsh text into a CIB file; return the resulting CIB (None on failure) and crmsh's output."""

@@ -90,10 +90,10 @@ def scratch(live: ET.Element, statements: Sequence[Statement], name: str) -> ET.
             # Drop our registries and rule-based sets such as timed maintenance mode: crmsh need not parse them.
             for attributes in [part for part in section if cib.is_registry(part) or cib.is_conditional(part)]:
                 section.remove(attributes)
-    whole = {(SETS[s.kind], s.name) for s in statements if s.kind in SETS}
+    sets = {(SETS[s.kind], s.name) for s in statements if s.kind in SETS}
     for key, element in cib.objects(root).items():
         short = key.id.rpartition("/")[2]
-        in_text = element.get("id") in named or (key.section, short) in pairs or tuple(key) in whole
+        in_text = element.get("id") in named or (key.section, short) in pairs or tuple(key) in sets
         if key in mine or in_text:
             _remove(root, key, element)
     _refuse_inside(root, named)

@@ -29,4 +29,4 @@
 - name: Remove the credentials of unused fence devices
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
-    tasks_from: forget
+    tasks_from: remove_credentials

@@ -14,7 +14,7 @@
     # Pacemaker would promote the disk as soon as it is marked UpToDate. After an interruption at that point the service would run, and
     # the returning peer would take it over, losing everything written since.
     - name: Block promotion until the disk is claimed
-      pgha.cluster.drbd_claim: &claim
+      pgha.cluster.drbd_force_promote: &claim
         resource: "{{ __stack_drbd_resource }}"
         clone: disk-clone
         node: "{{ inventory_hostname }}"
@@ -28,7 +28,7 @@
 
     # It returns with its own CIB, in which it may be the only node that can be promoted.
     - name: Prevent the lost node from taking the service back
-      pgha.cluster.drbd_claim: *claim
+      pgha.cluster.drbd_force_promote: *claim
       when: not (ansible_check_mode and __stack_drbd_marked_up_to_date is changed)
 
 - name: Clear the resource failures

@@ -35,7 +35,7 @@
 - name: Remove the credentials of unused fence devices
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
-    tasks_from: forget
+    tasks_from: remove_credentials
 
 - name: Set the node attributes
   ansible.builtin.include_tasks: node_attributes.yml

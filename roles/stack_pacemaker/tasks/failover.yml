@@ -15,7 +15,7 @@
 
 # From here on, no other node can be promoted.
 - name: Mark the node's data as the latest, overriding the CIB of any lost node
-  pgha.cluster.crm_claim:
+  pgha.cluster.crm_force_promote:
     node: "{{ inventory_hostname }}"
 
 # No other node can contradict that now. pgha-guard cannot know this, and in async mode it never sets pgha-current on a node without

@@ -56,7 +56,7 @@
 - name: Remove the credentials of unused fence devices
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
-    tasks_from: forget
+    tasks_from: remove_credentials
 
 # The fencing check compares pgha-hardware with the identity that the BMC reports, even while the node is down.
 # pgha-data=ready lets Pacemaker start PostgreSQL on the first primary.

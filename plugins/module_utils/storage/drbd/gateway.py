@@ -18,7 +18,7 @@ from shutil import which
 
 from ...common.errors import PghaError
 from ...common.runner import Completed, Runner
-from ...common.wait import look_until
+from ...common.wait import poll_until
 from . import parse
 from .model import Generations, Resource, Verified
 
@@ -64,10 +64,10 @@ class Gateway:
 
     def minor(self) -> int:
         """The minor number of the resource's device."""
-        said = self._must(["drbdadm", "sh-minor", self.name]).stdout.strip()
-        if not said.isdigit():
-            raise PghaError(f"{self.name} does not have exactly one device.", ran=["drbdadm", "sh-minor"], said=said)
-        return int(said)
+        output = self._must(["drbdadm", "sh-minor", self.name]).stdout.strip()
+        if not output.isdigit():
+            raise PghaError(f"{self.name} does not have exactly one device.", ran=["drbdadm", "sh-minor"], said=output)
+        return int(output)
 
     def status(self) -> Resource | None:
         """The state of the resource in the kernel; None if it is not up."""
@@ -129,8 +129,8 @@ class Gateway:
 
     def adjustments(self) -> tuple[str, ...]:
         """The commands that ``adjust`` would run, without their options, which include the shared secret."""
-        said = self._must(["drbdadm", "--dry-run", "adjust", self.name]).stdout
-        return tuple(line.split(" --")[0].strip() for line in said.splitlines() if line.strip())
+        output = self._must(["drbdadm", "--dry-run", "adjust", self.name]).stdout
+        return tuple(line.split(" --")[0].strip() for line in output.splitlines() if line.strip())
 
     def primary(self, force: bool = False) -> None:
         """Promote this node. ``force`` is only for the initial sync and for a disk that the operator has accepted."""
@@ -184,7 +184,7 @@ class Gateway:
                 next_step="see `journalctl --dmesg --grep=drbd` for the reason, then run this again to start over",
             )
 
-        look_until(poll, time.monotonic() + wait, broken, 0.5, clock=time.monotonic, pause=self._pause)
+        poll_until(poll, time.monotonic() + wait, broken, 0.5, clock=time.monotonic, pause=self._pause)
         return found[0]
 
     def until(self, reached: Callable[[Resource | None], bool], what: str, wait: float) -> Resource | None:
@@ -215,7 +215,7 @@ class Gateway:
                 next_step="see `cat /proc/drbd`, `drbdadm status` and `journalctl --dmesg --grep=drbd`",
             )
 
-        look_until(poll, time.monotonic() + wait, late, 0.5, clock=time.monotonic, pause=self._pause)
+        poll_until(poll, time.monotonic() + wait, late, 0.5, clock=time.monotonic, pause=self._pause)
         return last[0]
 
     def _must(self, argv: list[str], *, next_step: str | None = None) -> Completed:
@@ -227,10 +227,12 @@ class Gateway:
     def _check(done: Completed, argv: list[str], next_step: str | None = None) -> None:
         if done.rc != 0:
             # On failure, drbdadm prints the whole command line, including the shared secret.
-            said = "\n".join(line for line in (done.stderr + done.stdout).splitlines() if "--shared-secret" not in line)
+            output = "\n".join(
+                line for line in (done.stderr + done.stdout).splitlines() if "--shared-secret" not in line
+            )
             raise PghaError(
                 f"{argv[0]} {argv[1]} failed with status {done.rc}.",
                 ran=argv,
-                said=said,
+                said=output,
                 next_step=next_step or "see `cat /proc/drbd` and `journalctl --dmesg --grep=drbd`",
             )

@@ -209,11 +209,11 @@ def _kernel_messages(text: str, minor: int, name: str) -> Iterator[tuple[float, 
     for line in text.splitlines():
         try:
             entry = json.loads(line)
-            said, when = str(entry["MESSAGE"]), int(entry["__REALTIME_TIMESTAMP"]) / 1_000_000
+            message, when = str(entry["MESSAGE"]), int(entry["__REALTIME_TIMESTAMP"]) / 1_000_000
         except (ValueError, KeyError, TypeError):
             continue  # not a usable journal entry
-        if device.search(said):
-            yield when, said
+        if device.search(message):
+            yield when, message
 
 
 def parse_split_brain_time(text: str, minor: int, name: str) -> float | None:
@@ -223,7 +223,9 @@ def parse_split_brain_time(text: str, minor: int, name: str) -> float | None:
     """
     # Take the newest: journalctl reverses its order with --grep and --lines.
     times = [
-        when for when, said in _kernel_messages(text, minor, name) if "Split-Brain detected but unresolved" in said
+        when
+        for when, message in _kernel_messages(text, minor, name)
+        if "Split-Brain detected but unresolved" in message
     ]
     return max(times, default=None)
 
@@ -235,8 +237,8 @@ def parse_verified(text: str, minor: int, name: str) -> Verified | None:
     verification, and one that skipped blocks does not count either.
     """
     blocks = 0
-    for when, said in _kernel_messages(text, minor, name):
-        found, done = _FOUND.search(said), _VERIFIED.search(said)
+    for when, message in _kernel_messages(text, minor, name):
+        found, done = _FOUND.search(message), _VERIFIED.search(message)
         if found is not None:
             blocks = int(found["blocks"]) * int(found["kib"]) * 1024
         elif done is not None:

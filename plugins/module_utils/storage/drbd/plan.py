@@ -119,9 +119,9 @@ class FirstSync:
         return {"action": self.action.value, "primary": self.primary, "reason": self.reason}
 
 
-def _large_enough(servers: Sequence[BackingDevice]) -> Iterator[Reason]:
-    needed = max((one.room or 0 for one in servers if one.used), default=0)
-    small = [one for one in servers if not one.used and one.room is not None and one.room < needed]
+def _large_enough(nodes: Sequence[BackingDevice]) -> Iterator[Reason]:
+    needed = max((one.room or 0 for one in nodes if one.used), default=0)
+    small = [one for one in nodes if not one.used and one.room is not None and one.room < needed]
     for one in small:
         room = f"it has room for {one.room} bytes, but the peer's data needs {needed}"
         yield unsafe("too_small", f"the disk of {one.name} is too small: {room}.")
@@ -129,9 +129,9 @@ def _large_enough(servers: Sequence[BackingDevice]) -> Iterator[Reason]:
         yield safe("data_fits", "no disk is known to be too small for the data.")
 
 
-def _same_cluster(servers: Sequence[BackingDevice]) -> Iterator[Reason]:
+def _same_cluster(nodes: Sequence[BackingDevice]) -> Iterator[Reason]:
     """Refuse a disk from another cluster: DRBD does not connect it, but may still report it as UpToDate."""
-    used = [one for one in servers if one.used]
+    used = [one for one in nodes if one.used]
     known = [one.generations for one in used if one.generations is not None]
     if len(known) == 2 and not known[0].related(known[1]):
         yield unsafe(
@@ -141,7 +141,7 @@ def _same_cluster(servers: Sequence[BackingDevice]) -> Iterator[Reason]:
         )
 
 
-def fit(servers: Sequence[BackingDevice], has_data: bool = False) -> Verdict:
+def fit(nodes: Sequence[BackingDevice], has_data: bool = False) -> Verdict:
     """Decide whether the backing devices are compatible.
 
     DRBD uses the smaller size and wastes the remainder of the larger device, so two new devices must be equal. A new
@@ -149,31 +149,31 @@ def fit(servers: Sequence[BackingDevice], has_data: bool = False) -> Verdict:
 
     :param has_data: the CIB records existing data. One device must hold it, because two new ones are never promoted.
     """
-    listed = ", ".join(f"{one.name} {one.size}" for one in sorted(servers, key=lambda one: one.name))
-    if any(one.size <= 0 for one in servers):
+    listed = ", ".join(f"{one.name} {one.size}" for one in sorted(nodes, key=lambda one: one.name))
+    if any(one.size <= 0 for one in nodes):
         return judge([unknown("size_unknown", f"a device's size is not known ({listed}).")])
-    if any(one.used for one in servers):
-        return judge([*_same_cluster(servers), *_large_enough(servers)])
-    if has_data and all(one.generations for one in servers):
+    if any(one.used for one in nodes):
+        return judge([*_same_cluster(nodes), *_large_enough(nodes)])
+    if has_data and all(one.generations for one in nodes):
         lost = "If the disks with its data are lost, see docs/runbooks/disks.md."
         return judge([unsafe("no_data", f"this cluster has data, and both disks are new. {lost}")])
-    if len({one.size for one in servers}) > 1:
+    if len({one.size for one in nodes}) > 1:
         return judge([unsafe("sizes_differ", f"the backing devices differ in size (bytes: {listed}).")])
     return judge([safe("sizes_equal", f"the backing devices have the same size (bytes: {listed}).")])
 
 
-def first_sync(servers: Sequence[BackingDevice], primary: str) -> FirstSync:
+def first_sync(nodes: Sequence[BackingDevice], primary: str) -> FirstSync:
     """Decide how the two devices are synchronized initially.
 
     The sync is skipped only if both are proven to be all zeros. Skipping it otherwise would leave differing blocks that
     no later resync repairs.
     """
-    if any(one.generations is None for one in servers) or len(servers) < 2:
+    if any(one.generations is None for one in nodes) or len(nodes) < 2:
         return FirstSync(Sync.NONE, "", "not every node has readable metadata.")
-    used = [one.name for one in servers if one.used]
+    used = [one.name for one in nodes if one.used]
     if used:
         return FirstSync(Sync.NONE, "", f"there is data on {' and '.join(sorted(used))}; DRBD syncs it automatically.")
-    if all(one.blank for one in servers):
+    if all(one.blank for one in nodes):
         return FirstSync(Sync.SKIP, "", "every byte of both devices was read and is zero.")
-    unread = " and ".join(sorted(one.name for one in servers if not one.blank))
+    unread = " and ".join(sorted(one.name for one in nodes if not one.blank))
     return FirstSync(Sync.FULL, primary, f"the device of {unread} is not proven to be zero.")

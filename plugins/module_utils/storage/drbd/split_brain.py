@@ -84,8 +84,8 @@ class Report:
         found = "Neither node's journal records when it was detected."
         if self.since is not None:
             found = f"It was found {format_time(self.since)}."
-        told = ((one.name, one.generations.as_result()) for one in self.copies if one.generations is not None)
-        listed = ", ".join(f"{name} {said['current']}:{said['bitmap']}" for name, said in told)
+        generations = ((one.name, one.generations.as_result()) for one in self.copies if one.generations is not None)
+        listed = ", ".join(f"{name} {ids['current']}:{ids['bitmap']}" for name, ids in generations)
         return f"{found} Generation identifiers (drbdadm get-gi): {listed}."
 
     def _other(self, victim: Copy) -> str:
@@ -110,9 +110,9 @@ def _relation(one: Generations | None, other: Generations | None) -> tuple[Relat
     return Relation.SPLIT, -1
 
 
-def report(servers: Sequence[Copy]) -> Report:
+def report(nodes: Sequence[Copy]) -> Report:
     """Compare two nodes, in either order."""
-    copies = tuple(sorted(servers, key=lambda one: one.name))
+    copies = tuple(sorted(nodes, key=lambda one: one.name))
     if len(copies) != 2:
         return Report(Relation.UNKNOWN, "", None, copies)
     relation, behind = _relation(copies[0].generations, copies[1].generations)

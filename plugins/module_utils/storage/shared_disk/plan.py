@@ -23,13 +23,13 @@ def is_own(view: DiskView, cluster: str) -> bool:
     return found is not None and found.protected and found.label == label_of(cluster)
 
 
-def differences(servers: Mapping[str, DiskView]) -> Iterator[Reason]:
+def differences(nodes: Mapping[str, DiskView]) -> Iterator[Reason]:
     """Yield evidence that these are different disks. Identifiers of different kinds cannot be compared."""
-    sizes = ", ".join(f"{name} {view.size}" for name, view in servers.items())
-    if len({view.size for view in servers.values()}) > 1:
+    sizes = ", ".join(f"{name} {view.size}" for name, view in nodes.items())
+    if len({view.size for view in nodes.values()}) > 1:
         yield unsafe("sizes_differ", f"the nodes see disks of different size (bytes: {sizes}): it is not the same one.")
     known: dict[str, dict[str, str]] = {}
-    for name, view in servers.items():
+    for name, view in nodes.items():
         kind, _equals, value = view.identity.partition("=")
         if value:
             known.setdefault(kind, {})[name] = value
@@ -51,28 +51,28 @@ def _reads(name: str, view: DiskView, holder: str, held: DiskView) -> Reason:
             f"{holder} has the file system {other.uuid} mounted, and {name} reads {seen}: these are two disks.",
         )
     if mine.holder != held.node:
-        said = mine.holder or "no node"
+        user = mine.holder or "no node"
         return unsafe(
             "other_copy",
-            f"{holder} has the file system mounted, but on the disk of {name} {said} has: that disk is a copy.",
+            f"{holder} has the file system mounted, but on the disk of {name} {user} has: that disk is a copy.",
         )
     return safe("same_disk", f"{name} reads what {holder} has written.")
 
 
-def same_disk(servers: Mapping[str, DiskView], holder: str = "") -> Verdict:
+def same_disk(nodes: Mapping[str, DiskView], holder: str = "") -> Verdict:
     """Decide whether all nodes see the same disk.
 
     :param holder: the node that has it mounted now. Without it, only sizes and identifiers are compared, which can
         prove a difference but never identity.
     """
-    unseen = {name: view for name, view in servers.items() if not view.seen}
+    unseen = {name: view for name, view in nodes.items() if not view.seen}
     if unseen:
-        said = {name: view.problem or "the disk was not inspected" for name, view in unseen.items()}
-        return judge([unknown("not_seen", f"{name}: {why}.") for name, why in said.items()])
-    reasons = list(differences(servers))
-    if holder and holder not in servers:
-        reasons.append(unknown("no_such_server", f"{holder} is not among {', '.join(servers)}."))
+        problems = {name: view.problem or "the disk was not inspected" for name, view in unseen.items()}
+        return judge([unknown("not_seen", f"{name}: {why}.") for name, why in problems.items()])
+    reasons = list(differences(nodes))
+    if holder and holder not in nodes:
+        reasons.append(unknown("no_such_server", f"{holder} is not among {', '.join(nodes)}."))
     elif holder:
-        others: Sequence[str] = [name for name in servers if name != holder]
-        reasons += [_reads(name, servers[name], holder, servers[holder]) for name in others]
+        others: Sequence[str] = [name for name in nodes if name != holder]
+        reasons += [_reads(name, nodes[name], holder, nodes[holder]) for name in others]
     return judge(reasons or [safe("nothing_differs", "all nodes see the same size and identifier.")])

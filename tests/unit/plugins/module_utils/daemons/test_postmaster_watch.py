@@ -56,7 +56,7 @@ def server(data: Path) -> Iterator[subprocess.Popen[bytes]]:
     process.wait(SECONDS)
 
 
-def nobody(pid: int) -> None:
+def no_report(pid: int) -> None:
     pytest.fail(f"process {pid} was reported")
 
 
@@ -65,9 +65,9 @@ class Watching(threading.Thread):
 
     def __init__(self, data: Path) -> None:
         super().__init__(daemon=True)
-        self.told: list[int] = []
+        self.reports: list[int] = []
         self.found: bool | None = None
-        self._watch = Watch(data, self.told.append)
+        self._watch = Watch(data, self.reports.append)
         self.start()
 
     def run(self) -> None:
@@ -85,7 +85,7 @@ def test_a_crash_is_reported(data: Path, server: subprocess.Popen[bytes]) -> Non
     assert watching.is_alive()
     server.kill()
     assert watching.ended() is True
-    assert watching.told == [server.pid]
+    assert watching.reports == [server.pid]
 
 
 @pytest.mark.parametrize("lock", [None, "1\n", ""], ids=["removed", "another PID", "empty"])
@@ -99,7 +99,7 @@ def test_a_clean_shutdown_is_not_reported(data: Path, server: subprocess.Popen[b
         (data / "postmaster.pid").write_text(lock)
     server.kill()
     assert watching.ended() is True
-    assert watching.told == []
+    assert watching.reports == []
 
 
 def test_a_stale_pid_file_is_ignored(data: Path, server: subprocess.Popen[bytes]) -> None:
@@ -107,14 +107,14 @@ def test_a_stale_pid_file_is_ignored(data: Path, server: subprocess.Popen[bytes]
     other = data.with_name("other")
     other.mkdir()
     (other / "postmaster.pid").write_text(f"{server.pid}\n")
-    assert Watch(other, nobody).once() is False
+    assert Watch(other, no_report).once() is False
     (other / "postmaster.pid").write_text("999999999\n")
-    assert Watch(other, nobody).once() is False
+    assert Watch(other, no_report).once() is False
 
 
 def test_nothing_is_watched_without_data_or_postmaster(tmp_path: Path, data: Path) -> None:
-    assert Watch(data, nobody).once() is False
-    assert Watch(tmp_path / "none", nobody).once() is False
+    assert Watch(data, no_report).once() is False
+    assert Watch(tmp_path / "none", no_report).once() is False
 
 
 def test_the_failure_command() -> None:
@@ -128,21 +128,21 @@ def test_invalid_arguments(caplog: pytest.LogCaptureFixture) -> None:
 
 def test_a_hung_disk_is_reported_once_and_a_failing_one_is_not(tmp_path: Path) -> None:
     """PostgreSQL would block without an error. A FIFO without a writer simulates the hang."""
-    told: list[str] = []
+    reports: list[str] = []
     mark = tmp_path / "mark"
     (tmp_path / "sound").touch()
     for name in ("sound", "nowhere"):
-        DiskProbe(tmp_path / name, mark, lambda: told.append("no reason"), 5).once()
-    assert not told
+        DiskProbe(tmp_path / name, mark, lambda: reports.append("no reason"), 5).once()
+    assert not reports
     pipe = tmp_path / "pipe"
     os.mkfifo(pipe)
 
     def hangs() -> None:
         assert mark.exists(), "a stop would wait for it"
-        told.append("hangs")
+        reports.append("hangs")
         # End the hang.
         os.close(os.open(pipe, os.O_RDWR | os.O_NONBLOCK))
 
     DiskProbe(pipe, mark, hangs, 0.2).once()
-    assert told == ["hangs"]
+    assert reports == ["hangs"]
     assert not mark.exists()

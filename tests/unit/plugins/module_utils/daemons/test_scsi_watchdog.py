@@ -17,7 +17,7 @@ OWN, OTHER = "a676b8bb", "a0480a93"
 NO_KEYS = "  PR generation=0x0, there are NO registered reservation keys\n"
 ONE_KEY = f"  PR generation=0x3, 1 registered reservation key follows:\n    0x{OTHER}\n"
 TWO_KEYS = f"  PR generation=0x2, 2 registered reservation keys follow:\n    0x{OWN}\n    0x{OTHER}\n"
-NOBODY = "  PR generation=0x0, there is NO reservation held\n"
+NO_RESERVATION = "  PR generation=0x0, there is NO reservation held\n"
 TYPE = "scope: LU_SCOPE,  type: Write Exclusive, registrants only"
 HELD = f"  PR generation=0x3, Reservation follows:\n    Key=0x{{}}\n    {TYPE}\n"
 BOTH = Registrations(frozenset({OWN, OTHER}), OWN)
@@ -27,7 +27,7 @@ WITHOUT = Registrations(frozenset({OTHER}), OTHER)
 @pytest.mark.parametrize(
     ("keys", "reservation", "said"),
     [
-        (NO_KEYS, NOBODY, Registrations(frozenset(), "")),
+        (NO_KEYS, NO_RESERVATION, Registrations(frozenset(), "")),
         (ONE_KEY, HELD.format(OTHER), WITHOUT),
         (TWO_KEYS, HELD.format(OWN), BOTH),
     ],

@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.p
     identity,
     mounted,
 )
-from ansible_collections.pgha.cluster.tests.support.shared_disk import CHECK, MIB, NOBODY, mark
+from ansible_collections.pgha.cluster.tests.support.shared_disk import CHECK, MIB, UNMOUNTED, mark
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -48,7 +48,7 @@ def test_a_protected_file_system_is_read_with_its_holder(tmp_path: Path, block: 
     assert said() == "n1"
     mark(place, "n1", CHECK)
     assert said() == "a file system check on n1"
-    mark(place, "n1", NOBODY)
+    mark(place, "n1", UNMOUNTED)
     assert said() == ""
 
 
