@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Names of this server and of the other one, as PostgreSQL's replication knows them.
+# This node's name, which is also its application_name in replication.
 failover_agent_name: "{{ inventory_hostname }}"
 failover_agent_port: 5480
 failover_agent_strict: false
@@ -9,13 +9,13 @@ failover_agent_postgresql_port: 5432
 failover_agent_socket_directory: /var/run/postgresql
 failover_agent_ping_targets: []
 failover_agent_client_address: ""
-# [address, port] of the vote host's relay; empty on the stack keepalived.
+# [address, port] of the relay on the witness; empty on the keepalived stack.
 failover_agent_relay: []
-# [{ip, prefix, kind}], kind write or read.
+# The VIPs as [{ip, prefix, kind}], where kind is write or read.
 failover_agent_addresses: []
-# Fence devices as the role fencing describes them; the agent uses those of the other server.
+# Fence devices in the format of the fencing role; the agent uses those of the peer.
 failover_agent_fence_devices: []
-# The number of the group that sees the processes of others, where /proc is mounted with hidepid.
+# The GID that may see other users' processes where /proc is mounted with hidepid.
 failover_agent_process_group: ""
 failover_agent_hooks: {}
 failover_agent_lag_limit_bytes: 67108864

@@ -1,12 +1,12 @@
 -- SPDX-License-Identifier: GPL-3.0-or-later
--- The failover agent's own tables, in the database pgha. Can be run again and again.
+-- The tables and functions of pgha-agent in the database pgha. Idempotent.
 REVOKE ALL ON DATABASE pgha FROM PUBLIC;
 GRANT CONNECT ON DATABASE pgha TO pgha_agent, pg_monitor;
 
 CREATE SCHEMA IF NOT EXISTS pgha;
 REVOKE ALL ON SCHEMA pgha FROM PUBLIC;
 
--- One row, always: whoever reads it reads when this cluster last took a write, and on which server.
+-- Always exactly one row: the time of the last write probe, and the node that ran it.
 CREATE TABLE IF NOT EXISTS pgha.heartbeat (
     one boolean PRIMARY KEY DEFAULT true CHECK (one),
     server text NOT NULL,
@@ -16,20 +16,20 @@ INSERT INTO pgha.heartbeat (server, at) VALUES ('', '-infinity') ON CONFLICT DO 
 
 CREATE OR REPLACE FUNCTION pgha.keep() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RAISE EXCEPTION 'the row of pgha.heartbeat stays';
+    RAISE EXCEPTION 'the row of pgha.heartbeat must not be removed';
 END
 $$;
 CREATE OR REPLACE TRIGGER keep BEFORE DELETE OR TRUNCATE ON pgha.heartbeat EXECUTE FUNCTION pgha.keep();
 
--- Tablespaces that are not written into: one that is to be dropped has to be empty.
+-- Tablespaces that the write probe skips, because a tablespace must be empty to be dropped.
 CREATE TABLE IF NOT EXISTS pgha.spared (tablespace name PRIMARY KEY);
 
--- Writes into every tablespace and says what hindered it; no row when nothing did. An update would only change memory,
--- and a dead disk would show at the next checkpoint. So each table begins a new file (TRUNCATE) and writes a page. They
--- are not logged: a standby has no use for what they hold.
--- Each new file leaves a dead row in pg_class. Where a forgotten replication slot keeps those, they would slow this down until it
--- is taken for a dead disk: after a day of that, the table only grows.
--- As the owner, because a tablespace is open to nobody else.
+-- The write probe: writes to every tablespace and returns one row per error. An UPDATE would only change shared buffers,
+-- and a dead disk would go unnoticed until the next checkpoint. So each table gets a new file (TRUNCATE) and one page. The
+-- tables are unlogged, because a standby does not need their content.
+-- Each new file leaves a dead row in pg_class. If a forgotten replication slot retains those, they would slow the probe down
+-- until it looks like a dead disk, so after about a day of that the tables are only appended to.
+-- SECURITY DEFINER, because only the owner may create tables in every tablespace.
 CREATE OR REPLACE FUNCTION pgha.beat(server text)
 RETURNS TABLE (tablespace name, code text, said text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -60,7 +60,7 @@ BEGIN
 END
 $$;
 
--- For an operator who wants to drop a tablespace.
+-- For an operator who wants to drop a tablespace: excludes it from the write probe.
 CREATE OR REPLACE FUNCTION pgha.spare(leaving name) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

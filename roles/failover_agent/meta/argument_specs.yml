@@ -2,51 +2,51 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: The agent that decides about failover where no cluster manager does
+    short_description: Install pgha-agent, which decides on failover without Pacemaker
     description:
-      - Installs, configures and runs C(pgha-agent) on one of two database servers.
-      - An upgrade restarts the agent and moves nothing. Only one that has been told to begin or to join acts.
+      - Installs, configures and runs C(pgha-agent) on one of two database nodes.
+      - An upgrade restarts the agent and causes no failover. The agent acts only after C(pgha-agent init) or C(pgha-agent join).
     options:
       failover_agent_name:
         type: str
         default: "{{ inventory_hostname }}"
-        description: This server's name, under which it replicates.
+        description: This node's name, which is also its C(application_name) in replication.
       failover_agent_peer:
         type: str
         required: true
-        description: The other server's name.
+        description: The name of the other node, the peer.
       failover_agent_listen:
         type: list
         elements: str
         required: true
-        description: Addresses of this server, one in each network that both servers have.
+        description: This node's addresses, one in each network that both nodes share.
       failover_agent_peers:
         type: list
         elements: str
         required: true
-        description: Addresses of the other server, in the same networks and the same order.
+        description: The peer's addresses, in the same networks and the same order.
       failover_agent_port:
         type: int
         default: 5480
-        description: UDP port on which the two agents talk.
+        description: The UDP port for the heartbeats.
       failover_agent_secret:
         type: str
         required: true
         no_log: true
-        description: Signs what the two agents say to each other. At least 32 characters, the same on both.
+        description: Signs the heartbeats. At least 32 characters, and the same on both nodes.
       failover_agent_stack:
         type: str
         choices: [keepalived, vote]
         required: true
-        description: Who moves the clients' addresses, and who is the arbiter.
+        description: Selects what moves the VIPs and what serves as the witness.
       failover_agent_strict:
         type: bool
         default: false
-        description: The primary never goes on without the standby. Needed where nothing can power a server off.
+        description: The primary never commits without the standby. Required without fencing.
       failover_agent_fencing:
         type: bool
         default: true
-        description: The other server can be powered off.
+        description: Whether the peer has a fence device.
       failover_agent_postgresql_port:
         type: int
         default: 5432
@@ -58,7 +58,7 @@ argument_specs:
       failover_agent_bin_directory:
         type: path
         required: true
-        description: Where PostgreSQL's own programs stand.
+        description: The directory of PostgreSQL's programs.
       failover_agent_unit:
         type: str
         required: true
@@ -66,26 +66,26 @@ argument_specs:
       failover_agent_socket_directory:
         type: path
         default: /var/run/postgresql
-        description: Where PostgreSQL's socket is.
+        description: The directory of PostgreSQL's Unix socket.
       failover_agent_ping_targets:
         type: list
         elements: str
         default: []
-        description: Addresses in the clients' network that answer a ping as long as this server reaches it.
+        description: Addresses in the client network that respond to a ping while this node reaches that network.
       failover_agent_client_address:
         type: str
         default: ""
-        description: This server's own address in the clients' network.
+        description: This node's own address in the client network.
       failover_agent_relay:
         type: list
         elements: raw
         default: []
-        description: Address and port of the vote host's relay to the primary; only with O(failover_agent_stack=vote).
+        description: The address and port of the relay on the witness; only with O(failover_agent_stack=vote).
       failover_agent_addresses:
         type: list
         elements: dict
         default: []
-        description: The addresses that clients use.
+        description: The VIPs.
         options:
           ip:
             type: str
@@ -94,65 +94,72 @@ argument_specs:
           prefix:
             type: int
             required: true
-            description: Length of its network's prefix.
+            description: Its prefix length.
           kind:
             type: str
             choices: [write, read]
             required: true
-            description: Whether it follows the primary or prefers the standby.
+            description: The write VIP is on the primary, and the read VIP prefers the standby.
       failover_agent_conninfo:
         type: str
         required: true
-        description: How this server's standby connects to the other server; without a password.
+        description: The C(primary_conninfo) with which this node streams from the peer, without a password.
       failover_agent_slot:
         type: str
         required: true
-        description: The replication slot that this server uses on the other one.
+        description: The replication slot that this node uses on the peer.
       failover_agent_peer_slot:
         type: str
         required: true
-        description: The replication slot that the other server uses here.
+        description: The replication slot that the peer uses on this node.
       failover_agent_fence_devices:
         type: list
         elements: dict
         default: []
-        description: The cluster's fence devices, as the role fencing describes them; the agent uses those of the other server.
+        description: The cluster's fence devices in the format of the C(fencing) role. The agent uses those of the peer.
       failover_agent_process_group:
         type: str
         default: ""
-        description: Where C(/proc) hides the processes of others (C(hidepid)), the number of the group that sees them.
+        description: The GID that may see other users' processes where C(/proc) is mounted with C(hidepid).
       failover_agent_hooks:
         type: dict
         default: {}
-        description: Whom to tell of what happens.
+        description: The alert hooks.
         options:
           command:
             type: str
-            description: A program, with arguments; it gets the event as JSON on its standard input.
+            description: A command line that receives the event as JSON on standard input.
           webhook:
             type: str
-            description: A URL; it gets the event as JSON.
+            description: A URL that receives the event as JSON.
           mail:
             type: str
-            description: An address, reached through the local MTA.
+            description: A mail address, reached through the local MTA.
       failover_agent_lag_limit_bytes:
         type: int
         default: 67108864
-        description: From this lag on C(pgha-agent check) warns.
+        description: The replication lag at which C(pgha-agent check) warns.
       failover_agent_fence_delay_seconds:
         type: int
         default: 3
         description:
-          - On the stack C(keepalived), how long a standby waits before it fences a primary that still has power.
-          - It has to cover a power-off of the standby. C(head_start) in O(failover_agent_timing) overrides it.
+          - On the C(keepalived) stack, how long a standby waits before it fences a primary that still has power.
+          - It must cover a power-off of the standby. C(fence_delay) in O(failover_agent_timing) overrides it.
       failover_agent_timing:
         type: dict
         default: {}
-        description: Seconds that override the derived ones; docs/failure-tolerance.md lists the keys.
+        description:
+          - Timeouts in seconds that override the derived ones; docs/failure-tolerance.md explains them.
+          - The keys, each with its older alias, are C(message_max_age) (C(fresh)), C(standby_timeout) (C(lonely)),
+            C(primary_timeout) (C(silent)), C(streaming_timeout) (C(lagging)), C(sync_standby_timeout) (C(standby_drop)),
+            C(handover_timeout) (C(offer)), C(unhealthy_timeout) (C(ailing)), C(slow_write_timeout) (C(slow)),
+            C(client_network_timeout) (C(unreachable)), C(isolation_timeout) (C(cut_off)), C(fence_delay) (C(head_start)),
+            C(kill_timeout) (C(stuck)) and C(final_wal_timeout) (C(tail)).
+          - Giving a key and its alias different values is an error.
       failover_agent_watchdog_seconds:
         type: int
-        description: systemd restarts an agent that shows no sign of life for this long. By default derived from the failure tolerance.
+        description: systemd restarts an agent whose main loop hangs for this long. By default derived from the failure tolerance.
       failover_agent_failure_tolerance_seconds:
-        description: A silence shorter than this has no consequence; from 1 to 60. The agent's timing derives from it.
+        description: A stall shorter than this has no consequence; from 1 to 60. The agent's timeouts derive from it.
         type: float
         default: 5

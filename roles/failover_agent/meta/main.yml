@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: The agent that decides about failover where no cluster manager does
+  description: Install pgha-agent, which decides on failover without Pacemaker
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Place the unit, and the directory of the configuration
+- name: Write the unit of pgha-agent and the needrestart exclusions
   pgha.cluster.place:
     files:
       - path: "{{ __failover_agent_unit }}"
@@ -12,22 +12,22 @@
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
 
-# Nobody but the agent reads it: whoever knows the secret can make a standby promote.
-- name: Give the agent its configuration
+# Readable only by the agent: the secret in it is enough to make a standby promote.
+- name: Configure pgha-agent
   block:
-    - name: Place the configuration
+    - name: Write agent.json
       pgha.cluster.place:
         files:
           - path: "{{ __failover_agent_config_file }}"
             group: "{{ __failover_agent_user }}"
             mode: "0640"
             content: "{{ __failover_agent_config | to_nice_json }}\n"
-            # With one that it refuses the agents of both servers would end, and no server would have the write address.
+            # An invalid file would stop both agents, and no node would have the write VIP.
             validate: "{{ __failover_agent_check }}"
       no_log: true
   rescue:
-    # Its complaint names what is wrong, and never the secret.
-    - name: Say what the agent has against it
+    # The agent's error names the invalid values, and never the secret.
+    - name: Report why agent.json was refused
       ansible.builtin.fail:
         msg: >-
-          {{ ansible_failed_result.stderr | default('', true) or ansible_failed_result.msg | default('The configuration could not be placed.') }}
+          {{ ansible_failed_result.stderr | default('', true) or ansible_failed_result.msg | default('agent.json could not be written.') }}

@@ -1,11 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# On the primary, while it takes writes; the standby gets it with everything else.
-- name: Load the agent's rights
-  ansible.builtin.include_vars: rights.yml
+# Runs on a writable primary; replication carries the result to the standby.
+- name: Load the privileges of pgha-agent
+  ansible.builtin.include_vars: privileges.yml
 
-# Without a password: it comes over the socket, as the agent's own user, or not at all.
-- name: Make the agent's role
+# It has no password: only the agent's own user can log in, over the Unix socket.
+- name: Create the database role of pgha-agent
   community.postgresql.postgresql_user:
     name: "{{ __failover_agent_role }}"
     role_attr_flags: LOGIN,REPLICATION,NOSUPERUSER,NOCREATEDB,NOCREATEROLE
@@ -17,7 +17,7 @@
   environment:
     PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
-- name: Let it read statistics and ask for checkpoints
+- name: Grant it pg_monitor and pg_checkpoint
   community.postgresql.postgresql_membership:
     groups: [pg_monitor, pg_checkpoint]
     target_roles: ["{{ __failover_agent_role }}"]
@@ -29,7 +29,7 @@
   environment:
     PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
-- name: Let it promote, and reload the settings
+- name: Grant it pg_promote and pg_reload_conf
   community.postgresql.postgresql_privs:
     type: function
     objs: "pg_promote(boolean:integer),pg_reload_conf()"
@@ -44,7 +44,7 @@
   environment:
     PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
-- name: Let it decide for whom commits wait
+- name: Grant it ALTER SYSTEM on synchronous_standby_names
   community.postgresql.postgresql_privs:
     type: parameter
     objs: synchronous_standby_names
@@ -58,5 +58,5 @@
   environment:
     PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
-- name: Make the agent's database
-  ansible.builtin.include_tasks: heartbeat.yml
+- name: Set up the write probe
+  ansible.builtin.include_tasks: write_probe.yml

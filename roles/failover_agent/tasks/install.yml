@@ -1,25 +1,24 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Install what the agent needs
+- name: Install the packages that pgha-agent needs
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
     __common_packages: "{{ __failover_agent_packages }}"
 
-# The second one is for whoever may ask the agent, such as a monitoring's user. Who is in the first one reads its secret.
-- name: Make the agent's groups
+# The second group is for users who may query the agent, such as monitoring. Members of the first can read its secret.
+- name: Create the groups of pgha-agent
   ansible.builtin.group:
     name: "{{ item }}"
     system: true
   loop: ["{{ __failover_agent_user }}", "{{ __failover_agent_readers }}"]
   register: __failover_agent_groups
 
-# Without a password and without a home nobody logs in as it. A member of no group that may do anything: what it may do beside
-# its own work is what sudo allows, word by word.
-- name: Make the agent's user
+# The user has no password, no home and no privileged group. Its only privileges are the exact commands in sudoers.
+- name: Create the user of pgha-agent
   ansible.builtin.user:
     name: "{{ __failover_agent_user }}"
     group: "{{ __failover_agent_user }}"
-    # A check makes no group, and a user that is there already cannot be in one that is not.
+    # Check mode creates no group, and an existing user cannot be added to a missing one.
     groups: "{{ omit if ansible_check_mode and __failover_agent_groups is changed else [__failover_agent_readers] }}"
     system: true
     home: /nonexistent

@@ -1,22 +1,22 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Know the platform
+- name: Load the platform variables
   ansible.builtin.import_tasks: platform.yml
 
-- name: Refuse a platform that this role does not know
+- name: Refuse an unsupported platform
   ansible.builtin.assert:
     that: __failover_agent_packages is defined
-    fail_msg: "This role knows no packages for {{ ansible_facts['distribution'] }}."
+    fail_msg: "The failover_agent role has no package list for {{ ansible_facts['distribution'] }}."
     quiet: true
 
-# S5: the agent refuses it as well; here before a server is touched.
-- name: Refuse what cannot be safe
+# S5: the agent refuses this too, but here the node is still unchanged.
+- name: Refuse an unsafe configuration
   ansible.builtin.assert:
     that:
       - failover_agent_strict or failover_agent_fencing
       - failover_agent_listen | length == failover_agent_peers | length
       - failover_agent_stack != 'vote' or failover_agent_relay | length == 2
     fail_msg: >-
-      Without fencing failover_agent_strict has to be true; failover_agent_listen and failover_agent_peers name the same
-      networks; the stack vote needs failover_agent_relay.
+      Without fencing, failover_agent_strict must be true. failover_agent_listen and failover_agent_peers must name the same
+      networks. The vote stack needs failover_agent_relay.
     quiet: true

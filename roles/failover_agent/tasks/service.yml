@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# At boot, too: an agent that has just started does nothing before it knows what the other server has become. A restart
-# moves nothing: PostgreSQL and the addresses stay as they are, and the agent goes on from its record.
-- name: Run the agent, now and at boot
+# Starting at boot is safe, because a new agent takes no action before it knows the peer's state. A restart causes no
+# failover: PostgreSQL and the VIPs stay as they are, and the agent resumes from its state file.
+- name: Start and enable pgha-agent
   pgha.cluster.daemon:
     name: pgha-agent.service
     files:

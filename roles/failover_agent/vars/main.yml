@@ -4,11 +4,12 @@ __failover_agent_user: pgha-agent
 __failover_agent_readers: pgha-monitor
 __failover_agent_program: /usr/bin/pgha-agent
 __failover_agent_config_file: /etc/pgha/agent.json
+# The older spelling of --check-config, which every installed version accepts.
 __failover_agent_check: "{{ __failover_agent_program }} run --only-read-it --config %s"
 __failover_agent_unit: /etc/systemd/system/pgha-agent.service
 
-# A ping has no rights of its own on Debian 13, and may lack the setting that spares it them. And where no keepalived moves the
-# addresses, the agent does.
+# On Debian 13 ping has no capability of its own, and ping_group_range may exclude the agent. Without keepalived, the agent
+# also moves the VIPs.
 __failover_agent_capabilities: "{{ ['CAP_NET_RAW'] + (['CAP_NET_ADMIN'] if failover_agent_stack == 'vote' else []) }}"
 
 __failover_agent_config:
@@ -40,4 +41,4 @@ __failover_agent_config:
     {{ failover_agent_fence_devices | length > 0
     and failover_agent_fence_devices | map(attribute='off_means_no_power', default=false) is all }}
   tolerance: "{{ failover_agent_failure_tolerance_seconds }}"
-  timing: "{{ {'head_start': failover_agent_fence_delay_seconds | float} | combine(failover_agent_timing) }}"
+  timing: "{{ {'head_start': failover_agent_fence_delay_seconds | float} | combine(failover_agent_timing | pgha.cluster.agent_timing) }}"

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Addresses that move between two servers by VRRP
+    short_description: Move VIPs between two nodes with VRRP
     description:
-      - Installs and runs keepalived with VRRPv3 to named peers (unicast). Who may hold an address is not VRRP's to say, but that of
-        the files that an instance tracks.
+      - Installs and runs keepalived with unicast VRRPv3. The track files of an instance, not VRRP, decide which node may hold
+        its VIP.
     options:
       keepalived_instances:
         type: list
@@ -16,23 +16,23 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name of the instance, in small letters.
+            description: The name of the instance, in lower case.
           router_id:
             type: int
             required: true
-            description: The virtual router's number, the same on both servers and unlike any other in that network.
+            description: The virtual router ID, the same on both nodes and unique in the network.
           priority:
             type: int
             required: true
-            description: The higher one becomes master.
+            description: The node with the higher priority becomes master.
           preempt:
             type: bool
             required: true
-            description: Whether a server with a higher priority takes the instance back when it returns.
+            description: Whether a returning node with a higher priority takes the instance back.
           down_adverts:
             type: int
             required: true
-            description: How many advertisements have to be missing until the instance is taken over.
+            description: The number of missed advertisements after which the instance is taken over.
           address:
             type: str
             required: true
@@ -40,78 +40,78 @@ argument_specs:
           loopback:
             type: bool
             default: false
-            description: The address stands on the loopback interface, and no client uses it.
+            description: The address is on the loopback interface, and no client uses it.
           track_files:
             type: list
             elements: str
             default: []
-            description: Names of C(keepalived_track_files) that the instance obeys.
+            description: The names of the C(keepalived_track_files) that the instance tracks.
           tracked:
             type: bool
             default: false
-            description: Whether the instance obeys C(keepalived_check_command).
+            description: Whether the instance tracks C(keepalived_check_command).
       keepalived_address:
         type: str
         default: ""
-        description: This server's own address in the network of the instances. It must not be empty.
+        description: This node's own address in the network of the instances. It must not be empty.
       keepalived_peers:
         type: list
         elements: str
         default: []
-        description: The other servers' addresses in that network. It must not be empty.
+        description: The other nodes' addresses in that network. It must not be empty.
       keepalived_interface:
         type: str
         default: ""
-        description: The interface that holds C(keepalived_address). It must not be empty.
+        description: The interface that has C(keepalived_address). It must not be empty.
       keepalived_track_files:
         type: list
         elements: dict
         default: []
-        description: Files whose number says what an instance may do. Their directory exists before keepalived starts.
+        description: Files whose value sets an instance's fault state or priority. Their directory must exist before keepalived starts.
         options:
           name:
             type: str
             required: true
-            description: Name of the file for keepalived.
+            description: The name of the file in keepalived's configuration.
           path:
             type: path
             required: true
-            description: The file.
+            description: The path of the file.
           weight:
             type: int
             required: true
-            description: With 0 every number but 0 is a fault. Else the number times this is added to the priority.
+            description: With 0, any non-zero value is a fault. Otherwise the value times the weight is added to the priority.
           initial:
             type: int
             required: true
-            description: The number that keepalived writes where there is no such file. It takes a missing file for a 0.
+            description: The value that keepalived writes if the file is missing, which would otherwise count as 0.
       keepalived_check_command:
         type: str
         default: ""
-        description: A command that fails when an instance that tracks it must not go on. Empty for none.
+        description: A command whose failure puts the instances that track it into the fault state. Empty for none.
       keepalived_check_seconds:
         type: int
         default: 2
-        description: Seconds between two calls of it.
+        description: The interval of the check command in seconds.
       keepalived_notify_pipe:
         type: str
         default: ""
         description: >-
-          A named pipe that every change of an instance's state is written to (C(vrrp_notify_fifo)). It has to be there, and
-          whoever reads it has to hold it open. Empty for none.
+          A FIFO that receives every state change of an instance (C(vrrp_notify_fifo)). It must exist, and its reader must keep it
+          open. Empty for none.
       keepalived_script_user:
         type: str
         default: nobody
-        description: The user that C(keepalived_check_command) runs as.
+        description: The user that runs C(keepalived_check_command).
       keepalived_advert_seconds:
         type: float
         default: 0.1
-        description: Seconds between two advertisements.
+        description: The advertisement interval in seconds.
       keepalived_announce_seconds:
         type: int
         default: 60
-        description: Seconds after which the holder of an address announces it again, for a switch that has forgotten it.
+        description: The interval in seconds at which the master repeats its gratuitous ARP, for switches that have expired the entry.
       keepalived_check_failures:
-        description: How many calls of the check command have to fail in a row for a fault.
+        description: The number of consecutive failures of the check command that cause a fault.
         type: int
         default: 2

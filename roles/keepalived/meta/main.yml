@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: Addresses that move between two servers by VRRP
+  description: Move VIPs between two nodes with VRRP
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

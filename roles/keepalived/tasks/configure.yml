@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# keepalived itself reads its file before it takes its place; systemd starts it again whenever it ends.
-- name: Place the configuration
+# keepalived validates the file before it is installed. The drop-in makes systemd restart keepalived whenever it exits.
+- name: Write the keepalived configuration
   pgha.cluster.place:
     files:
       - {path: "{{ __keepalived_file | dirname }}", state: directory, mode: "0755"}

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Not started before its configuration is there: its unit starts at the next boot with whatever file it finds.
+# The package must not start it: it has no configuration yet, and its unit runs with whatever file it finds.
 - name: Install keepalived
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:

@@ -12,6 +12,6 @@
   ansible.builtin.import_tasks: configure.yml
   tags: [keepalived_configure]
 
-- name: Run
+- name: Start the service
   ansible.builtin.import_tasks: service.yml
   tags: [keepalived_service]

@@ -1,9 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Know the platform
+- name: Load the platform variables
   ansible.builtin.import_tasks: platform.yml
 
-- name: Refuse what cannot run
+- name: Refuse an incomplete keepalived configuration
   ansible.builtin.assert:
     that:
       - __keepalived_packages is defined
@@ -12,5 +12,5 @@
       - keepalived_interface | length > 0
       - keepalived_peers | length > 0
     fail_msg: >-
-      Give keepalived_instances, keepalived_address, keepalived_interface and keepalived_peers, on Debian 12 or 13.
+      Set keepalived_instances, keepalived_address, keepalived_interface and keepalived_peers. The role supports Debian 12 and 13.
     quiet: true

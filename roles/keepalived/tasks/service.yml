@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# An instance whose settings have not changed keeps its address through a reload.
-- name: Run keepalived, now and at boot
+# An unchanged instance keeps its VIP during a reload.
+- name: Start and enable keepalived
   pgha.cluster.daemon:
     name: "{{ __keepalived_unit }}"
     files: ["{{ __keepalived_file }}"]

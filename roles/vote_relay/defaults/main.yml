@@ -1,15 +1,15 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Names the relay of this cluster on a vote host that several clusters share.
+# Identifies this cluster's relay on a shared witness.
 vote_relay_name: main
-# Own addresses of the vote host that the database servers ask.
+# The witness's own addresses that the database nodes connect to.
 vote_relay_listen: []
 vote_relay_port: 5433
-# Where the primary answers its clients.
+# The address at which the primary serves clients.
 vote_relay_target: ""
 vote_relay_target_port: 5432
-# Who may ask: the database servers' addresses, and nobody else.
+# The allowed clients: only the addresses of the database nodes.
 vote_relay_sources: []
-# Together less than the agents wait for an answer (1.5 s): what nobody has answered by then is the vote host's own silence.
+# Their sum must be below pgha-agent's timeout of 1.5 s, after which the witness itself counts as unresponsive.
 vote_relay_connect_milliseconds: 500
 vote_relay_answer_milliseconds: 700

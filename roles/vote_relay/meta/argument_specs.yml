@@ -2,28 +2,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: A third server's word on whether the primary answers
+    short_description: Run the witness's relay to the primary
     description:
-      - Runs haproxy as a relay from a port of the vote host to the address where the primary answers. It keeps no state and
-        may serve several clusters, each with a port of its own.
+      - Runs HAProxy as a relay from a port on the witness to the primary's address. It is stateless and can serve several
+        clusters, each on its own port.
     options:
       vote_relay_name:
         type: str
         default: main
-        description: Name of the cluster. It is a part of the unit's name and of the file's.
+        description: The name of the cluster, used in the names of the unit and the configuration file.
       vote_relay_listen:
         type: list
         elements: str
         default: []
-        description: Own addresses of the vote host to listen on. It must not be empty.
+        description: The witness's own addresses to listen on. It must not be empty.
       vote_relay_port:
         type: int
         default: 5433
-        description: TCP port to listen on, from 1024 on.
+        description: The TCP port to listen on; at least 1024.
       vote_relay_target:
         type: str
         default: ""
-        description: The address where the primary answers. It must not be empty.
+        description: The address of the primary. It must not be empty.
       vote_relay_target_port:
         type: int
         default: 5432
@@ -32,12 +32,12 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Addresses that may ask, those of the database servers. It must not be empty.
+        description: The allowed client addresses, which are those of the database nodes. It must not be empty.
       vote_relay_connect_milliseconds:
         type: int
         default: 500
-        description: Milliseconds until a connection to the primary counts as refused.
+        description: The timeout for connecting to the primary, in milliseconds.
       vote_relay_answer_milliseconds:
         type: int
         default: 700
-        description: Milliseconds until a primary that took a connection counts as one that does not answer.
+        description: The timeout for a response from the primary after it has accepted the connection, in milliseconds.

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: pgha.cluster contributors
-  description: A third server's word on whether the primary answers
+  description: Run the witness's relay to the primary
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make the directory of the configuration
+- name: Create the configuration directory of the relays
   ansible.builtin.file:
     path: "{{ __vote_relay_directory }}"
     state: directory
@@ -8,8 +8,8 @@
     group: root
     mode: "0755"
 
-# Each cluster has its own relay on a vote host that several share, and each relay a port of its own.
-- name: Look for another cluster's relay on this port
+# On a shared witness each cluster has its own relay and port.
+- name: Search for another cluster's relay on this port
   ansible.builtin.find:
     paths: "{{ __vote_relay_directory }}"
     patterns: "*.cfg"
@@ -17,16 +17,16 @@
     contains: '^\s*bind .*:{{ vote_relay_port }}$'
   register: __vote_relay_others
 
-- name: Refuse a port that another cluster has
+- name: Refuse a port that another cluster uses
   ansible.builtin.assert:
     that: __vote_relay_others.matched == 0
     fail_msg: >-
-      {{ __vote_relay_others.files | map(attribute='path') | join(', ') }} has port {{ vote_relay_port }} of
-      {{ inventory_hostname }} already. Choose another one with pgha_relay_port.
+      Port {{ vote_relay_port }} on {{ inventory_hostname }} is already used by
+      {{ __vote_relay_others.files | map(attribute='path') | join(', ') }}. Choose another one with pgha_relay_port.
     quiet: true
 
-# haproxy itself reads the file before it takes its place.
-- name: Place the configuration and the unit
+# HAProxy validates the file before it is installed.
+- name: Write the configuration and the unit of the relay
   pgha.cluster.place:
     files:
       - path: "{{ __vote_relay_file }}"

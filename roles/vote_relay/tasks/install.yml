@@ -10,8 +10,8 @@
     __vote_relay_install:
       changed: "{{ __common_install is changed }}"
 
-# The package brings an instance that serves nobody. One that was here before has its own work, and stays as it is.
-- name: Leave the package's own instance off
+# A freshly installed package has a default instance that serves nothing. An existing one may be in use, and is not touched.
+- name: Disable the default HAProxy instance
   ansible.builtin.systemd_service:
     name: haproxy.service
     state: stopped

@@ -12,6 +12,6 @@
   ansible.builtin.import_tasks: configure.yml
   tags: [vote_relay_configure]
 
-- name: Run
+- name: Start the service
   ansible.builtin.import_tasks: service.yml
   tags: [vote_relay_service]

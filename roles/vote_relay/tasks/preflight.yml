@@ -3,8 +3,8 @@
 - name: Load the platform variables
   ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
 
-# Without sources the relay would be a way to PostgreSQL past its rules of who may connect, which then see the vote host.
-- name: Refuse what cannot run
+# Without a source list the relay would bypass pg_hba.conf, which sees only the address of the witness.
+- name: Refuse an incomplete relay configuration
   ansible.builtin.assert:
     that:
       - __vote_relay_packages is defined
@@ -13,5 +13,6 @@
       - vote_relay_target | length > 0
       - vote_relay_port | int >= 1024
     fail_msg: >-
-      Give vote_relay_listen, vote_relay_target and vote_relay_sources, and a vote_relay_port from 1024 on, on Debian 12 or 13.
+      Set vote_relay_listen, vote_relay_target, vote_relay_sources, and a vote_relay_port of at least 1024.
+      The role supports Debian 12 and 13.
     quiet: true

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# It holds nothing, and is asked only while one of the servers is silent.
-- name: Run the relay, now and at boot
+# A restart is harmless: the relay is stateless, and needed only while a node is silent.
+- name: Start and enable the relay
   pgha.cluster.daemon:
     name: "{{ __vote_relay_unit }}"
     files:

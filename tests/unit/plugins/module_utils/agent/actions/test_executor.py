@@ -34,7 +34,7 @@ from tests.support.fake_server import (
     use_fake_clock,
 )
 
-RIGHTS = Path(__file__).parents[6] / "roles/failover_agent/vars/rights.yml"
+PRIVILEGES = Path(__file__).parents[6] / "roles/failover_agent/vars/privileges.yml"
 HELPER = "sudo -n /usr/lib/pgha/pgha-agent-hand"
 HERE = Postmaster(100, 5000)
 FAILED = Completed(1, "", "bmc-n2: the power is on")
@@ -147,7 +147,7 @@ def test_a_failed_power_on_is_retried_and_reported() -> None:
 def test_sudoers_allows_exactly_the_commands_that_the_agent_runs() -> None:
     allowed = {
         command.replace("{{ failover_agent_unit }}", Settings().unit)
-        for command in yaml.safe_load(RIGHTS.read_text(encoding="utf-8"))["__failover_agent_sudo_commands"]
+        for command in yaml.safe_load(PRIVILEGES.read_text(encoding="utf-8"))["__failover_agent_sudo_commands"]
     }
     others = ("control", "way", "expedite", "sync on", "sync off", "fence status", "fence ask")
     needed = {f"/usr/lib/pgha/pgha-agent-hand {arguments}" for arguments in others}

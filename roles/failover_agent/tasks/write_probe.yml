@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make the database
+- name: Create the database of pgha-agent
   community.postgresql.postgresql_db:
     name: "{{ __failover_agent_database }}"
     encoding: UTF8
@@ -13,7 +13,7 @@
     PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
   register: __failover_agent_database_made
 
-- name: See which tables it holds
+- name: Read the checksum of its schema
   community.postgresql.postgresql_query:
     query: SELECT obj_description(to_regnamespace('pgha'), 'pg_namespace') AS made_by
     login_unix_socket: "{{ failover_agent_socket_directory }}"
@@ -26,8 +26,8 @@
   register: __failover_agent_tables
   when: not (ansible_check_mode and __failover_agent_database_made is changed)
 
-# In one transaction, with the mark of the text that made them.
-- name: Make its tables
+# One transaction, which also stores the checksum of the script.
+- name: Create or update its schema
   community.postgresql.postgresql_query:
     query: "{{ __failover_agent_sql }}\nCOMMENT ON SCHEMA pgha IS '{{ __failover_agent_sql | hash('sha256') }}';"
     login_unix_socket: "{{ failover_agent_socket_directory }}"

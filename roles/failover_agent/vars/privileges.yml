@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What the agent's user may do beside its own work. A test compares the commands with those that the agent runs.
+# The privileges of the agent's user. A unit test compares the commands with those that the agent runs.
 __failover_agent_sudo_user: pgha-agent
 __failover_agent_role: pgha_agent
 __failover_agent_database: pgha
@@ -23,8 +23,8 @@ __failover_agent_sudo_commands:
   - /usr/lib/pgha/pgha-agent-hand fence status
   - /usr/lib/pgha/pgha-agent-hand fence ask
 
-# For the role that configures PostgreSQL. A server that starts again by itself after a crash of one of its processes
-# would do so behind the agent's back. By its name a server is known where it replicates.
+# For the role that configures PostgreSQL. A restart after a backend crash would bypass the agent. cluster_name is the
+# default application_name in replication.
 __failover_agent_postgresql_settings:
   restart_after_crash: false
   cluster_name: "{{ failover_agent_name }}"
