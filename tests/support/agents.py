@@ -139,7 +139,7 @@ class FakeNode:
     done: list[Action] = field(default_factory=list)
     fenced: FenceStatus = FenceStatus.FAILED
     on: bool = False
-    settled: list[Observation] = field(default_factory=list)
+    vip_updates: list[Observation] = field(default_factory=list)
     track_files_full: bool = False
     stopped: bool = False
     busy: bool = False
@@ -162,10 +162,10 @@ class FakeNode:
             witness=self.witness,
         )
 
-    def settle(self, o: Observation) -> None:
+    def update(self, o: Observation) -> None:
         if self.track_files_full:
             raise OSError("no space left")
-        self.settled.append(o)
+        self.vip_updates.append(o)
 
     def stop(self) -> None:
         self.stopped = True

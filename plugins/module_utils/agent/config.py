@@ -140,8 +140,8 @@ def _port(value: Any) -> int:
 def _ip(value: Any) -> str:
     try:
         return str(ipaddress.ip_address(_text(value)))
-    except ValueError as wrong:
-        raise _InvalidError(f"contains {value!r}, which is not an IP address") from wrong
+    except ValueError as error:
+        raise _InvalidError(f"contains {value!r}, which is not an IP address") from error
 
 
 def _endpoint(value: Any) -> Endpoint:
@@ -195,15 +195,15 @@ def _timing(value: Any) -> dict[str, float]:
             raise _InvalidError(f"needs a number of seconds above 0 for {name!r}")
     try:
         return stored_timing({name: float(seconds) for name, seconds in value.items()})
-    except PghaError as wrong:
-        raise _InvalidError(wrong.message) from wrong
+    except PghaError as error:
+        raise _InvalidError(error.message) from error
 
 
 def _tolerance(value: Any) -> float:
     try:
         return tolerance_of(value)
-    except PghaError as wrong:
-        raise _InvalidError(wrong.message) from wrong
+    except PghaError as error:
+        raise _InvalidError(error.message) from error
 
 
 def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
@@ -239,8 +239,8 @@ def config_of(data: Any, where: str = PATH) -> Config:
         if name in data:
             try:
                 values[name] = read(data[name])
-            except _InvalidError as wrong:
-                errors.append(f"{name} {wrong}")
+            except _InvalidError as error:
+                errors.append(f"{name} {error}")
     if not errors:
         explicit = Explicit(agent=values.pop("timing", {}))
         derived = derive(values.pop("tolerance", DEFAULT), explicit)
@@ -257,22 +257,22 @@ def config_of(data: Any, where: str = PATH) -> Config:
 
 def _conflicts(config: Config) -> list[str]:
     """Return the conflicts between values that are each valid."""
-    wrong, timing = [], config.timing
+    problems, timing = [], config.timing
     if config.name == config.peer:
-        wrong.append("name and peer are the same")
+        problems.append("name and peer are the same")
     if not config.listen or len(config.listen) != len(config.peers):
-        wrong.append("listen and peers must name the same networks, at least one")
+        problems.append("listen and peers must name the same networks, at least one")
     # S5: a primary that drops its standby without fencing it could leave two writable primaries.
     if not config.strict and not config.fencing:
-        wrong.append("without fencing, strict must be true")
+        problems.append("without fencing, strict must be true")
     if not config.uses_vrrp and config.relay is None:
-        wrong.append("the vote stack needs relay")
+        problems.append("the vote stack needs relay")
     if not timing.message_max_age <= timing.standby_timeout < timing.primary_timeout:
-        wrong.append(
+        problems.append(
             "timing needs message_max_age <= standby_timeout < primary_timeout (also spelled fresh, lonely, silent), "
             "so that the primary acts first"
         )
-    return wrong
+    return problems
 
 
 def _invalid(where: str, errors: list[str]) -> PghaError:
@@ -288,6 +288,6 @@ def load(path: str | Path = PATH) -> Config:
         data = json.loads(Path(path).read_text(encoding="utf-8"))
     except OSError as missing:
         raise _invalid(str(path), [f"it cannot be read ({missing.strerror})"]) from missing
-    except ValueError as wrong:
-        raise _invalid(str(path), [f"it is not valid JSON ({wrong})"]) from wrong
+    except ValueError as error:
+        raise _invalid(str(path), [f"it is not valid JSON ({error})"]) from error
     return config_of(data, str(path))

@@ -32,7 +32,7 @@
 - name: Install the privileged helper of pgha-agent
   ansible.builtin.include_role:
     name: pgha.cluster.failover_agent
-    tasks_from: hand
+    tasks_from: privileged_helper
   vars: *agent
 
 # pgha-agent writes primary_conninfo only when it starts a standby.

@@ -14,7 +14,7 @@ from collections.abc import Callable
 
 from ...common.errors import PghaError
 from ..core.model import Action, Decision, FenceStatus, Observation
-from .postgres import PostgresAction, Server
+from .postgres import LocalPostgres, PostgresAction
 
 FENCE_SECONDS = 120.0
 POWER_ON_TRIES = 3
@@ -26,7 +26,7 @@ class ActionExecutor:
     :param peer_answers: probes whether the peer responds on any address; None if that cannot be determined.
     """
 
-    def __init__(self, server: Server, peer_answers: Callable[[], bool | None]) -> None:
+    def __init__(self, server: LocalPostgres, peer_answers: Callable[[], bool | None]) -> None:
         self._server, self._peer_answers = server, peer_answers
 
     def execute(self, decision: Decision, observation: Observation, preempted: threading.Event) -> None:

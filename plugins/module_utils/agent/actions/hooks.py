@@ -100,8 +100,8 @@ def _post(address: str, event: Data) -> None:
         raise OSError(f"{address} is not an HTTP or HTTPS URL")
     connection = kind(url.hostname, url.port, timeout=WEBHOOK_SECONDS)
     try:
-        place = f"{url.path or '/'}?{url.query}" if url.query else url.path or "/"
-        connection.request("POST", place, json.dumps(event), {"Content-Type": "application/json"})
+        target = f"{url.path or '/'}?{url.query}" if url.query else url.path or "/"
+        connection.request("POST", target, json.dumps(event), {"Content-Type": "application/json"})
         answer = connection.getresponse()
         if not 200 <= answer.status < 300:
             raise OSError(f"{address} returned {answer.status} {answer.reason}")

@@ -62,7 +62,7 @@ class Settings(Protocol):
     def peer_slot(self) -> str: ...
 
 
-class Server:
+class LocalPostgres:
     """The agent's access to the local PostgreSQL.
 
     :ivar changed: called after an action, so that the monitor polls immediately.
@@ -124,7 +124,7 @@ class PostgresAction:
     :param preempted: set when another action has preempted this one; nothing more is then started or changed.
     """
 
-    def __init__(self, server: Server, preempted: threading.Event) -> None:
+    def __init__(self, server: LocalPostgres, preempted: threading.Event) -> None:
         self._server, self._settings, self._preempted = server, server.settings, preempted
 
     def _check_preempted(self) -> None:

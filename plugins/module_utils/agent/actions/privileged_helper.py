@@ -132,8 +132,8 @@ def kill(config: Mapping[str, Any]) -> None:
 
 def terminate_blockers(config: Mapping[str, Any]) -> None:
     """Terminate the queries that block a promotion. The agent's own role may not terminate a superuser's."""
-    place = {"host": config["socket_directory"], "port": config["port"], "user": OWNER}
-    with contextlib.closing(Session(**place, application_name="pgha-agent-hand")) as session:
+    connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER}
+    with contextlib.closing(Session(**connection, application_name="pgha-agent-hand")) as session:
         session.ask(TERMINATE_BLOCKERS)
 
 
@@ -142,8 +142,8 @@ def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
 
     It gets its own unit because it may run archive_command, which must not see the agent's private /tmp.
     """
-    place = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
-    with contextlib.closing(Session(**place, application_name="pgha-agent-hand")) as session:
+    connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
+    with contextlib.closing(Session(**connection, application_name="pgha-agent-hand")) as session:
         spared, first = senders(session, str(config["peer"]))
     if not spared:
         return
@@ -195,9 +195,6 @@ def levels_of(raw: Sequence[Mapping[str, Any]], server: str) -> list[list[FenceD
         [device for device in devices if device.level == level]
         for level in sorted({device.level for device in devices})
     ]
-
-
-plugs_of = levels_of
 
 
 def fence(

@@ -219,7 +219,7 @@ class Scheduler:
             self.preparing = False
             self._wake()
 
-    def settle(self) -> None:
+    def restore_peer_power(self) -> None:
         """Power the peer on again if this agent may have powered it off and is no longer fencing it.
 
         The agent may have been restarted during fencing, or verification failed and this node was then isolated.

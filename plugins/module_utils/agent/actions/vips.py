@@ -218,7 +218,7 @@ class VipManager:
             self._thread = threading.Thread(target=self._run, args=(addresses,), name="addresses", daemon=True)
             self._thread.start()
 
-    def settle(self, o: Observation) -> None:
+    def update(self, o: Observation) -> None:
         """Update the desired state from an observation that has the state record after the last decision."""
         desired = vips_to_hold(o), vips_to_keep(o)
         if desired != self._desired:

@@ -94,9 +94,9 @@ def _held(status: Mapping[str, Any]) -> dict[str, str]:
     return {"pgha-held": str(decision.get("text", ""))} if waits and status.get("role") != OUT else {}
 
 
-def _node(name: str, **words: bool) -> dict[str, Any]:
+def _node(name: str, **flags: bool) -> dict[str, Any]:
     plain = dict.fromkeys(("online", "standby", "maintenance", "pending", "unclean", "shutdown", "dc"), False)
-    return {"name": name, "id": name, **plain, **words}
+    return {"name": name, "id": name, **plain, **flags}
 
 
 def _peer_node(status: Mapping[str, Any], heard: Mapping[str, Any], fresh: bool) -> dict[str, Any]:
@@ -112,8 +112,8 @@ def _peer_node(status: Mapping[str, Any], heard: Mapping[str, Any], fresh: bool)
 
 
 def _fencing(status: Mapping[str, Any]) -> list[dict[str, str]]:
-    word = {"under way": "pending", "failed": "failed", "off": "success"}.get(str(status.get("fenced")))
-    return [] if word is None else [{"action": "off", "target": str(status["peer"]), "status": word, "reason": ""}]
+    result = {"under way": "pending", "failed": "failed", "off": "success"}.get(str(status.get("fenced")))
+    return [] if result is None else [{"action": "off", "target": str(status["peer"]), "status": result, "reason": ""}]
 
 
 def _with_notes(
@@ -141,7 +141,7 @@ def view_of(
     if status.get("fencing"):
         other["pgha-fenced-by-peer"] = "yes"
     votes = 1 + fresh + (status.get("arbiter") in ("alive", "gone"))
-    promoted = [one for one, said in ((name, status), (peer, heard)) if _is_active_primary(said)]
+    promoted = [one for one, state in ((name, status), (peer, heard)) if _is_active_primary(state)]
     return {
         **EMPTY,
         "cluster_running": True,
@@ -161,5 +161,5 @@ def view_of(
     }
 
 
-def _is_active_primary(said: Mapping[str, Any]) -> bool:
-    return said.get("role") == PRIMARY and said.get("postgres") == PRIMARY
+def _is_active_primary(state: Mapping[str, Any]) -> bool:
+    return state.get("role") == PRIMARY and state.get("postgres") == PRIMARY

@@ -61,12 +61,12 @@ def status(run: Runner, program: str = PROGRAM) -> dict[str, Any] | None:
     if done.rc == NO_RESPONSE:
         return None
     try:
-        said = json.loads(done.stdout) if done.rc == 0 else None
+        parsed = json.loads(done.stdout) if done.rc == 0 else None
     except ValueError:
-        said = None
-    if not isinstance(said, dict):
+        parsed = None
+    if not isinstance(parsed, dict):
         raise PghaError("The status of pgha-agent cannot be parsed.", ran=argv, said=done.stderr or done.stdout)
-    return said
+    return parsed
 
 
 def look(run: Runner, name: str = "", program: str = PROGRAM) -> dict[str, Any]:
@@ -74,7 +74,7 @@ def look(run: Runner, name: str = "", program: str = PROGRAM) -> dict[str, Any]:
 
     :param name: this node's name, used if the agent does not respond.
     """
-    said = status(run, program)
-    if said is None:
+    parsed = status(run, program)
+    if parsed is None:
         return stopped(name, _read(STATE / "record.json"), notes(), hardware())
-    return view_of(said, notes(), hardware())
+    return view_of(parsed, notes(), hardware())

@@ -61,7 +61,7 @@ class StateCollector:
         if last is not None:
             self._last_heartbeat_at = self._clock() - last.silent_for
             self.probes.missed_by_peer = last.peer_state is not None and last.peer_state.clients_reachable is False
-        self.probes.turn()
+        self.probes.run_once()
         local = self.monitor.local
         return Snapshot(
             postgres=local.postgres,
@@ -83,7 +83,7 @@ class StateCollector:
         local = self.monitor.local
         return {
             "behind_bytes": local.behind,
-            "complaint": local.complaint,
+            "complaint": local.problem,
             "vrrp": self.probes.vrrp,
             "fence_device": self.probes.fence_device,
         }

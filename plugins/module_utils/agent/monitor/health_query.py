@@ -107,7 +107,7 @@ class LocalState:
     """The state of the local PostgreSQL. Each field means the same as in :class:`..core.model.Observation`.
 
     :ivar behind: the standby's lag in bytes as this node sees it; None if unknown.
-    :ivar complaint: why the state is unhealthy or unknown, for the operator.
+    :ivar problem: why the state is unhealthy or unknown, for the operator.
     """
 
     postgres: Postgres
@@ -118,7 +118,7 @@ class LocalState:
     received: int = 0
     clean: bool = False
     behind: int | None = None
-    complaint: str = ""
+    problem: str = ""
     slow: bool = False
 
 

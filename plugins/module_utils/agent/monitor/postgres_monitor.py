@@ -36,7 +36,7 @@ STALE_SECONDS = 5.0
 CONTROL_DATA_SECONDS = 30.0
 """The control data of a stopped PostgreSQL is read again after this long, because a rebuild changes it."""
 # STARTING triggers no action. UNKNOWN would make a freshly started agent stop a PostgreSQL that is not running.
-NOT_POLLED = LocalState(Postgres.STARTING, complaint="PostgreSQL has not been polled yet")
+NOT_POLLED = LocalState(Postgres.STARTING, problem="PostgreSQL has not been polled yet")
 
 
 def of_control(text: str) -> LocalState:
@@ -46,9 +46,7 @@ def of_control(text: str) -> LocalState:
     """
     found = json.loads(text)
     if found["running"]:
-        return LocalState(
-            Postgres.UNKNOWN, healthy=False, complaint="a PostgreSQL process still uses the data directory"
-        )
+        return LocalState(Postgres.UNKNOWN, healthy=False, problem="a PostgreSQL process still uses the data directory")
     return LocalState(Postgres.STOPPED, received=int(found["checkpoint"]), clean=bool(found["clean"]))
 
 
@@ -56,7 +54,7 @@ def of_startup_response(response: StartupResponse, message: str) -> LocalState:
     """Interpret the state of a running PostgreSQL to which no session can be opened."""
     if response in (StartupResponse.STARTING, StartupResponse.ABSENT):
         return LocalState(Postgres.STARTING)
-    return LocalState(Postgres.UNKNOWN, healthy=False, complaint=message, slow=True)
+    return LocalState(Postgres.UNKNOWN, healthy=False, problem=message, slow=True)
 
 
 class PostgresMonitor:
@@ -112,7 +110,7 @@ class PostgresMonitor:
         """The current state."""
         at, local = self._latest
         if self._clock() - at > STALE_SECONDS:
-            return LocalState(Postgres.UNKNOWN, healthy=False, complaint="the poll of PostgreSQL hangs", slow=True)
+            return LocalState(Postgres.UNKNOWN, healthy=False, problem="the poll of PostgreSQL hangs", slow=True)
         if local.sync_active and self._sync_proof.proof is None:
             # The poll predates turning synchronous replication off.
             return replace(local, sync_active=None, caught_up=False)
@@ -123,16 +121,16 @@ class PostgresMonitor:
 
     def _run(self) -> None:
         while not self._stopped_event.is_set():
-            self._exit_watcher.wait(self.turn())
+            self._exit_watcher.wait(self.run_once())
 
-    def turn(self) -> float:
+    def run_once(self) -> float:
         """Poll once, and return the seconds until the next poll."""
         postmaster, pause = self._postmaster(), PERIOD_SECONDS
         try:
             local, pause = (self._running(postmaster), PERIOD_SECONDS) if postmaster else self._not_running()
         except (PghaError, OSError, ValueError, KeyError, TypeError) as error:
             message = str(getattr(error, "said", None) or error).strip()
-            local, pause = LocalState(Postgres.UNKNOWN, healthy=False, complaint=message), RETRY_SECONDS
+            local, pause = LocalState(Postgres.UNKNOWN, healthy=False, problem=message), RETRY_SECONDS
         before, self._latest = self._latest[1], (self._clock(), local)
         if _significant(before) != _significant(local):
             self._wake()
@@ -164,7 +162,7 @@ class PostgresMonitor:
             return of_standby(row, self._progress, now)
         result = self._write_probe.last
         local = of_primary(row, postmaster, self._sync_proof.proof, self._progress, now)
-        return replace(local, healthy=result.works, complaint=result.said, slow=result.slow)
+        return replace(local, healthy=result.works, problem=result.message, slow=result.slow)
 
     def _ask(self) -> Any:
         """Run the health query. If the session was closed, reconnect and retry once."""
@@ -191,7 +189,7 @@ class PostgresMonitor:
         if self._processes.running():
             self._stopped = None
             left = LocalState(
-                Postgres.UNKNOWN, healthy=False, complaint="the postmaster has exited, its children have not"
+                Postgres.UNKNOWN, healthy=False, problem="the postmaster has exited, its children have not"
             )
             return left, ENDING_SECONDS
         if self._stopped is not None and self._clock() - self._stopped[0] < CONTROL_DATA_SECONDS:

@@ -156,7 +156,7 @@ class Probes:
         self._pings: tuple[float, tuple[bool | None, ...]] = (float("-inf"), ())
         self._answers: tuple[float, bool] = (float("-inf"), True)
 
-    def turn(self) -> None:
+    def run_once(self) -> None:
         """Start the probes that are due, without blocking. Called on every tick."""
         for name, due, ask in (
             ("reach", self._reach_due, self.probe_client_network),

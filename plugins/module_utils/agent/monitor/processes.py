@@ -89,16 +89,16 @@ class Processes:
         return self._postgres(int(text)) if text.isdigit() else None
 
     def _postgres(self, pid: int) -> Postmaster | None:
-        place = self._proc / str(pid)
-        if _text(place / "comm").strip() not in NAMES or contained(_text(place / "status")):
+        directory = self._proc / str(pid)
+        if _text(directory / "comm").strip() not in NAMES or contained(_text(directory / "status")):
             return None
-        stat = _text(place / "stat")
+        stat = _text(directory / "stat")
         # A zombie has already exited.
         if not stat or stat.rpartition(")")[2].split()[0] == "Z":
             return None
         if not belongs(
-            _text(place / "cmdline"),
-            _text(place / "cgroup"),
+            _text(directory / "cmdline"),
+            _text(directory / "cgroup"),
             unit=self._unit,
             data_directory=self._data_directory,
         ):

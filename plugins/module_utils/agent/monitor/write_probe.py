@@ -47,13 +47,13 @@ class WriteResult:
     """The result of one write probe.
 
     :ivar works: whether PostgreSQL can write.
-    :ivar said: the error, which may concern only the probe itself.
+    :ivar message: the error, which may concern only the probe itself.
     :ivar answered: the backend responded, so none was left hanging.
     :ivar slow: it ran into a timeout rather than a disk error.
     """
 
     works: bool
-    said: str = ""
+    message: str = ""
     answered: bool = True
     slow: bool = False
 
@@ -133,13 +133,13 @@ class WriteProbe:
     def _run(self) -> None:
         pause, answered_at = INTERVAL_SECONDS, self._clock()
         while not self._stopped_event.wait(pause):
-            result = self.turn()
+            result = self.run_once()
             if result.answered:
                 answered_at = self._clock()
             tolerated = self._clock() - answered_at <= self._slow_seconds + 2 * LATE_SECONDS
             pause = INTERVAL_SECONDS if tolerated else pause_after(pause, result)
 
-    def turn(self) -> WriteResult:
+    def run_once(self) -> WriteResult:
         """Probe once, if this node is primary."""
         result = self._probe() if self._is_primary() else WriteResult(True)
         before, self._last, self._asked_at = self.last, result, None

@@ -18,7 +18,7 @@ from ...common.runner import run as run_command
 from .. import state_files
 from ..actions.executor import ActionExecutor
 from ..actions.hooks import Alerts
-from ..actions.postgres import Server
+from ..actions.postgres import LocalPostgres
 from ..actions.scheduler import Executor
 from ..actions.vips import InterfaceVips, TrackFiles, VipManager
 from ..config import Config, load
@@ -56,7 +56,7 @@ def node_components(
         ),
         lambda wake, silent_for: Probes(config, runner=runner, silent_for=silent_for, wake=wake),
     )
-    server = Server(
+    server = LocalPostgres(
         config,
         processes,
         sync_proof,

@@ -92,7 +92,7 @@ class Handlers:
         """Note that the main loop has completed a tick."""
         self._ticked_at = now
 
-    def settle(self, now: float) -> None:
+    def expire_request(self, now: float) -> None:
         """Clear the pending request if the term has changed, the offer was cancelled, or it has timed out."""
         if not self.requested:
             return

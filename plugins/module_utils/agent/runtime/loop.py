@@ -77,7 +77,7 @@ class Collector(Protocol):
 class VipPlacement(Protocol):
     """Places the VIPs, either directly or through keepalived's track files."""
 
-    def settle(self, o: Observation) -> None:
+    def update(self, o: Observation) -> None:
         """Move the VIPs to where they belong, without blocking."""
 
     def stop(self) -> None:
@@ -247,7 +247,7 @@ class Service:
             self._event_log.decided(decision, self._engine.observation)
             self._start_action(decision)
             if decision.action is not Action.FENCE and not self._pause.on:
-                self._scheduler.settle()
+                self._scheduler.restore_peer_power()
             self.handlers.ticked(now)
             # Send only now that the state is durable. An agent that cannot write it sends no heartbeat, but still
             # executes a stop.
@@ -265,7 +265,7 @@ class Service:
             self._event_log.log("stuck", text, level=ERROR, alert=True)
 
     def _snapshot(self, now: float) -> Snapshot:
-        self.handlers.settle(now)
+        self.handlers.expire_request(now)
         snapshot = self._scheduler.correct(self._collector.collect(self._engine.observation))
         self._polled = snapshot.polled
         return replace(
@@ -284,7 +284,7 @@ class Service:
         """
         o = self._engine.observation
         if o is not None and self._polled:
-            self._vips.settle(replace(o, record=self._engine.record))
+            self._vips.update(replace(o, record=self._engine.record))
 
     @contextlib.contextmanager
     def _reporting_errors(self, what: str) -> Iterator[None]:

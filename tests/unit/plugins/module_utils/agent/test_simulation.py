@@ -28,10 +28,10 @@ from ansible_collections.pgha.cluster.tests.support.simulation import LINKS, Inv
 
 HISTORIES = int(os.environ.get("PGHA_HISTORIES", "500"))
 SETTINGS = {
-    "sync, fencing, vote host": {"strict": False, "fencing": True, "vote": True},
+    "sync, fencing, witness host": {"strict": False, "fencing": True, "vote": True},
     "sync, fencing, VRRP": {"strict": False, "fencing": True, "vote": False},
-    "strict, fencing, vote host": {"strict": True, "fencing": True, "vote": True},
-    "strict, no fencing, vote host": {"strict": True, "fencing": False, "vote": True},
+    "strict, fencing, witness host": {"strict": True, "fencing": True, "vote": True},
+    "strict, no fencing, witness host": {"strict": True, "fencing": False, "vote": True},
     "strict, no fencing, VRRP": {"strict": True, "fencing": False, "vote": False},
 }
 
@@ -187,7 +187,7 @@ def test_partitioned_nodes_do_not_fence_each_other() -> None:
 
 def test_the_operator_releases_commits_that_wait_for_a_lost_standby() -> None:
     """The primary's agent has just started and knows nothing about the standby, so it does not drop it by itself."""
-    world = quiet("sync, fencing, vote host")
+    world = quiet("sync, fencing, witness host")
     first, second = world.servers.values()
     second.lose_power()
     list(world.run(1))
@@ -202,7 +202,7 @@ def test_the_operator_releases_commits_that_wait_for_a_lost_standby() -> None:
 
 
 def test_the_operator_promotes_an_old_primary_whose_peer_died_after_the_handover() -> None:
-    world = quiet("sync, fencing, vote host")
+    world = quiet("sync, fencing, witness host")
     first, second = world.servers.values()
     first.stop(clean=False)
     wait(world, lambda: first.record.yielded and first.record.role is Role.OUT)
@@ -214,7 +214,7 @@ def test_the_operator_promotes_an_old_primary_whose_peer_died_after_the_handover
 
 def test_a_primary_that_cannot_start_is_replaced_once_its_agent_is_stopped() -> None:
     """Only it has the latest commits, but its data is damaged, so the operator chooses the standby."""
-    world = quiet("sync, fencing, vote host")
+    world = quiet("sync, fencing, witness host")
     first, second = world.servers.values()
     second.lose_power()
     wait(world, lambda: world.accepts_writes(first) and not first.record.sync_required)
@@ -243,7 +243,7 @@ def a_new_primary_that_loses_its_state_file(world: World) -> None:
 
 
 def test_an_old_primary_does_not_start_while_its_peer_has_no_state_file() -> None:
-    world = quiet("sync, fencing, vote host")
+    world = quiet("sync, fencing, witness host")
     a_new_primary_that_loses_its_state_file(world)
     first, second = world.servers.values()
     assert second.record == StateRecord()
@@ -256,7 +256,7 @@ def test_an_old_primary_does_not_start_while_its_peer_has_no_state_file() -> Non
 
 
 def test_the_operator_starts_an_old_primary_whose_peer_has_no_state_file() -> None:
-    world = quiet("sync, fencing, vote host")
+    world = quiet("sync, fencing, witness host")
     a_new_primary_that_loses_its_state_file(world)
     first = world.servers["n1"]
     first.requested = "failover"
@@ -274,10 +274,10 @@ def test_the_operator_starts_an_old_primary_whose_peer_has_no_state_file() -> No
 def test_a_scenario_loses_commits_only_without_its_rule(
     scenario: Callable[[World], None], change: Callable[[Observation], Observation], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    scenario(quiet("sync, fencing, vote host"))
+    scenario(quiet("sync, fencing, witness host"))
     monkeypatch.setattr(engines, "decide", falsified(change))
     with pytest.raises(InvariantError, match="has lost"):
-        scenario(quiet("sync, fencing, vote host"))
+        scenario(quiet("sync, fencing, witness host"))
 
 
 @pytest.mark.parametrize("setting", SETTINGS)

@@ -44,7 +44,7 @@ def device(hypervisor: Hypervisor, agent: str = "fence_vmware_rest", **changed: 
 
 
 def fence(one: dict[str, Any], action: str) -> None:
-    privileged_helper.fence(privileged_helper.plugs_of([one], "n1"), action)
+    privileged_helper.fence(privileged_helper.levels_of([one], "n1"), action)
 
 
 def reboot_as_pacemaker(one: dict[str, Any], host_argument: str = "port") -> None:

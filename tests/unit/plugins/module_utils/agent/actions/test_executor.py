@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.postgre
     NAMES,
     POSITION,
     RECOVERING,
-    Server,
+    LocalPostgres,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Action, FenceStatus, Postgres, Role
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import SyncProofHolder
@@ -51,7 +51,7 @@ class Harness:
     def __init__(self, *postmasters: Postmaster | None, answers: bool | None = False) -> None:
         self.names, self.changes = "", 0
         self.runner = FakeRunner()
-        server = Server(
+        server = LocalPostgres(
             Settings(),
             FakeProcesses(*postmasters),  # type: ignore[arg-type]
             SyncProofHolder(),

@@ -19,8 +19,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.postgre
     RECOVERING,
     RELOAD,
     RESET,
+    LocalPostgres,
     PostgresAction,
-    Server,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
@@ -59,7 +59,7 @@ class Harness:
         self.during_checkpoint: Callable[[], None] = lambda: None
         self.runner, self.sync_proof, self.preempted = FakeRunner(), SyncProofHolder(), threading.Event()
         self.processes = FakeProcesses(*postmasters, left=left)
-        self.server = Server(
+        self.server = LocalPostgres(
             Settings(strict=strict),
             self.processes,  # type: ignore[arg-type]
             self.sync_proof,

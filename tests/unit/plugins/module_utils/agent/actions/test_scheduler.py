@@ -195,7 +195,7 @@ def test_an_agent_restarted_during_fencing_powers_the_peer_on(tmp_path: Path) ->
     ended.begin(Action.FENCE)
     wait_until(lambda: Action.FENCE in ended.executor.begun, "it is being powered off")
     again = Bench(tmp_path)
-    again.scheduler.settle()
+    again.scheduler.restore_peer_power()
     assert again.executor.powered.wait(10)
     wait_until(lambda: not Flag(tmp_path, "owed").on, "the flag is cleared")
     ended.release(Action.FENCE)
@@ -212,7 +212,7 @@ def test_a_peer_that_has_power_is_not_powered_on_again(tmp_path: Path, end: str)
         bench.scheduler.peer_responded()
     wait_until(lambda: not Flag(tmp_path, "owed").on, "the flag is cleared")
     again = Bench(tmp_path)
-    again.scheduler.settle()
+    again.scheduler.restore_peer_power()
     assert not again.executor.powered.is_set()
 
 
@@ -223,7 +223,7 @@ def test_the_peer_is_powered_on_after_failed_fencing_is_abandoned(tmp_path: Path
     bench.begin(Action.FENCE)
     bench.release(Action.FENCE)
     assert not bench.executor.powered.is_set()
-    bench.scheduler.settle()
+    bench.scheduler.restore_peer_power()
     assert bench.executor.powered.wait(10)
     wait_until(lambda: not Flag(tmp_path, "owed").on, "the flag is cleared")
 
@@ -233,7 +233,7 @@ def test_fencing_waits_for_a_running_power_on(tmp_path: Path) -> None:
     Flag(tmp_path, "owed").set(True)
     bench = Bench(tmp_path)
     bench.executor.slowly = threading.Event()
-    bench.scheduler.settle()
+    bench.scheduler.restore_peer_power()
     assert not bench.begin(Action.FENCE)
     bench.executor.slowly.set()
     wait_until(lambda: bench.begin(Action.FENCE), "it may be powered off again")
@@ -268,7 +268,7 @@ def test_a_peer_that_the_operator_powered_off_is_not_powered_on(tmp_path: Path, 
     thread = [one for one in threading.enumerate() if one.name == Action.FENCE.value][-1]
     bench.release(Action.FENCE)
     thread.join(10)
-    Bench(tmp_path).scheduler.settle()
+    Bench(tmp_path).scheduler.restore_peer_power()
     assert not bench.executor.powered.is_set()
     assert not Flag(tmp_path, "owed").on
 

@@ -132,7 +132,7 @@ def test_a_stale_vip_is_removed_after_a_restart(tmp_path: Path) -> None:
     vip_manager = VipManager(TrackFiles(str(tmp_path)), None, lambda _said: None)
     vip_manager.execute(some)
     assert changes(runner) == []
-    vip_manager.settle(observed(Postgres.STANDBY, Role.STANDBY))
+    vip_manager.update(observed(Postgres.STANDBY, Role.STANDBY))
     vip_manager.execute(some)
     assert changes(runner) == ["ip addr del 10.0.0.20/24 dev eth0"]
 
@@ -219,7 +219,7 @@ def test_a_failed_fork_is_reported_and_not_raised(tmp_path: Path) -> None:
     """Otherwise the thread would end, and no VIP would move again on this node."""
     logged: list[str] = []
     vip_manager = VipManager(TrackFiles(str(tmp_path)), None, logged.append)
-    vip_manager.settle(observed())
+    vip_manager.update(observed())
 
     def busy(*_argv: object, **_more: object) -> Completed:
         raise BlockingIOError("Resource temporarily unavailable")
@@ -238,7 +238,7 @@ def test_a_failed_change_is_logged_once(tmp_path: Path) -> None:
     runner.answers["dev eth0"] = Completed(2, "", "RTNETLINK answers: Operation not permitted")
     logged: list[str] = []
     vip_manager = VipManager(TrackFiles(str(tmp_path)), None, logged.append)
-    vip_manager.settle(observed())
+    vip_manager.update(observed())
     vip_manager.execute(some)
     vip_manager.execute(some)
     assert len(logged) == 1
@@ -253,7 +253,7 @@ def test_track_files_are_written_immediately_and_vips_are_added_in_a_thread(tmp_
     logged: list[str] = []
     vip_manager = VipManager(TrackFiles(str(tmp_path)), some, logged.append)
     assert runner.ran == []
-    vip_manager.settle(observed())
+    vip_manager.update(observed())
     assert (tmp_path / "write").read_text() == "0\n"
     vip_manager.stop()
     vip_manager._thread.join(10)

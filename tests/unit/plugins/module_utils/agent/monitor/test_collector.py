@@ -63,7 +63,7 @@ class Harness:
 def test_a_snapshot_combines_the_poll_and_the_probes() -> None:
     harness = Harness()
     assert not harness.collector.collect(None).polled
-    harness.collector.monitor.turn()
+    harness.collector.monitor.run_once()
     harness.collector.vrrp_changed("watch", "BACKUP")
     snapshot = harness.collector.collect(None)
     assert snapshot.polled
@@ -89,7 +89,7 @@ def test_the_heartbeat_age_grows_between_ticks() -> None:
 
 def test_the_loop_is_woken_only_after_the_start() -> None:
     harness = Harness()
-    harness.collector.monitor.turn()
+    harness.collector.monitor.run_once()
     assert harness.woken == 0
     harness.collector.start(harness.wake)
     harness.collector.vrrp_changed("watch", "MASTER")
@@ -104,7 +104,7 @@ def test_executor_and_collector_share_the_sync_proof(tmp_path: Path) -> None:
     )
     executor._server.sync_proof.proven(SyncProof(Postmaster(1, 1), standby_names("n2"), 5))
     assert collector.monitor._sync_proof.proof is not None
-    vip_manager.settle(observed())
+    vip_manager.update(observed())
     vip_manager.stop()
     assert (tmp_path / "write").read_text() == "0\n"
     collector.close()

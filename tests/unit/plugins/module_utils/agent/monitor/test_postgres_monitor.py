@@ -94,7 +94,7 @@ def test_a_first_poll_that_hangs_becomes_unknown() -> None:
 def test_a_primary_and_a_standby() -> None:
     for row, postgres, received in ((PRIMARY, Postgres.PRIMARY, 1500), (STANDBY, Postgres.STANDBY, 1400)):
         harness = Harness(FakeProcesses(POSTMASTER), row)
-        assert harness.monitor.turn() == PERIOD_SECONDS
+        assert harness.monitor.run_once() == PERIOD_SECONDS
         assert (harness.monitor.local.postgres, harness.monitor.local.received) == (postgres, received)
         assert harness.monitor.local.healthy
 
@@ -102,7 +102,7 @@ def test_a_primary_and_a_standby() -> None:
 def test_a_state_change_wakes_the_loop_and_wal_progress_does_not() -> None:
     harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, (*PRIMARY[:2], 1600, *PRIMARY[3:]), STANDBY)
     for _number in range(3):
-        harness.monitor.turn()
+        harness.monitor.run_once()
     assert harness.woken == 2
 
 
@@ -110,10 +110,10 @@ def test_synchronous_replication_is_active_only_with_a_proof() -> None:
     harness = Harness(
         FakeProcesses(POSTMASTER), (False, standby_names("n2"), 1500, "streaming", "sync", 1500, None, None, None)
     )
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert _waits(harness) == (None, False)
     harness.sync_proof.proven(SyncProof(POSTMASTER, standby_names("n2"), 1000))
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert _waits(harness) == (True, True)
     harness.sync_proof.forget()
     assert _waits(harness) == (None, False), "the poll predates turning synchronous replication off"
@@ -125,8 +125,8 @@ def _waits(harness: Harness) -> tuple[bool | None, bool]:
 
 def test_a_closed_session_is_reopened_immediately() -> None:
     harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, refusal("57P01"), PRIMARY)
-    harness.monitor.turn()
-    harness.monitor.turn()
+    harness.monitor.run_once()
+    harness.monitor.run_once()
     assert harness.monitor.local.postgres is Postgres.PRIMARY
 
 
@@ -145,7 +145,7 @@ def test_the_state_of_a_server_that_refuses_a_session(
 ) -> None:
     monkeypatch.setattr(subject, "ping_socket", lambda *_words: response)
     harness = Harness(FakeProcesses(POSTMASTER), no_connection(refusal(None)), PRIMARY)
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert (harness.monitor.local.postgres, harness.monitor.local.healthy) == (postgres, healthy)
     assert of_startup_response(response, "why").postgres is postgres
 
@@ -153,8 +153,8 @@ def test_the_state_of_a_server_that_refuses_a_session(
 def test_a_server_that_hangs_is_not_queried_twice(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(subject, "ping_socket", lambda *_words: StartupResponse.SILENT)
     harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, silence(), PRIMARY)
-    harness.monitor.turn()
-    harness.monitor.turn()
+    harness.monitor.run_once()
+    harness.monitor.run_once()
     assert harness.monitor.local.postgres is Postgres.UNKNOWN
     assert harness.answers == [PRIMARY]
 
@@ -162,31 +162,31 @@ def test_a_server_that_hangs_is_not_queried_twice(monkeypatch: pytest.MonkeyPatc
 def test_a_server_is_stopped_only_when_every_process_has_exited() -> None:
     processes = FakeProcesses(POSTMASTER, None, left=[[101], []])
     harness = Harness(processes, PRIMARY)
-    assert harness.monitor.turn() == PERIOD_SECONDS
-    assert harness.monitor.turn() == ENDING_SECONDS
+    assert harness.monitor.run_once() == PERIOD_SECONDS
+    assert harness.monitor.run_once() == ENDING_SECONDS
     assert harness.monitor.local.postgres is Postgres.UNKNOWN
     assert harness.runner.ran == []
-    assert harness.monitor.turn() == PERIOD_SECONDS
+    assert harness.monitor.run_once() == PERIOD_SECONDS
     local = harness.monitor.local
     assert (local.postgres, local.clean, local.received) == (Postgres.STOPPED, True, 900)
 
 
 def test_the_control_data_of_a_stopped_server_is_reread_periodically() -> None:
     harness = Harness(FakeProcesses(None))
-    harness.monitor.turn()
+    harness.monitor.run_once()
     harness.now += CONTROL_DATA_SECONDS - 1
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert len(harness.runner.ran) == 1
     harness.now += 1
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert len(harness.runner.ran) == 2
 
 
 def test_a_process_that_only_the_helper_sees_counts() -> None:
     harness = Harness(FakeProcesses(None), control={**STOPPED, "running": True})
-    assert harness.monitor.turn() == RETRY_SECONDS
+    assert harness.monitor.run_once() == RETRY_SECONDS
     assert (harness.monitor.local.postgres, harness.monitor.local.healthy) == (Postgres.UNKNOWN, False)
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert len(harness.runner.ran) == 2
 
 
@@ -194,13 +194,13 @@ def test_a_process_that_only_the_helper_sees_counts() -> None:
 def test_a_server_is_not_stopped_if_the_helper_fails(answer: Completed) -> None:
     harness = Harness(FakeProcesses(None))
     harness.runner.answers = {"control": answer}
-    assert harness.monitor.turn() == RETRY_SECONDS
+    assert harness.monitor.run_once() == RETRY_SECONDS
     assert harness.monitor.local.postgres is Postgres.UNKNOWN
 
 
 def test_a_poll_that_hangs_makes_the_state_unknown() -> None:
     harness = Harness(FakeProcesses(POSTMASTER), PRIMARY)
-    harness.monitor.turn()
+    harness.monitor.run_once()
     harness.now += STALE_SECONDS
     assert harness.monitor.local.postgres is Postgres.PRIMARY
     harness.now += 0.1
@@ -216,15 +216,15 @@ def test_a_live_postmaster_is_not_searched_for_again() -> None:
     living, other = Postmaster(os.getpid(), 1), Postmaster(2**22 + 2, 1)
     harness = Harness(FakeProcesses(living, living, other), PRIMARY)
     for _poll in range(3):
-        harness.monitor.turn()
+        harness.monitor.run_once()
     assert harness.monitor._exit_watcher.living == living
 
 
 def test_a_reused_pid_is_not_watched() -> None:
     harness = Harness(FakeProcesses(Postmaster(os.getpid(), 1), Postmaster(os.getpid(), 2), None), PRIMARY)
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert harness.monitor._exit_watcher.living is None
-    harness.monitor.turn()
+    harness.monitor.run_once()
     assert harness.monitor.local.postgres is Postgres.STOPPED
 
 

@@ -224,13 +224,13 @@ def answered_all(harness: Harness) -> None:
 def test_due_probes_run_in_the_background_and_wake_the_loop() -> None:
     harness = Harness()
     harness.now += 1
-    harness.probes.turn()
+    harness.probes.run_once()
     answered_all(harness)
     assert harness.woken
     assert harness.tcp_pinged
     # Not due again yet.
     harness.tcp_pinged.clear()
-    harness.probes.turn()
+    harness.probes.run_once()
     answered_all(harness)
     assert harness.tcp_pinged == []
     harness.probes.stop()
@@ -240,9 +240,9 @@ def test_a_probe_never_runs_twice_at_once() -> None:
     harness = Harness()
     harness.held.clear()
     harness.now += 1
-    harness.probes.turn()
+    harness.probes.run_once()
     harness.now += 10
-    harness.probes.turn()
+    harness.probes.run_once()
     harness.held.set()
     answered_all(harness)
     assert harness.tcp_pinged

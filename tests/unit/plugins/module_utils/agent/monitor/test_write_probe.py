@@ -39,7 +39,7 @@ from tests.support.fake_server import FakeSession, refusal, silence
 def test_one_dead_tablespace_makes_the_server_unhealthy(rows: list[tuple[str, str, str]], works: bool) -> None:
     result = of_rows(rows)
     assert result.works is works
-    assert not works or not rows or "lock timeout" in result.said
+    assert not works or not rows or "lock timeout" in result.message
 
 
 @pytest.mark.parametrize("before", [True, False])
@@ -92,47 +92,47 @@ class Harness:
 
 def test_each_health_change_is_reported_once() -> None:
     harness = Harness([], refusal("58030"), silence(), [], [])
-    assert [harness.probe.turn().works for _number in range(5)] == [True, False, False, True, True]
+    assert [harness.probe.run_once().works for _number in range(5)] == [True, False, False, True, True]
     assert harness.changes == 2
 
 
 def test_a_session_that_failed_is_not_used_again() -> None:
     harness = Harness(refusal("57P01"), [])
-    harness.probe.turn()
-    harness.probe.turn()
+    harness.probe.run_once()
+    harness.probe.run_once()
     assert [session.closed for session in harness.opened] == [True, False]
 
 
 def test_a_refused_connection_does_not_restore_the_health() -> None:
     harness = Harness(silence(), connections=[None, refusal(None, "too many clients")])
-    assert not harness.probe.turn().works
-    assert not harness.probe.turn().works
+    assert not harness.probe.run_once().works
+    assert not harness.probe.run_once().works
 
 
 def test_a_hanging_postmaster_is_detected_although_the_old_session_works() -> None:
     harness = Harness(connections=[None, silence()])
-    results = [harness.probe.turn().works for _number in range(RECONNECT_EVERY)]
+    results = [harness.probe.run_once().works for _number in range(RECONNECT_EVERY)]
     assert results == [True] * (RECONNECT_EVERY - 1) + [False]
 
 
 def test_the_old_session_is_used_when_no_connection_slot_is_free() -> None:
     harness = Harness(connections=[None, refusal(None, "too many clients")])
-    results = [harness.probe.turn().works for _number in range(RECONNECT_EVERY + 1)]
+    results = [harness.probe.run_once().works for _number in range(RECONNECT_EVERY + 1)]
     assert all(results)
     assert len(harness.opened) == 1
 
 
 def test_a_standby_is_not_probed_and_is_healthy() -> None:
     harness = Harness(refusal("58030"), [])
-    assert not harness.probe.turn().works
+    assert not harness.probe.run_once().works
     harness.primary = False
-    assert harness.probe.turn().works
+    assert harness.probe.run_once().works
     assert harness.changes == 2
 
 
 def test_a_client_side_error_is_reported() -> None:
     harness = Harness(PghaError("The Python library psycopg2 is not installed on the server."))
-    assert "psycopg2" in harness.probe.turn().said
+    assert "psycopg2" in harness.probe.run_once().message
 
 
 @pytest.mark.parametrize(("error", "slow"), [(refusal("57014"), True), (silence(), True), (refusal("58030"), False)])
@@ -151,6 +151,6 @@ def test_a_hanging_write_is_slow_until_it_returns() -> None:
         return []
 
     probe = WriteProbe("n1", lambda *_where: FakeSession(hangs), lambda: True, lambda: None, clock=lambda: now[0])
-    assert probe.turn().works
+    assert probe.run_once().works
     assert seen == [(True, False), (False, True)]
     assert probe.last.works

@@ -68,10 +68,10 @@ class Bench:
 def test_a_switchover_is_pending_until_the_term_changes(tmp_path: Path) -> None:
     bench = Bench(tmp_path)
     assert bench.ask("switchover") == {"since": 0, "at": 100.0, "reign": 3}
-    bench.handlers.settle(bench.now)
+    bench.handlers.expire_request(bench.now)
     assert bench.handlers.requested == "switchover"
     bench.engine.record = StateRecord(4, Role.STANDBY, "b", yielded=True)
-    bench.handlers.settle(bench.now)
+    bench.handlers.expire_request(bench.now)
     assert bench.handlers.requested == ""
     assert not any("given_up" in line for line in bench.lines)
 
@@ -97,7 +97,7 @@ def test_a_cancelled_offer_ends_the_request(tmp_path: Path) -> None:
     bench = Bench(tmp_path)
     bench.ask("switchover")
     bench.engine.decision = Decision(Action.CANCEL_OFFER, "not_taken", "the peer did not take over")
-    bench.handlers.settle(bench.now)
+    bench.handlers.expire_request(bench.now)
     assert bench.handlers.requested == ""
     assert any("given_up" in line for line in bench.lines)
 
@@ -106,9 +106,9 @@ def test_a_cancelled_offer_ends_the_request(tmp_path: Path) -> None:
 def test_a_request_times_out(tmp_path: Path, more: dict[str, Any], seconds: float) -> None:
     bench = Bench(tmp_path)
     bench.ask("switchover", **more)
-    bench.handlers.settle(bench.now + seconds)
+    bench.handlers.expire_request(bench.now + seconds)
     assert bench.handlers.requested
-    bench.handlers.settle(bench.now + seconds + 0.1)
+    bench.handlers.expire_request(bench.now + seconds + 0.1)
     assert not bench.handlers.requested
 
 

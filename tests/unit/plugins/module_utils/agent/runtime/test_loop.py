@@ -140,17 +140,17 @@ def test_the_vips_stay_until_a_restarted_agent_has_polled(tmp_path: Path, monkey
         one, two = running
         form_cluster(one, two)
         one.stop()
-        collect, before = one.server.collect, len(one.server.settled)
+        collect, before = one.server.collect, len(one.server.vip_updates)
         monkeypatch.setattr(one.server, "collect", lambda last: replace(collect(last), polled=False))
         data = pair_settings(tmp_path)[0]
         data["listen"], data["peers"] = [list(one.listen)], [list(two.listen)]
         running[0] = again = start_agent(data, one.server)
         wait_until(lambda: receives_heartbeats(again), "it has ticked")
-        assert len(one.server.settled) == before
+        assert len(one.server.vip_updates) == before
         one.server.postgres = Postgres.STARTING
         monkeypatch.setattr(one.server, "collect", collect)
-        wait_until(lambda: len(one.server.settled) > before, "the VIPs are placed")
-        assert one.server.settled[before].postgres is Postgres.STARTING
+        wait_until(lambda: len(one.server.vip_updates) > before, "the VIPs are placed")
+        assert one.server.vip_updates[before].postgres is Postgres.STARTING
 
 
 def test_a_pause_blocks_actions_and_survives_a_restart(tmp_path: Path) -> None:
@@ -271,9 +271,9 @@ def test_vrrp_changes_reach_the_collector(tmp_path: Path) -> None:
 def test_an_offer_releases_the_write_vip_before_postgresql_stops(tmp_path: Path) -> None:
     with agents(tmp_path) as (one, two):
         form_cluster(one, two)
-        before = len(one.server.settled)
+        before = len(one.server.vip_updates)
         assert OperationTracker(one.ask, lambda _line: None).track("switchover", 10) == 0
-        first = next(o for o in one.server.settled[before:] if o.record.offered)
+        first = next(o for o in one.server.vip_updates[before:] if o.record.offered)
         assert first.postgres is Postgres.PRIMARY
 
 
@@ -282,8 +282,8 @@ def test_clients_keep_writing_during_the_checkpoint_of_a_switchover(tmp_path: Pa
         form_cluster(one, two)
         one.server.busy = True
         one.ask("switchover")
-        before = len(one.server.settled)
-        wait_until(lambda: len(one.server.settled) > before + 3, "n1 has ticked a few times")
+        before = len(one.server.vip_updates)
+        wait_until(lambda: len(one.server.vip_updates) > before + 3, "n1 has ticked a few times")
         assert has_status(one, write=True, offered=False, wanted="switchover", redundant=True)
         one.server.busy = False
         await_status(two, role="primary", write=True)
