@@ -35,14 +35,14 @@ class DriverError(Exception):
 
 def refusal(code: str | None, said: str = "refused") -> PghaError:
     """Return an error that the server sent."""
-    error = PghaError("PostgreSQL gave no answer to a question.", said=said)
+    error = PghaError("A PostgreSQL connection or query failed.", said=said)
     error.__cause__ = DriverError(code)
     return error
 
 
 def silence() -> PghaError:
     """Return a timeout error."""
-    return PghaError("PostgreSQL does not answer.", said="no answer within 2 seconds")
+    return PghaError("PostgreSQL does not respond.", said="no response within 2 seconds")
 
 
 class FakeSession:

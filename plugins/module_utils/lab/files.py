@@ -8,7 +8,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import os
 import secrets
 import string
 from collections.abc import Iterable, Mapping
@@ -16,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..common.files import write_atomically
 from ..common.runner import Runner
 from . import san
 from .model import Lab, Server
@@ -150,11 +150,4 @@ class LabFiles:
 
     def write(self, file: File) -> None:
         """Write one file atomically, with its final mode from the start."""
-        path = self.root / file.path
-        draft = path.with_name(path.name + ".new")
-        draft.unlink(missing_ok=True)
-        descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, file.mode)
-        with os.fdopen(descriptor, "w", encoding="utf-8") as stream:
-            os.fchmod(descriptor, file.mode)
-            stream.write(file.content)
-        draft.replace(path)
+        write_atomically(self.root / file.path, file.content, file.mode)

@@ -19,6 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from ..common.errors import ParseError, PghaError
+from ..common.files import write_atomically
 from ..common.runner import Runner
 from . import parse
 from .model import Lab, lab_of
@@ -63,9 +64,7 @@ class Claims:
         """Write a claim atomically."""
         path = Path(lab.directory) / CLAIM
         path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
-        draft = path.with_suffix(".new")
-        draft.write_text(json.dumps(lab.as_claim(), indent=2) + "\n", encoding="utf-8")
-        draft.replace(path)
+        write_atomically(path, json.dumps(lab.as_claim(), indent=2) + "\n", 0o644)
 
     def release(self, directory: Path) -> None:
         """Remove a lab's directory, which frees its name and subnets. The last lab also removes the root."""

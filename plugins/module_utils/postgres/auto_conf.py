@@ -14,7 +14,7 @@ import re
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from .clone import write_atomically
+from ..common.files import write_atomically
 
 NAME = "postgresql.auto.conf"
 CONNECTION = frozenset({"primary_conninfo", "primary_slot_name", "synchronous_standby_names"})

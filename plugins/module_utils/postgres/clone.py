@@ -30,6 +30,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ..common.errors import PghaError
+from ..common.files import sync, write_atomically
 from ..common.runner import Runner, run
 from . import parse
 from .pgdata import backup, beside, record
@@ -208,15 +209,6 @@ def _verify(bin_directory: Path, place: Path, timeout: float, runner: Runner) ->
         )
 
 
-def sync(path: Path) -> None:
-    """Flush a file or a directory to disk."""
-    handle = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)
-
-
 def links(data_directory: Path) -> dict[Path, Path]:
     """Return the tablespace links of a data directory, with their targets."""
     place = data_directory / "pg_tblspc"
@@ -248,20 +240,9 @@ def remove_leftovers(data_directory: Path, tablespaces: Mapping[str, str], stamp
             shutil.rmtree(directory)
 
 
-def write_atomically(path: Path, text: str, mode: int | None = None) -> None:
-    """Replace a file so that a crash leaves either the old or the new content."""
-    draft = path.with_name(f"{path.name}.pgha")
-    draft.write_text(text, encoding="utf-8", errors="surrogateescape")
-    if mode is not None:
-        draft.chmod(mode)
-    sync(draft)
-    draft.replace(path)
-    sync(path.parent)
-
-
 def write_json(path: Path, content: Mapping[str, Any]) -> None:
     """Replace a journal file atomically."""
-    write_atomically(path, json.dumps(content, indent=2, sort_keys=True) + "\n")
+    write_atomically(path, json.dumps(content, indent=2, sort_keys=True) + "\n", 0o644)
 
 
 def clone(

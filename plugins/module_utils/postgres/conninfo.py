@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.files import write_atomically
 from . import auto_conf, pgdata
-from .clone import write_atomically
 from .gateway import Session, acting_as
 
 IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"

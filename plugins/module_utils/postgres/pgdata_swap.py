@@ -20,8 +20,9 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.files import sync
 from . import wal_directory
-from .clone import TABLESPACE_COPY, links, sync, write_json
+from .clone import TABLESPACE_COPY, links, write_json
 from .pgdata import beside, in_service, in_use, is_placeholder, record
 
 

@@ -22,9 +22,10 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ..common.errors import PghaError
+from ..common.files import sync
 from ..common.runner import Completed, Runner, run
 from . import gateway, parse, pgdata
-from .clone import conninfo, run_copy, sync, write_json
+from .clone import conninfo, run_copy, write_json
 from .model import Control, History, Lsn, Position, State
 from .pgdata_swap import mark_standby
 from .plan import Source
