@@ -122,7 +122,7 @@ def _arguments(parser: argparse.ArgumentParser) -> list[tuple[str, str]]:
         if action.dest == "help":
             continue
         value = "" if action.nargs == 0 else str(action.metavar or action.dest.upper())
-        name = " ".join([*action.option_strings, value]).strip()
+        name = " ".join([", ".join(action.option_strings), value]).strip()
         facts = [action.help] if action.help else []
         if action.choices:
             facts.append(f"one of {_code(action.choices)}")
