@@ -26,7 +26,8 @@
     attributes:
       pgha-hardware: "{{ __common_agent_hardware }}"
   vars:
-    __common_agent_hardware: "{{ hostvars[__common_agent_server].__common_agent_discovered.crm.hardware | default('') }}"
+    __common_agent_hardware: >-
+      {{ hostvars[__common_agent_server]['stack_' ~ __common_agent_input_stack ~ '_discovered'].crm.hardware | default('') }}
   loop: "{{ __common_agent_topology.database }}"
   loop_control:
     loop_var: __common_agent_server
