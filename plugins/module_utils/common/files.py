@@ -165,8 +165,3 @@ def sync(path: Path) -> None:
         os.fsync(handle)
     finally:
         os.close(handle)
-
-
-def write(path: Path, content: bytes, attributes: tuple[int, int, int]) -> None:
-    """Call :func:`write_atomically` with a UID, GID and mode."""
-    write_atomically(path, content, attributes[2], attributes[:2])

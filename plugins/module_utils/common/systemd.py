@@ -91,9 +91,6 @@ def read_unit(run: Runner, unit: str) -> Unit:
     return Unit.of(unit, show(run, unit, PROPERTIES))
 
 
-look = read_unit
-
-
 def newer_than(since: float, paths: Sequence[str]) -> list[str]:
     """Return the paths that changed after a time on the monotonic clock. For a directory, any file in it counts.
 

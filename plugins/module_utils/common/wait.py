@@ -48,6 +48,3 @@ def wait_until(condition: Callable[[], bool], deadline: float, what: str, second
         return PghaError(f"Timed out waiting until {what}.")
 
     poll_until(condition, deadline, late, seconds, clock=time.monotonic, pause=time.sleep)
-
-
-look_until = poll_until
