@@ -20,7 +20,7 @@
       ansible.builtin.assert:
         that: __pgha_status_query is string
         quiet: true
-      when: pgha_status_query is defined
+      when: __pgha_status_query != ''
 
     - name: Skip a node that is being removed
       ansible.builtin.meta: end_host
