@@ -2,48 +2,47 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose data the cluster goes on with."""
+"""Plan what a deploy does with each node's data."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_data_plan
-short_description: Decides which server's data a cluster goes on with, and which servers get a copy
+short_description: Decide which node's data a cluster uses, and which nodes are cloned
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Reads what was observed on every database server and returns one action a server.
-  - Data that the cluster has recorded as proven (node attribute C(pgha-data=ready)) always wins over what the inventory
-    names.
-  - Refuses when the servers hold data of different clusters, when data lies where the inventory does not expect it, or
-    cannot be read, where a disk is going to be mounted over it, and when another PostgreSQL has the port.
-  - Refuses to start a cluster from a server when another one with the same data may have commits which that one lacks,
-    and where C(ALTER SYSTEM) has set what the cluster sets.
-  - Refuses settings that are lower than those which the data was written with, where PostgreSQL would start no standby
-    with them (C(max_connections), C(max_worker_processes), C(max_wal_senders), C(max_prepared_transactions),
-    C(max_locks_per_transaction)). The stack C(drbd) has no standby, and takes any.
-  - Refuses to start a cluster from a database with C(wal_level=logical) where another value is wanted.
-  - Refuses limits that leave no room for the replication slots, origins and prepared transactions in the data.
-  - Refuses servers that would run different versions of PostgreSQL, or another one than their data is of.
-  - Refuses data beside the files of others, and right on a mount point.
-  - Refuses servers that cannot have the disk which the cluster's data is to be on, and a new cluster on such a disk
-    where they know the user of the service by different numbers.
-  - Refuses a shared disk that is not the one which the cluster runs on.
+  - Reads the facts from every database node, and returns one action for each.
+  - Data that the cluster has verified (node attribute C(pgha-data=ready)) always takes precedence over the inventory.
+  - Refuses data of different clusters, data that is unreadable or not where the inventory expects it, data that a disk
+    would be mounted over, and another PostgreSQL instance on the port.
+  - Refuses to start a cluster from a node if another node may have commits that it lacks, or if C(ALTER SYSTEM) has set
+    something that the cluster sets.
+  - Refuses values of C(max_connections), C(max_worker_processes), C(max_wal_senders), C(max_prepared_transactions) and
+    C(max_locks_per_transaction) below those in the WAL, with which no standby would start. The stack C(drbd) has no
+    standby and accepts any value.
+  - Refuses to start a cluster from a database with C(wal_level=logical) if another value is wanted.
+  - Refuses limits that are too low for the replication slots, origins and prepared transactions in the data.
+  - Refuses nodes that would run different versions of PostgreSQL, or a different version than their data.
+  - Refuses a data directory that is a mount point, or whose parent holds other users' files.
+  - Refuses nodes that cannot use the cluster's disk, and a new cluster on such a disk if the service's user has
+    different IDs on its nodes.
+  - Refuses a shared disk that is not the one the cluster runs on.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
 options:
   primary:
-    description: The server that the cluster starts from as long as it knows no proven data.
+    description: The node that the cluster starts from while it has no verified data.
     type: str
     required: true
   cluster:
-    description: Name of the cluster, by which it knows a disk that its servers share. Empty, nobody asks whose it is.
+    description: Name of the cluster, which identifies its shared disk. If empty, the disk's label is not checked.
     type: str
     default: ""
   leaving:
-    description: The server that is being removed. Any other one that the cluster alone knows is refused.
+    description: The node that is being removed. Any other member that the inventory omits is refused.
     type: str
     default: ""
 """
@@ -63,7 +62,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: Server name to C(initialise), C(adopt), C(clone) or C(keep).
+  description: Node name to C(initialise), C(adopt), C(clone) or C(keep).
   returned: success
   type: dict
   sample: {"n1": "initialise", "n2": "clone"}
@@ -73,31 +72,31 @@ steps:
   type: list
   elements: dict
 lines:
-  description: The same for a person.
+  description: The same as text.
   returned: success
   type: list
   elements: str
 joining:
   description:
-    - The servers that a running cluster does not know yet, or knows only by the name of a machine that they replace.
-    - Empty where no cluster runs.
+    - The nodes that a running cluster does not know yet, or knows only by the name of a machine that they replace.
+    - Empty if no cluster runs.
   returned: success
   type: list
   elements: str
 resources:
-  description: The names of what the cluster runs, or is going to when it starts again; empty for a new one.
+  description: The resources in the CIB, even if the cluster is stopped; empty for a new cluster.
   returned: success
   type: list
   elements: str
   sample: [disk, filesystem, postgresql, write-address]
 first:
-  description: The server that holds the first data of a new cluster; empty for a cluster that knows its data.
+  description: The node that holds the first data of a new cluster; empty for an existing cluster.
   returned: success
   type: str
 owner:
   description:
-    - C(uid) and C(gid) for the user of the service where there is none yet, the same on every server.
-    - Empty where each server has its own data, and where nobody knows that user yet.
+    - C(uid) and C(gid) for the user of the service if it does not exist yet, the same on every node.
+    - Empty if each node has its own data, or that user is not known yet.
   returned: success
   type: dict
   sample: {"uid": 105, "gid": 113}
@@ -108,44 +107,24 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.operations.deploy import Action, data_plan, observed
-from ..module_utils.operations.deploy_disks import refuse_other_numbers, refuse_without_disk, resources
-from ..module_utils.operations.deploy_settings import (
-    refuse_lowered,
-    refuse_other_versions,
-    refuse_too_few,
-    refuse_without_logical,
-)
-from ..module_utils.operations.membership import joining, refuse_unnamed
-from ..module_utils.postgres import pgdata_layout
+from ..module_utils.model.config import ClusterConfig
+from ..module_utils.operations.deploy import plan
+from ..module_utils.stacks.registry import read_discovered, stack_named
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
-    refuse_unnamed(params["servers"], params["leaving"])
-    refuse_other_versions(params["servers"])
-    refuse_without_disk(params["servers"], params["cluster"])
-    servers = [observed(one) for one in params["servers"]]
-    steps = data_plan(servers, params["primary"])
-    kept = {step.server for step in steps if step.action is not Action.CLONE}
-    made = any(step.action is Action.INITIALISE for step in steps)
-    refuse_lowered(params["servers"], kept, first=made)
-    pgdata_layout.refuse_to_cover(
-        params["servers"], {one.name for one in servers if one.on_disk is False and not one.ready}
-    )
-    pgdata_layout.refuse(params["servers"], {step.server for step in steps if step.action is Action.KEEP})
-    first = next((step.server for step in steps if step.action in (Action.INITIALISE, Action.ADOPT)), "")
-    refuse_without_logical(params["servers"], first)
-    refuse_too_few(params["servers"], kept)
+    """Return the result for validated parameters."""
+    cluster = read_discovered(params["servers"], ClusterConfig(name=params["cluster"]))
+    planned = plan(stack_named(cluster.stack), cluster, params["primary"], params["leaving"])
     return {
         "changed": False,
-        "actions": {step.server: step.action.value for step in steps},
-        "steps": [step.as_result() for step in steps],
-        "lines": [f"{step.server}: {step.action.value} ({step.reason})" for step in steps],
-        "joining": joining(params["servers"]),
-        "resources": resources(params["servers"]),
-        "first": first,
-        "owner": refuse_other_numbers(params["servers"], params["primary"]),
+        "actions": {step.node: step.action.value for step in planned.steps},
+        "steps": [{"server": step.node, "action": step.action.value, "reason": step.reason} for step in planned.steps],
+        "lines": [f"{step.node}: {step.action.value} ({step.reason})" for step in planned.steps],
+        "joining": list(planned.joining),
+        "resources": list(cluster.manager.resources),
+        "first": planned.first,
+        "owner": dict(planned.service_ids),
     }
 
 

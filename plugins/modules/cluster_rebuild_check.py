@@ -2,39 +2,39 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a server may be made a standby again."""
+"""Check whether a node may be rebuilt as a standby."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_rebuild_check
-short_description: Judges whether a server may be made a standby of the current primary again
+short_description: Check whether a node may be rebuilt as a standby of the current primary
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Fails unless exactly one server takes writes, and it is not the one to be rebuilt.
+  - Fails unless exactly one node accepts writes, and it is not the one to be rebuilt.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
 options:
   target:
-    description: The server to be rebuilt. Empty for all that answer and do not follow.
+    description: The node to be rebuilt. Empty for every reachable node that is not streaming.
     type: str
     default: ""
   how:
-    description: V(cheapest) does the least that is proven to be right; V(clone) copies all in any case.
+    description: V(cheapest) does the least work that is provably safe; V(clone) always copies everything.
     type: str
     choices: [cheapest, clone]
     default: cheapest
   max_rate:
-    description: Kilobytes a second that a copy is to take at most, from 32 to 1048576; 0 for no limit.
+    description: The maximum transfer rate of a clone in kB/s, from 32 to 1048576; 0 for no limit.
     type: int
     default: 0
 """
 
 EXAMPLES = r"""
-- name: Judge whether n1 may be rebuilt
+- name: Check whether n1 may be rebuilt
   pgha.cluster.cluster_rebuild_check:
     target: n1
     servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], 'pacemaker') }}"
@@ -42,12 +42,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 targets:
-  description: The servers to be rebuilt, one after the other.
+  description: The nodes to be rebuilt, one at a time.
   returned: success
   type: list
   elements: str
 lines:
-  description: What will happen, for a person.
+  description: What will happen, as text.
   returned: success
   type: list
   elements: str
@@ -61,44 +61,44 @@ from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.verdict import judge, safe
 from ..module_utils.inventory.parsing import NO_RATE, clone_rate
-from ..module_utils.operations.rebuild_standby import Server, chosen, needed, one_copy, rebuild_verdict, server_of
+from ..module_utils.model.cluster import NodeState
+from ..module_utils.operations.reasons import NAME_TARGET
+from ..module_utils.operations.rebuild_standby import chosen, has_shared_disk, needed, rebuild_verdict
+from ..module_utils.stacks.registry import read_discovered
 
 
-def _doing(servers: list[Server], target: str, how: str) -> str:
-    differs = next((one.differs for one in servers if one.name == target), 0)
-    if differs and how != "clone":
-        return f"{differs} bytes of the disk of {target} differ, and are replaced by the primary's."
-    if how == "clone" or needed(servers, target):
-        return f"{target} becomes a standby again; what only it has is kept."
-    return f"{target} follows the primary already."
+def _plan(node: NodeState, *, clone: bool) -> str:
+    differing = node.replication.differing_bytes
+    if differing and not clone:
+        return f"{differing} bytes of the disk of {node.name} differ, and are replaced by the primary's."
+    if clone or needed(node):
+        return f"{node.name} becomes a standby again; what only it has is kept."
+    return f"{node.name} follows the primary already."
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
+    """Return the result for validated parameters."""
     if clone_rate(params["max_rate"]) is None:
         raise PghaError(f"pgha_clone_max_rate: {params['max_rate']} {NO_RATE}.")
-    if one_copy(params["servers"]):
+    cluster, clone = read_discovered(params["servers"]), params["how"] == "clone"
+    if has_shared_disk(cluster):
         line = "The servers share one disk: there is no copy of it, and nothing to rebuild."
         return {"changed": False, "targets": [], "lines": [line]}
-    servers = [server_of(one) for one in params["servers"]]
-    targets = chosen(servers, params["target"])
-    reasons = dict.fromkeys(reason for target in targets for reason in rebuild_verdict(servers, target).reasons)
-    verdict = judge(
-        reasons
-        or [safe("none_needed", "Every server that answers is the primary, follows it, or replays its log first.")]
-    )
+    targets = chosen(cluster, params["target"])
+    reasons = dict.fromkeys(reason for target in targets for reason in rebuild_verdict(cluster, target).reasons)
+    nothing = safe("none_needed", "Every server that answers is the primary, follows it, or replays its log first.")
+    verdict = judge(reasons or [nothing])
     if verdict.blocks:
         raise PghaError(
             "The rebuild is refused: " + " ".join(reason.message for reason in verdict.reasons),
             expected="one server that takes writes, and another one that answers and is to be rebuilt",
-            next_step="run the status playbook, which says what is wrong and what to do; then name the server with "
-            "-e pgha_target=<server>",
+            next_step=NAME_TARGET,
         )
-    doing = [_doing(servers, target, params["how"]) for target in targets]
+    nodes = [node for node in cluster.nodes if node.name in targets]
     return {
         "changed": False,
-        "targets": [one for one in targets if params["how"] == "clone" or needed(servers, one)],
-        "lines": [*(reason.message for reason in verdict.reasons), *doing],
+        "targets": [node.name for node in nodes if clone or needed(node)],
+        "lines": [*(reason.message for reason in verdict.reasons), *(_plan(node, clone=clone) for node in nodes)],
     }
 
 

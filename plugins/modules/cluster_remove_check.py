@@ -2,33 +2,33 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a server may be removed from a running cluster."""
+"""Check whether a node may be removed from a running cluster."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_remove_check
-short_description: Judges whether a server may be removed from a running cluster
+short_description: Check whether a node may be removed from a running cluster
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Fails unless the cluster has one primary and quorum, the server is another one, and all servers that stay are
-    members in service, two or more of them, with a standby among them that follows.
-  - A server that gives no answer may be removed when the cluster holds it for off.
+  - Fails unless the cluster has one primary and quorum, and the node is not the primary. At least two nodes must
+    remain, all of them online members, and one of them a streaming standby.
+  - An unreachable node may be removed if the cluster reports it as offline.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
   - pgha.cluster.discovered.membership
 options:
   target:
-    description: The server to be removed.
+    description: The node to be removed.
     type: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Judge whether n3 may be removed
+- name: Check whether n3 may be removed
   pgha.cluster.cluster_remove_check:
     target: n3
     servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], 'pacemaker') }}"
@@ -38,11 +38,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 reached:
-  description: Whether the server answers, so that it can be stopped in order.
+  description: Whether the node is reachable, so that it can be shut down cleanly.
   returned: success
   type: bool
 slot:
-  description: The replication slot of the server.
+  description: The replication slot of the node.
   returned: success
   type: str
 primary:
@@ -50,7 +50,7 @@ primary:
   returned: success
   type: str
 lines:
-  description: What will happen, for a person.
+  description: What will happen, as text.
   returned: success
   type: list
   elements: str
@@ -62,33 +62,46 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.inventory.topology import slot_name
-from ..module_utils.operations.membership import ARGUMENTS, Situation, remove_verdict
+from ..module_utils.model.config import ClusterConfig
+from ..module_utils.model.replication import slot_name
+from ..module_utils.operations.reasons import NAME_TARGET
+from ..module_utils.operations.remove_standby import remove_verdict
+from ..module_utils.stacks.registry import read_discovered
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
-    now = Situation.of(params["servers"], params)
-    target = params["target"]
-    verdict = remove_verdict(now, target)
+    """Return the result for validated parameters."""
+    config = ClusterConfig(
+        witness=params["vote"], fenced=frozenset(params["fenced"]), accept_split_brain=params["accept_split_brain"]
+    )
+    cluster, target = read_discovered(params["servers"], config), params["target"]
+    verdict = remove_verdict(cluster, target)
     if verdict.blocks:
         raise PghaError(
             f"Nothing was changed: {target or 'no server'} is not removed. " + " ".join(verdict.objections),
             expected="one primary, a standby that follows and stays, and another server that is to be removed",
-            next_step="run the status playbook, which says what is wrong and what to do; then name the server with "
-            "-e pgha_target=<server>",
+            next_step=NAME_TARGET,
         )
-    one = now.server(target)
+    node = cluster.node(target)
     return {
         "changed": False,
-        "reached": bool(one and one.role),
+        "reached": bool(node and node.reached),
         "slot": slot_name(target),
-        "primary": next((server.name for server in now.servers if server.role == "primary"), ""),
+        "primary": cluster.primary.name if cluster.primary else "",
         "lines": [
             *(reason.message for reason in verdict.reasons),
             f"{target} leaves the cluster; its data stays on it, where it is.",
         ],
     }
+
+
+ARGUMENTS: dict[str, Any] = {
+    "target": {"type": "str", "required": True},
+    "servers": {"type": "list", "elements": "dict", "required": True},
+    "vote": {"type": "str", "default": ""},
+    "fenced": {"type": "list", "elements": "str", "default": []},
+    "accept_split_brain": {"type": "bool", "default": False},
+}
 
 
 def main() -> None:

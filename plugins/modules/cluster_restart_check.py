@@ -2,19 +2,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which servers restart PostgreSQL, in which order."""
+"""Plan a rolling restart."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_restart_check
-short_description: Works out in which order the servers of a cluster restart PostgreSQL
+short_description: Plan the order in which the nodes of a cluster restart PostgreSQL
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Standbys first, one after the other; the primary last, after a switchover. Fails unless each of them is whole enough
-    for that.
+  - The standbys restart first, one at a time. The primary restarts last, after a switchover. Fails unless each of these
+    nodes is healthy enough for that.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
@@ -22,26 +22,26 @@ extends_documentation_fragment:
 options:
   which:
     description:
-      - Servers with a setting that waits for a restart (V(pending)), those with an update of PostgreSQL's packages as
-        well (V(updates)), or every server (V(all)), for settings that corosync reads only when it starts (V(corosync)).
+      - Nodes with a setting that is pending a restart (V(pending)), those with an update of PostgreSQL's packages as
+        well (V(updates)), or every server (V(all)), for settings that Corosync reads only when it starts (V(corosync)).
     type: str
     choices: [pending, updates, all, corosync]
     default: pending
   target:
-    description: Refused unless it is empty. Who takes over is chosen when the standbys have restarted.
+    description: Must be empty. The new primary is chosen after the standbys have restarted.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Work out who restarts
+- name: Plan the restarts
   pgha.cluster.cluster_restart_check:
     servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], 'pacemaker') }}"
 """
 
 RETURN = r"""
 needed:
-  description: Whether any server restarts.
+  description: Whether any node restarts.
   returned: success
   type: bool
 standbys:
@@ -50,15 +50,15 @@ standbys:
   type: list
   elements: str
 primary:
-  description: The primary, when it restarts, too; else empty.
+  description: The primary, when it restarts, too; otherwise empty.
   returned: success
   type: str
 target:
-  description: The standby that takes over from it; else empty.
+  description: The standby that takes over from it; otherwise empty.
   returned: success
   type: str
 lines:
-  description: What will happen, for a person.
+  description: What will happen, as text.
   returned: success
   type: list
   elements: str
@@ -70,8 +70,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.operations.rolling_restart import Order, restart_order
+from ..module_utils.model.config import ClusterConfig, Mode
+from ..module_utils.operations.rolling_restart import Order, Scope, restart_order
 from ..module_utils.operations.switchover import ACCEPTABLE, refusal
+from ..module_utils.stacks.registry import read_discovered
 
 
 def _lines(order: Order) -> list[str]:
@@ -87,14 +89,15 @@ def _lines(order: Order) -> list[str]:
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
+    """Return the result for validated parameters."""
     if params["target"]:
         raise PghaError(
             f"pgha_target ({params['target']}) is not for this playbook: it restarts every server that has to, the "
             "primary last, and chooses who takes over.",
             next_step="run it without pgha_target",
         )
-    order = restart_order(params["servers"], params["mode"], params["accept"], which=params["which"])
+    cluster = read_discovered(params["servers"], ClusterConfig(mode=Mode(params["mode"])))
+    order = restart_order(cluster, Scope(params["which"]), params["accept"])
     if order.verdict.blocks:
         raise refusal("restart", order.verdict.reasons)
     return {

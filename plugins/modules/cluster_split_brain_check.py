@@ -2,30 +2,30 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose writes may be given up when two disks have parted."""
+"""Check whose writes may be discarded after a DRBD split brain."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_split_brain_check
-short_description: Judges whether a server may give up what it wrote in a split brain of the disks
+short_description: Check whether a node may discard what it wrote during a DRBD split brain
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Fails unless the disks of both servers have parted and the victim runs no service on its own.
+  - Fails unless the disks of the two nodes have diverged, and the victim does not run the service.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
 options:
   victim:
-    description: The server that gives up what the other one never had.
+    description: The node that discards the writes that its peer lacks.
     type: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Judge what n2 would lose
+- name: Check what n2 would lose
   pgha.cluster.cluster_split_brain_check:
     victim: n2
     servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], 'drbd') }}"
@@ -37,11 +37,11 @@ needed:
   returned: success
   type: bool
 victim:
-  description: The server that was named.
+  description: The node that was named.
   returned: success
   type: str
 lines:
-  description: What will happen, for a person.
+  description: What will happen, as text.
   returned: success
   type: list
   elements: str
@@ -54,29 +54,30 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.operations.drbd_resolve_split_brain import compare, resolved, victim_verdict
+from ..module_utils.stacks.registry import read_discovered
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
-    servers, victim = params["servers"], params["victim"]
-    names = [str(one["name"]) for one in servers]
-    if victim in names and resolved(servers):
+    """Return the result for validated parameters."""
+    cluster, victim = read_discovered(params["servers"]), params["victim"]
+    if cluster.node(victim) and resolved(cluster):
         line = "The disks are connected and of one history: there is nothing to resolve."
         return {"changed": False, "needed": False, "victim": victim, "lines": [line]}
-    verdict = victim_verdict(servers, victim)
+    verdict = victim_verdict(cluster, victim)
     if verdict.blocks:
-        compared = compare(servers)
+        compared = compare(cluster)
         raise PghaError(
             "Nothing is given up: " + " ".join(reason.message for reason in verdict.reasons),
             said=" ".join(compared.as_victim(one) for one in compared.copies).strip() or None,
             expected="two disks that are up and have parted, and a victim that runs no service on its own",
             next_step="run the status playbook, which says what is wrong; name the victim with -e pgha_victim=<server>",
         )
+    plan = f"{victim} takes the other server's data."
     return {
         "changed": False,
         "needed": True,
         "victim": victim,
-        "lines": [*(reason.message for reason in verdict.reasons), f"{victim} takes the other server's data."],
+        "lines": [*(reason.message for reason in verdict.reasons), plan],
     }
 
 

@@ -2,20 +2,20 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is true of a cluster now."""
+"""Report the status of a cluster."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_status
-short_description: Joins what each server said to what is true of the cluster
+short_description: Report the status of a cluster
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Runs on the controller. Says who is primary, where the addresses are, how far the standby is, whether a server could
-    be lost now, whether fencing is proven, what is wrong, and what to do.
-  - Changes nothing, but for writing the report to O(path).
+  - Runs on the controller. Combines the facts from each node, and reports the primary, the VIPs, replication lag,
+    redundancy, fencing, the problems and what to do about them.
+  - Changes nothing, except that it writes the report to O(path).
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -39,13 +39,13 @@ options:
     type: dict
     required: true
   path:
-    description: A file that gets the report as JSON. Empty for none.
+    description: A file that receives the report as JSON. Empty for none.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Join
+- name: Report the status
   pgha.cluster.cluster_status:
     servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], 'pacemaker') }}"
     expected: "{{ pgha_expected }}"
@@ -54,82 +54,165 @@ EXAMPLES = r"""
 
 RETURN = r"""
 report:
-  description:
-    - C(state) is C(ok), C(degraded) (writes are taken), C(waiting) (writes wait for a standby), C(down) (nobody who
-      answers takes writes), C(unknown) (nobody answers) or C(dangerous) (two take writes).
-    - C(primary) is a name or null, C(redundant) tells whether a server could be lost now. C(problems), C(next) (what to
-      do) and C(failures) (what the cluster remembers) are texts.
-    - C(warnings) are texts about settings and replication slots. They do not change C(state).
-    - C(restart_pending) has, by server, what waits for a restart, which is settings and an update of PostgreSQL.
+  description: The status as data. This is also what O(path) receives.
   returned: success
   type: dict
+  contains:
+    cluster:
+      description: The name of the cluster.
+      type: str
+    stack:
+      description: The stack.
+      type: str
+    mode:
+      description: The replication mode.
+      type: str
+    state:
+      description:
+        - One of V(ok), V(degraded) (writes are accepted), V(waiting) (writes are blocked), V(down) (no reachable node
+          accepts writes), V(unknown) (no node is reachable) or V(dangerous) (two nodes accept writes).
+      type: str
+    primary:
+      description: The name of the primary, or null.
+      type: str
+    redundant:
+      description: Whether a standby could take over now.
+      type: bool
+    quorum:
+      description: Whether the reachable nodes have quorum.
+      type: bool
+    votes:
+      description: The C(expected) votes and the C(total) that are present; empty if they are not known.
+      type: dict
+    vote_host:
+      description: The name of the witness host, or null.
+      type: str
+    tie_breaker:
+      description: The witness host, or what acts as the witness, or V(none).
+      type: str
+    addresses:
+      description: By kind of VIP, its C(address) and the nodes that hold it (C(holders)).
+      type: dict
+    disks:
+      description: One line of text for each node's DRBD device or shared disk.
+      type: list
+      elements: str
+    fencing:
+      description: By node, the C(verdict) on its fence devices and the C(reasons) for it.
+      type: dict
+    servers:
+      description: One entry for each database node.
+      type: list
+      elements: dict
+      contains:
+        name:
+          description: The name of the node.
+          type: str
+        reached:
+          description: Whether it responded over SSH.
+          type: bool
+        member:
+          description: One of V(online), V(offline), V(unclean), V(pending), V(standby), V(maintenance) or V(unknown).
+          type: str
+        role:
+          description:
+            - One of V(primary), V(standby), V(stopped), V(not answering), V(none) (no data), V(disk down), V(disk not
+              seen), V(outside the cluster) or V(unknown).
+          type: str
+        timeline:
+          description: Its timeline, or null.
+          type: int
+        lsn:
+          description: The end of its WAL, or null.
+          type: str
+        lag_bytes:
+          description: Its lag behind the primary in bytes, or null.
+          type: int
+        lag_seconds:
+          description: Its lag behind the primary in seconds, or null.
+          type: float
+        sync_state:
+          description: Its C(sync_state) as the primary reports it, or null.
+          type: str
+        fencing:
+          description: The verdict on its fence devices, V(safe), V(unsafe) or V(unknown).
+          type: str
+    failures:
+      description: Failed resource actions that Pacemaker still lists. They do not affect C(state).
+      type: list
+      elements: str
+    restart_pending:
+      description: By node, the settings and updates that take effect at the next restart.
+      type: dict
+    problems:
+      description: The messages of the findings that are not warnings.
+      type: list
+      elements: str
+    next:
+      description: The actions of the findings, in order.
+      type: list
+      elements: str
+    warnings:
+      description: The messages of the warnings. They do not affect C(state).
+      type: list
+      elements: str
+    findings:
+      description: All findings. Match on their codes, because messages may be reworded.
+      type: list
+      elements: dict
+      version_added: 0.2.0
+      contains:
+        code:
+          description: A stable identifier, such as V(standby_not_streaming).
+          type: str
+        severity:
+          description: One of V(critical), V(problem) or V(warning).
+          type: str
+        message:
+          description: What is wrong.
+          type: str
+        action:
+          description: What to do; may be empty.
+          type: str
 lines:
-  description: The same for a person.
+  description: The status as text.
   returned: success
   type: list
   elements: str
 """
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.inventory.parsing import same
-from ..module_utils.model.cluster import Expected, Seen
-from ..module_utils.status.report import status
+from ..module_utils.common.ip import comparable
+from ..module_utils.model.config import ClusterConfig, Mode
+from ..module_utils.stacks.registry import stack_named
+from ..module_utils.status.json_report import as_json
+from ..module_utils.status.report import assess
 from ..module_utils.status.text import lines
 
 
-def _seen(raw: dict[str, Any]) -> Seen:
-    return Seen(
-        name=raw["name"],
-        reached=bool(raw["reached"]),
-        postgres=raw["postgres"],
-        crm=raw["crm"],
-        fencing=raw["fencing"],
-        addresses=tuple(raw["addresses"]),
-        disk=raw.get("disk") or {},
-        unheard=tuple(raw.get("unheard") or ()),
-    )
-
-
-def _expected(raw: dict[str, Any]) -> Expected:
-    return Expected(
-        cluster=raw["cluster"],
-        stack=raw["stack"],
-        mode=raw["mode"],
-        virtual={kind: same(one) for kind, one in raw["virtual"].items()},
-        vote=raw["vote"] or "",
-        fenced=frozenset(raw["fenced"]),
-        accept_split_brain=bool(raw["accept_split_brain"]),
-        command=raw["command"],
-    )
-
-
-def to_try(report: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> Iterator[str]:
-    """Return the playbooks that can do something now, with their options."""
-    yield from ("status.yml", "fence_check.yml")
-    whole = report["state"] == "ok"
-    if whole:
-        yield "switchover.yml"
-    if report["restart_pending"]:
-        yield "rolling_restart.yml"
-    elif whole and not any((one.get("postgres") or {}).get("unit") for one in servers):
-        yield "rolling_restart.yml -e pgha_restart=updates  # PostgreSQL's security updates: nothing else installs them"
-
-
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
-    expected = _expected(params["expected"])
-    report = status([_seen(one) for one in params["servers"]], expected)
+    """Return the result for validated parameters."""
+    expected = params["expected"]
+    config = ClusterConfig(
+        name=expected["cluster"],
+        mode=Mode(expected["mode"]),
+        vips={kind: comparable(address) for kind, address in expected["virtual"].items()},
+        witness=expected["vote"] or "",
+        fenced=frozenset(expected["fenced"]),
+        accept_split_brain=bool(expected["accept_split_brain"]),
+        command=expected["command"],
+    )
+    status = assess(stack_named(expected["stack"]).read_observed(params["servers"], config))
+    report = as_json(status)
     if params["path"]:
         Path(params["path"]).write_text(json.dumps(report, indent=2) + "\n", encoding="utf-8")
-    commands = [f"{expected.command}{one}" for one in to_try(report, params["servers"])]
-    return {"changed": False, "report": report, "lines": lines(report, commands)}
+    return {"changed": False, "report": report, "lines": lines(status)}
 
 
 ARGUMENTS: dict[str, Any] = {

@@ -2,31 +2,31 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which standby may take over from the primary on purpose."""
+"""Check whether a standby may take over in a switchover."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_switchover_check
-short_description: Judges whether a standby may take over from the primary on purpose
+short_description: Check whether a standby may take over from the primary in a switchover
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Fails unless one server is primary and the target is a standby that can take over at once without losing anything.
+  - Fails unless there is one primary, and the target is a standby that can take over at once without losing commits.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
   - pgha.cluster.discovered.planned
 options:
   target:
-    description: The server that is to become primary. Empty for the standby that is least behind.
+    description: The node that is to become primary. Empty for the standby with the least lag.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Judge whether n2 may take over
+- name: Check whether n2 may take over
   pgha.cluster.cluster_switchover_check:
     target: n2
     servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], 'pacemaker') }}"
@@ -34,19 +34,19 @@ EXAMPLES = r"""
 
 RETURN = r"""
 needed:
-  description: Whether there is anything to do; not where the target is the primary already.
+  description: Whether there is anything to do; false if the target is already the primary.
   returned: success
   type: bool
 primary:
-  description: The server that is primary now.
+  description: The node that is primary now.
   returned: success
   type: str
 target:
-  description: The server that may take over.
+  description: The node that may take over.
   returned: success
   type: str
 lines:
-  description: What will happen and why it may, for a person.
+  description: What will happen and why it may, as text.
   returned: success
   type: list
   elements: str
@@ -57,24 +57,24 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.operations.switchover import ACCEPTABLE, Situation, choose, refusal, switchover_verdict
+from ..module_utils.model.config import ClusterConfig, Mode
+from ..module_utils.operations.switchover import ACCEPTABLE, choose, refusal, switchover_verdict
+from ..module_utils.stacks.registry import read_discovered
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
-    now, accepted = Situation.of(params["servers"], params["mode"]), params["accept"]
-    primary = now.primary.name if now.primary else ""
-    target = params["target"] or choose(now)
-    if target and target == primary and not now.window:
+    """Return the result for validated parameters."""
+    cluster, accepted = read_discovered(params["servers"], ClusterConfig(mode=Mode(params["mode"]))), params["accept"]
+    primary = cluster.primary.name if cluster.primary else ""
+    target = params["target"] or choose(cluster)
+    if target and target == primary and not cluster.manager.maintenance_until:
         line = f"{target} is the primary already."
         return {"changed": False, "needed": False, "primary": primary, "target": target, "lines": [line]}
     if not target:
-        # Nobody was named and nobody is able: what forbids it to each of them is what a person wants to know.
-        others = [server.name for server in now.servers if server.name != primary]
-        raise refusal(
-            "switchover", [reason for name in others for reason in switchover_verdict(now, name, accepted).reasons]
-        )
-    verdict = switchover_verdict(now, target, accepted)
+        # No node was named and none is eligible, so report what blocks each of them.
+        verdicts = [switchover_verdict(cluster, node.name, accepted) for node in cluster.others(primary)]
+        raise refusal("switchover", [reason for verdict in verdicts for reason in verdict.reasons])
+    verdict = switchover_verdict(cluster, target, accepted)
     if verdict.blocks:
         raise refusal("switchover", verdict.reasons)
     return {

@@ -2,37 +2,37 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the disks of a cluster may be compared."""
+"""Check whether a DRBD online verification may run."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_verify_check
-short_description: Judges whether the two disks of a cluster may be compared block by block now
+short_description: Check whether a DRBD online verification may run now
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Fails unless both servers say that their disks are connected and UpToDate, that nothing is copied between them, and
-    one of them is Primary. A verification that runs is no failure.
+  - Fails unless both nodes report their disks as connected and UpToDate, no resync is running, and one disk is Primary.
+    A verification that is already running is not a failure.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
 """
 
 EXAMPLES = r"""
-- name: Judge whether the disks may be compared
+- name: Check whether the disks may be compared
   pgha.cluster.cluster_verify_check:
     servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], 'drbd') }}"
 """
 
 RETURN = r"""
 server:
-  description: The server on which the verification begins.
+  description: The node on which the verification begins.
   returned: success
   type: str
 lines:
-  description: What will happen, for a person.
+  description: What will happen, as text.
   returned: success
   type: list
   elements: str
@@ -44,25 +44,23 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.operations.drbd_verify import beginner, verification_verdict
+from ..module_utils.operations.drbd_verify import source, verification_verdict
+from ..module_utils.operations.reasons import SEE_STATUS
+from ..module_utils.stacks.registry import read_discovered
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
-    """Return the result, of checked arguments."""
-    servers = params["servers"]
-    verdict, server = verification_verdict(servers), beginner(servers)
+    """Return the result for validated parameters."""
+    cluster = read_discovered(params["servers"])
+    verdict, name = verification_verdict(cluster), source(cluster)
     if verdict.blocks:
         raise PghaError(
             "The verification is refused: " + " ".join(verdict.objections),
             expected="one Primary and one Secondary disk, connected and UpToDate, between which nothing is copied",
-            next_step="run the status playbook, which says what is wrong and what to do; then run this again",
+            next_step=f"{SEE_STATUS}; then run this again",
         )
-    doing = f"Every block of {server} is compared with the other disk's. Meanwhile the status says how far it is."
-    return {
-        "changed": False,
-        "server": server,
-        "lines": [*(reason.message for reason in verdict.reasons), doing],
-    }
+    plan = f"Every block of {name} is compared with the other disk's. Meanwhile the status says how far it is."
+    return {"changed": False, "server": name, "lines": [*(reason.message for reason in verdict.reasons), plan]}
 
 
 ARGUMENTS: dict[str, Any] = {"servers": {"type": "list", "elements": "dict", "required": True}}

@@ -5,30 +5,30 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: server_info
-short_description: Read all that a database server says of itself, at once
+short_description: Gather all facts about a database node in one run
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Answers the questions of M(pgha.cluster.postgres_info), M(pgha.cluster.crm_info), M(pgha.cluster.agent_info),
-    M(pgha.cluster.drbd_info), M(pgha.cluster.shared_disk_info) and M(pgha.cluster.fence_check) in one run. To start a
-    module takes longer than to ask any of them.
-  - What is not installed, or does not run, is an answer and no failure.
+  - Combines M(pgha.cluster.postgres_info), M(pgha.cluster.crm_info), M(pgha.cluster.agent_info),
+    M(pgha.cluster.drbd_info), M(pgha.cluster.shared_disk_info) and M(pgha.cluster.fence_check), because starting a
+    module takes longer than any of their queries.
+  - Software that is not installed or not running is reported as such, and is not a failure.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 options:
   name:
-    description: Name of this server in the cluster.
+    description: The name of this node in the cluster.
     type: str
     required: true
   manager:
-    description: Who decides in this cluster; V(agent) is the failover agent.
+    description: The cluster manager; V(agent) is pgha-agent.
     type: str
     choices: [pacemaker, agent]
     required: true
   postgres:
-    description: Where PostgreSQL stands, with the options of M(pgha.cluster.postgres_info).
+    description: The location of PostgreSQL, with the options of M(pgha.cluster.postgres_info).
     type: dict
     suboptions:
       data_directory:
@@ -36,7 +36,7 @@ options:
         type: path
         required: true
       bin_directory:
-        description: Directory of the server's programs.
+        description: The directory of PostgreSQL's binaries.
         type: path
         required: true
       socket_directory:
@@ -48,15 +48,15 @@ options:
         type: int
         default: 5432
       owner:
-        description: The user of the operating system to ask as; empty to stay who the module is run as.
+        description: The operating system user to connect as; empty for the user that runs the module.
         type: str
         default: ""
   unit:
-    description: In PostgreSQL's place, a unit of systemd with a file system that moves with it.
+    description: A systemd unit that runs in place of PostgreSQL, with a file system that moves with it.
     type: dict
     suboptions:
       unit:
-        description: Its name, without the ending C(.service).
+        description: Its name, without the suffix C(.service).
         type: str
         required: true
       directory:
@@ -67,10 +67,10 @@ options:
     description: Name of a DRBD resource.
     type: str
   shared_disk:
-    description: A device that another server reaches as well.
+    description: A device that another node also accesses.
     type: path
   fence_devices:
-    description: The fence devices of all servers, as M(pgha.cluster.fence_check) takes them; the others' are asked.
+    description: The fence devices of all nodes, as for M(pgha.cluster.fence_check). The other nodes' are queried.
     type: list
     elements: dict
   drift:
@@ -96,7 +96,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Look at PostgreSQL and the cluster
+- name: Gather facts about PostgreSQL and the cluster
   pgha.cluster.server_info:
     name: n1
     manager: pacemaker
@@ -106,7 +106,7 @@ EXAMPLES = r"""
       owner: postgres
   register: found
 
-- name: Say what it is
+- name: Show the node's role
   ansible.builtin.debug:
     var: found.server.postgres.role
 """
@@ -114,18 +114,19 @@ EXAMPLES = r"""
 RETURN = r"""
 server:
   description:
-    - C(crm), what M(pgha.cluster.crm_info) or M(pgha.cluster.agent_info) says. If asked, its C(drift) lists
-      each change as C(problem) and C(step).
-    - C(addresses), those of this server, but for its own loopback.
-    - C(postgres), what M(pgha.cluster.postgres_info) says, and C(ground), whether others have files beside its
-      C(data_directory) (C(shared)), whether that is a mount point (C(mounted)), and what lies beside it
-      (C(beside)). Of a unit C(unit), C(running), C(state) as systemd calls it, C(user) and C(group) that it runs
-      as, and C(role), V(primary) where it runs and something is mounted on its directory, V(outside the cluster)
-      where it runs without, V(stopped), or V(none) where it is not installed.
-    - C(disk), what M(pgha.cluster.drbd_info) or M(pgha.cluster.shared_disk_info) says; only if asked. And its C(owner),
-      C(user) and C(group) of the service, with the numbers of all C(users) and C(groups) of this server by name.
-    - C(unheard), those of the addresses at which nothing listens on the port of a PostgreSQL that runs.
-    - C(fencing), what M(pgha.cluster.fence_check) says; only if asked.
+    - C(crm) is the result of M(pgha.cluster.crm_info) or M(pgha.cluster.agent_info). With O(drift), its C(drift)
+      lists each change as C(problem) and C(step).
+    - C(addresses) lists the IP addresses of this node, except for loopback.
+    - C(postgres) is the result of M(pgha.cluster.postgres_info). Its C(ground) describes the C(data_directory), with
+      C(shared) if other users have files in its parent, C(mounted) if it is a mount point, and its siblings in
+      C(beside).
+    - With O(unit), C(postgres) holds C(unit), C(running), systemd's C(state), the unit's C(user) and C(group), and
+      C(role). The role is V(primary) if it runs with its file system mounted, V(outside the cluster) if it runs
+      without, V(stopped), or V(none) if it is not installed.
+    - C(disk), if requested, is the result of M(pgha.cluster.drbd_info) or M(pgha.cluster.shared_disk_info). Its
+      C(owner) holds the service's C(user) and C(group), and the IDs of all C(users) and C(groups) by name.
+    - C(unheard) lists the addresses on which the running PostgreSQL does not listen.
+    - C(fencing), if requested, is the result of M(pgha.cluster.fence_check).
   returned: success
   type: dict
 """
@@ -149,47 +150,46 @@ from ..module_utils.pacemaker import state as pacemaker
 from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
 from ..module_utils.postgres import info as postgres
 from ..module_utils.postgres import pgdata_layout
-from ..module_utils.stacks import fence_probe
+from ..module_utils.stacks import drift, fence_probe
 from ..module_utils.stacks.systemd_service import PROPERTIES, service_of
-from ..module_utils.status import drift
 from ..module_utils.storage.drbd import state as drbd
 from ..module_utils.storage.shared_disk.gateway import SharedDisk
 
 
 def addresses(runner: Runner) -> list[str]:
-    """Return the addresses of this server, but for those that only itself can reach.
+    """Return the IP addresses of this node, except for loopback.
 
-    A bare server may lack the program; it is asked before a deploy installs it there.
+    A new node may lack ``ip``, because this runs before the deploy installs it.
     """
     if which("ip") is None:
         return []
     argv = ["ip", "-json", "address", "show"]
-    said = runner(argv, timeout=10)
-    if said.rc != 0:
-        raise PghaError("The addresses of this server cannot be read.", ran=argv, said=said.stderr or said.stdout)
-    links = json.loads(said.stdout or "[]")
+    result = runner(argv, timeout=10)
+    if result.rc != 0:
+        raise PghaError("The addresses of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
+    links = json.loads(result.stdout or "[]")
     return [one["local"] for link in links for one in link.get("addr_info", []) if one.get("scope") != "host"]
 
 
 def unheard(runner: Runner, port: int, own: list[str]) -> list[str]:
-    """Return those of a server's addresses at which nothing takes connections on a port."""
+    """Return those of a node's addresses on which nothing listens on a port."""
     argv = ["ss", "--no-header", "--listening", "--tcp", "--numeric", f"sport = :{port}"]
-    said = runner(argv, timeout=10)
-    if said.rc != 0:
-        raise PghaError("The sockets of this server cannot be read.", ran=argv, said=said.stderr or said.stdout)
+    result = runner(argv, timeout=10)
+    if result.rc != 0:
+        raise PghaError("The sockets of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
     # Local address and port are the fourth column; an IPv6 one is in brackets, and may name its interface.
-    ends = [line.split()[3].rpartition(":")[0].partition("%")[0].strip("[]") for line in said.stdout.splitlines()]
+    ends = [line.split()[3].rpartition(":")[0].partition("%")[0].strip("[]") for line in result.stdout.splitlines()]
     return [one for one in own if not {one, "*", "::" if ":" in one else "0.0.0.0"} & set(ends)]
 
 
 def unit(given: dict[str, Any], runner: Runner) -> dict[str, Any]:
-    """Return what systemd and the kernel say of a unit and its directory."""
+    """Return the facts of a systemd unit and its mount point."""
     shown = show(runner, f"{given['unit']}.service", PROPERTIES)
     return service_of(given["unit"], shown, mounted=os.path.ismount(given["directory"]))
 
 
 def owner(user: str, group: str) -> dict[str, Any]:
-    """Return whose the files on a disk are, and who has which number here; empty for a service that runs as root."""
+    """Return the service's user and group with all IDs of this node; empty for a service that runs as root."""
     users = {one.pw_name: one.pw_uid for one in pwd.getpwall()}
     groups = {one.gr_name: one.gr_gid for one in grp.getgrall()}
     return {"user": user, "group": group or user, "users": users, "groups": groups} if user else {}
@@ -199,19 +199,19 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Read."""
     name = params["name"]
     found: dict[str, Any] = {
-        "postgres": postgres.look(params["postgres"]) if params["postgres"] else {},
+        "postgres": postgres.observe_params(params["postgres"]) if params["postgres"] else {},
         "addresses": addresses(runner),
     }
     if params["postgres"]:
         place = params["postgres"]
-        found["postgres"]["ground"] = pgdata_layout.look(Path(place["data_directory"]), place["owner"])
+        found["postgres"]["ground"] = pgdata_layout.inspect(Path(place["data_directory"]), place["owner"])
     observed = None
     if params["manager"] == "agent":
         found["crm"] = agent.look(runner, name)
         cluster = fence_probe.by_agent(found["crm"])
     else:
-        observed = pacemaker.look(runner)
-        found["crm"], cluster = pacemaker.described(observed), fence_probe.by_pacemaker(observed)
+        observed = pacemaker.read_state(runner)
+        found["crm"], cluster = pacemaker.as_result(observed), fence_probe.by_pacemaker(observed)
         if params["postgres"]:
             found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
     if params.get("drift"):
@@ -219,15 +219,15 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
         cib, fenced = observed.cib if observed else None, bool(params["fence_devices"])
         changes = drift.look(runner, params["drift"], name=name, data_directory=data, cib=cib, fenced=fenced)
         found["crm"] = {**found["crm"], "drift": changes}
-    # It answers over its socket also where it listens for no client.
+    # PostgreSQL responds on its Unix socket even if it listens on no client address.
     if found["postgres"].get("running") and which("ss"):
         found["unheard"] = unheard(runner, params["postgres"]["port"], found["addresses"])
     if params["unit"]:
         found["postgres"] = unit(params["unit"], runner)
     if params["drbd"]:
-        found["disk"] = drbd.look(runner, params["drbd"])
+        found["disk"] = drbd.read_state(runner, params["drbd"])
     if params["shared_disk"]:
-        found["disk"] = SharedDisk(runner, params["shared_disk"]).look().as_result()
+        found["disk"] = SharedDisk(runner, params["shared_disk"]).probe().as_result()
     if "disk" in found:
         place, service = params["postgres"] or {}, found["postgres"]
         found["disk"]["owner"] = owner(place.get("owner") or service.get("user", ""), service.get("group", ""))
@@ -242,7 +242,7 @@ def main() -> None:
         argument_spec={
             "name": {"type": "str", "required": True},
             "manager": {"type": "str", "choices": ["pacemaker", "agent"], "required": True},
-            "postgres": {"type": "dict", "options": postgres.PLACE},
+            "postgres": {"type": "dict", "options": postgres.ARGUMENTS},
             "unit": {
                 "type": "dict",
                 "options": {

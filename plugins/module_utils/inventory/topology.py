@@ -17,10 +17,11 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.spellings import structured
-from ..model.cluster import SERVICES, members, membership, own_words, witness
 from ..model.inventory import WITNESS_NETWORKS, witness_network
+from ..model.replication import slot_name
 from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT
-from ..stacks.disk_replication import holder_of, on_one_disk
+from ..stacks.manager_report import corosync_node_ids
+from ..stacks.registry import stack_named
 from . import timeout_rules
 from .variables import default_of, with_key_defaults
 
@@ -70,82 +71,24 @@ def servers_of(
     return servers
 
 
-def discovered_of(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> list[dict[str, Any]]:
-    """Collect what each database server said of itself; empty for one that could not be asked.
+def _discovered(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> dict[str, Any]:
+    return {name: hostvars[name].get(f"stack_{stack}_discovered") or {} for name in database}
 
-    Node attributes and membership come from a server with quorum, else from any whose cluster manager answered: they
-    are the same on all of them, and a server that is being installed has none to tell.
-    """
-    found = {name: hostvars[name].get(f"stack_{stack}_discovered") or {} for name in database}
-    told = [one.get("crm") or {} for one in found.values()]
-    view = witness(told)
-    attributes: Mapping[str, Any] = {**(view.get("node_attributes") or {}), **own_words(told)}
-    known = members(view)
-    listed = [
-        {
-            "name": name,
-            "stack": stack,
-            "postgres": one.get("postgres") or {},
-            "settings": one.get("settings") or {},
-            "version": str(one.get("version") or ""),
-            "disk": one.get("disk") or {},
-            "updates": bool(one.get("updates")),
-            "resources": (one.get("crm") or {}).get("configured_resources") or [],
-            "attributes": attributes.get(name, {}),
-            "member": membership(known.get(name)),
-            # Debian's packages begin with a cluster of their own, which has one server.
-            "beside": sorted(set(known) - set(database)) if len(known) > 1 else [],
-            "quorum": bool(view.get("with_quorum")),
-            "votes": view.get("votes") or {},
-            "window": view.get("window") or "",
-            "resting": (view.get("properties") or {}).get("maintenance-mode") == "true",
-            "failures": [
-                f"{one.get('task')}: {one.get('reason') or one.get('status')}"
-                for one in view.get("failures") or ()
-                if one.get("node") == name and str(one.get("resource", "")).startswith(SERVICES)
-            ],
-        }
-        for name, one in found.items()
-    ]
-    return on_one_disk(listed, holder_of(view.get("constraints") or ()))
+
+def discovered_of(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> list[dict[str, Any]]:
+    """Collect each database node's facts for an operation. Those of an unreachable node are empty."""
+    return stack_named(stack).discovered(_discovered(hostvars, database, stack))
 
 
 def observed_of(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> list[dict[str, Any]]:
-    """Collect what each database server said for the status; one that did not answer has said nothing."""
-    found = {name: (hostvars[name].get(f"stack_{stack}_observed") or {}).get("server") or {} for name in database}
-    listed = [
-        {
-            "name": name,
-            "reached": bool(one),
-            "postgres": one.get("postgres") or {},
-            "crm": one.get("crm") or {},
-            "disk": one.get("disk") or {},
-            "fencing": one.get("fencing") or {},
-            "addresses": one.get("addresses") or [],
-            "unheard": one.get("unheard") or [],
-        }
-        for name, one in found.items()
-    ]
-    return on_one_disk(listed)
+    """Collect each database node's facts for status. Those of an unreachable node are empty."""
+    answers = {name: (hostvars[name].get(f"stack_{stack}_observed") or {}).get("server") or {} for name in database}
+    return stack_named(stack).observed(answers)
 
 
 def known_ids(hostvars: Mapping[str, Any], database: Sequence[str], stack: str) -> dict[str, int]:
-    """Collect the numbers by which corosync knows the database servers already.
-
-    The file of a server on which the cluster runs counts more than that of one on which it does not: it may be from
-    before that server was removed. A file that names one server is the package's own.
-    """
-    views = [(hostvars[name].get(f"stack_{stack}_discovered") or {}).get("crm") or {} for name in database]
-    known: dict[str, int] = {}
-    for running in (True, False):
-        for view in views:
-            told = view.get("configured_nodes") or {}
-            if bool(view.get("cluster_running")) is not running or len(told) < 2:
-                continue
-            for name, number in told.items():
-                if name in database and name not in known and int(number) not in known.values():
-                    known[name] = int(number)
-    return known
+    """Collect the node IDs that Corosync has already assigned to the database nodes."""
+    return corosync_node_ids(_discovered(hostvars, database, stack))
 
 
 def numbered(names: Sequence[str], known: Mapping[str, int]) -> dict[str, int]:
@@ -175,11 +118,6 @@ def _links(database: Sequence[Mapping[str, Any]], networks: Iterable[str]) -> li
     """Return the networks that all nodes share: Corosync needs each link on each node."""
     ordered = dict.fromkeys((*LINK_ORDER, *networks))
     return [name for name in ordered if all(name in server["addresses"] for server in database)][:MAX_LINKS]
-
-
-def slot_name(server: str) -> str:
-    """Return the replication slot of a standby, in the way in which the resource agent spells it."""
-    return "pgha_" + server.lower().replace(".", "_").replace("-", "_")
 
 
 def _certificate_names(

@@ -1,135 +1,196 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the servers of a cluster said, what the inventory wants, and the judgement.
+"""The state of a cluster and its nodes. A stack adapter builds it, and status and the operations read nothing else.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any
 
-SERVICES = ("postgresql", "application", "filesystem")
-"""What the cluster calls the service itself, PostgreSQL or a unit of systemd, and what it cannot run without. A server
-on which one of them has failed lately is no place to move to."""
-OUTSIDE = "outside the cluster"
-"""The role of a unit that somebody else than the cluster has started."""
+from ..common.verdict import Value
+from .advice import Advice
+from .capabilities import Capabilities
+from .codes import Topic
+from .config import ClusterConfig
+from .findings import Finding
+from .manager import ManagerState, Member
+from .replication import Replica, ReplicationState
+from .service import Condition, DataDirectory, Role, ServiceState
+from .settings import Settings
+from .wal import Copy
 
 
 @dataclass(frozen=True)
-class Seen:
-    """One database server as it answered.
+class DiskState:
+    """A node's view of the disk that moves with the service. Adapters subclass it for each kind of disk.
+
+    :ivar shared: all nodes access one disk, so there is no second copy.
+    :ivar active: this node is the one that may write to it.
+    :ivar suspended: writes are blocked until the peer is fenced.
+    :ivar disconnected: it has stopped replicating, and does not retry.
+    :ivar summary: its state, for display.
+    """
+
+    shared: bool
+    active: bool
+    suspended: bool
+    disconnected: bool
+    summary: str
+
+
+@dataclass(frozen=True)
+class FenceReason:
+    """One observation about a fence device."""
+
+    message: str
+    code: str | None = None
+    verdict: Value | None = None
+
+
+@dataclass(frozen=True)
+class FenceCheck:
+    """The result of querying a node's fence devices from another node.
+
+    :ivar wrong_target: a device controls a different machine.
+    :ivar may_be_suspended: the device reports off, but reports the same for a suspended VM.
+    :ivar fingerprint: identifies the device's configuration.
+    """
+
+    verdict: Value
+    reasons: tuple[FenceReason, ...] = ()
+    wrong_target: bool = False
+    may_be_suspended: bool = False
+    power: str | None = None
+    seconds: float | None = None
+    fingerprint: str | None = None
+
+
+@dataclass(frozen=True)
+class NodeState:
+    """One database node of the inventory.
 
     :ivar reached: it answered over SSH.
-    :ivar fencing: verdicts of this server on the others, by name.
-    :ivar unheard: those of its addresses at which nothing listens on the port of its PostgreSQL, which runs.
-    :ivar disk: its part of the replicated disk, on the stack that has one.
+    :ivar disk_configured: its copy of the cluster manager's configuration mounts the cluster's disk.
+    :ivar manager_running: the cluster manager runs on it.
+    :ivar never_joined: this machine was never a member, although the cluster may know its name.
+    :ivar not_listening: those of its addresses on which the running PostgreSQL does not listen.
+    :ivar fence_checks: its checks of the other nodes' fence devices, by node.
+    :ivar package_version: the PostgreSQL version and distribution release that a deploy would install.
+    :ivar updates_available: newer PostgreSQL packages are available.
     """
 
     name: str
     reached: bool
-    postgres: Mapping[str, Any]
-    crm: Mapping[str, Any]
-    fencing: Mapping[str, Any]
-    addresses: tuple[str, ...]
-    disk: Mapping[str, Any] = field(default_factory=dict)
-    unheard: tuple[str, ...] = ()
+    member: Member
+    service: ServiceState = field(default_factory=ServiceState)
+    data: DataDirectory = field(default_factory=DataDirectory)
+    replication: ReplicationState = field(default_factory=ReplicationState)
+    settings: Settings = field(default_factory=Settings)
+    disk: DiskState | None = None
+    disk_configured: bool = False
+    manager_running: bool = False
+    never_joined: bool = False
+    addresses: tuple[str, ...] = ()
+    not_listening: tuple[str, ...] = ()
+    fence_checks: Mapping[str, FenceCheck] = field(default_factory=dict)
+    package_version: str = ""
+    updates_available: bool = False
 
     @property
-    def role(self) -> str:
-        """What PostgreSQL there says it is."""
-        return str(self.postgres.get("role", "unknown")) if self.reached else "unknown"
+    def role(self) -> Role:
+        """The role that the service itself reports."""
+        return self.service.role
+
+    @property
+    def is_primary(self) -> bool:
+        """Whether it accepts writes."""
+        return self.role is Role.PRIMARY
+
+    @property
+    def is_standby(self) -> bool:
+        """Whether it runs as a standby."""
+        return self.role is Role.STANDBY
+
+    @property
+    def replaying(self) -> bool:
+        """Whether it is still replaying its local WAL."""
+        return self.service.condition is Condition.REPLAYING
+
+    @property
+    def is_working_standby(self) -> bool:
+        """Whether it is a standby that receives from another node and needs no repair.
+
+        Either source is enough: the cluster manager learns of a new standby some seconds after the standby itself.
+        """
+        receives = self.member.streaming or self.replication.streaming
+        return self.is_standby and receives and not self.replication.differing_bytes
+
+    @property
+    def copy(self) -> Copy | None:
+        """Its data for a comparison with other nodes; None if its WAL is unknown or unusable."""
+        if self.data.wal is None or self.service.condition is Condition.REWIND_INTERRUPTED:
+            return None
+        return Copy(
+            self.name,
+            self.data.wal,
+            self.data.system_identifier,
+            self.member.has_all_commits,
+            self.replication.last_synchronous_standby,
+        )
 
 
 @dataclass(frozen=True)
-class Expected:
-    """What the inventory wants.
+class ClusterState:
+    """A cluster at one moment.
 
-    :ivar fenced: the servers that have a fence device.
-    :ivar command: how a playbook is called, up to its name.
+    :ivar stack: the stack's name, for display only.
+    :ivar stack_findings: findings that only the adapter can make.
     """
 
-    cluster: str
     stack: str
-    mode: str
-    virtual: Mapping[str, str]
-    vote: str
-    fenced: frozenset[str]
-    accept_split_brain: bool
-    command: str
+    capabilities: Capabilities
+    advice: Advice
+    config: ClusterConfig
+    manager: ManagerState
+    nodes: tuple[NodeState, ...]
+    stack_findings: tuple[Finding, ...] = ()
 
-    def play(self, playbook: str, name: str) -> str:
-        """Return how a playbook is called for one server."""
-        return f"{self.command}{playbook}.yml -e pgha_target={name}"
+    @property
+    def primaries(self) -> list[NodeState]:
+        """The nodes that accept writes."""
+        return [node for node in self.nodes if node.is_primary]
 
-    def last_resort(self, name: str) -> str:
-        """Return what to do when only this server could go on, and may lack commits."""
-        return f"bring another one back; or, to be told what may be lost: {self.play('failover', name)}"
+    @property
+    def primary(self) -> NodeState | None:
+        """The first node that accepts writes."""
+        return next(iter(self.primaries), None)
 
+    @property
+    def units(self) -> list[str]:
+        """The systemd units that the cluster runs in place of PostgreSQL."""
+        return sorted({node.service.unit for node in self.nodes if node.service.unit})
 
-@dataclass
-class Report:
-    """The judgement: problems name what is wrong, steps what to do about it."""
+    def node(self, name: str) -> NodeState | None:
+        """Return the node of that name."""
+        return next((node for node in self.nodes if node.name == name), None)
 
-    problems: list[str] = field(default_factory=list)
-    steps: list[str] = field(default_factory=list)
-    warnings: list[str] = field(default_factory=list)
+    def others(self, name: str) -> list[NodeState]:
+        """Return all nodes except the one of that name."""
+        return [node for node in self.nodes if node.name != name]
 
-    def warn(self, warning: str) -> None:
-        """Note once what the operator should know, and what does not make the cluster degraded."""
-        if warning not in self.warnings:
-            self.warnings.append(warning)
+    def replica(self, name: str) -> Replica:
+        """Return a node as a primary sees it; without any state if none does."""
+        seen = (primary.replication.replica(name) for primary in self.primaries)
+        return next(filter(None, seen), Replica(name))
 
-    def add(self, problem: str, step: str = "") -> None:
-        """Note a problem once, with its next step."""
-        if problem not in self.problems:
-            self.problems.append(problem)
-        if step and step not in self.steps:
-            self.steps.append(step)
+    def stack_findings_on(self, topic: Topic) -> list[Finding]:
+        """Return the adapter's findings on one topic."""
+        return [one for one in self.stack_findings if one.code.topic is topic]
 
-
-def own_words(told: Sequence[Mapping[str, Any]]) -> dict[str, Mapping[str, str]]:
-    """Return the attributes of servers that each keep their own; empty where the cluster keeps them for all."""
-    return {str(name): own for view in told for name, own in (view.get("itself") or {}).items()}
-
-
-def witness(told: Sequence[Mapping[str, Any]]) -> Mapping[str, Any]:
-    """Return the cluster as a server with quorum sees it, else as any server does, else nothing.
-
-    What a server keeps of itself counts more than what another one has heard of it.
-    """
-    views = [view for view in told if view.get("cluster_running")]
-    view = next((view for view in views if view.get("with_quorum")), views[0] if views else {})
-    own = own_words(told)
-    if not view or not own:
-        return view
-    return {**view, "node_attributes": {**(view.get("node_attributes") or {}), **own}}
-
-
-def banned(view: Mapping[str, Any]) -> dict[str, str]:
-    """Return the servers that the resource agent has banned, each with the constraint's id.
-
-    It compares their data only where there are three or more. Of two, such a ban is a person's.
-    """
-    if len(members(view)) < 3:
-        return {}
-    named = ((str(one.get("node")), str(one["id"])) for one in view.get("constraints", ()))
-    return {name: ban for name, ban in named if ban == f"cli-ban-postgresql-on-{name}"}
-
-
-def members(view: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
-    """Return the servers that a view names."""
-    return {str(node["name"]): node for node in view.get("nodes", [])}
-
-
-def membership(node: Mapping[str, Any] | None) -> str:
-    """Say in one word what the cluster thinks of a server."""
-    if node is None:
-        return "unknown"
-    for word in ("unclean", "pending", "maintenance", "standby"):
-        if node.get(word):
-            return word
-    return "online" if node.get("online") else "offline"
+    def add_command(self, name: str) -> str:
+        """Return the command that makes a machine a member. In a fixed pair it can only replace a node."""
+        return self.config.play("add_standby", name) if self.capabilities.streaming else self.config.play("deploy")

@@ -1,42 +1,42 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the disks of a cluster may be compared block by block now, and on which server that begins.
+"""Preconditions of ``drbd_verify.yml``: whether an online verification may run now, and on which node it starts.
 
-Pure. This module util is private to the collection.
+This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import Any
+from dataclasses import replace
 
-from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
-from ..stacks.disk_replication import part
-from ..stacks.shared_disk import is_shared
-from ..storage.drbd.verification import verification
+from ..common.verdict import Verdict, judge, safe, unknown, unsafe
+from ..model.cluster import ClusterState
+from ..stacks.disks import DrbdDisk
 
 
-def _of(name: str, disk: Mapping[str, Any]) -> list[Reason]:
-    return [Reason(one.code, f"{name}: {one.message}", one.value) for one in verification(part(disk)).reasons]
+def source(cluster: ClusterState) -> str:
+    """Return the node whose disk is Primary; empty unless there is exactly one."""
+    active = [node.name for node in cluster.nodes if isinstance(node.disk, DrbdDisk) and node.disk.active]
+    return active[0] if len(active) == 1 else ""
 
 
-def beginner(servers: Sequence[Mapping[str, Any]]) -> str:
-    """Return the server whose disk is Primary; empty where not exactly one is."""
-    found = [str(one["name"]) for one in servers if part(one.get("disk") or {}).get("role") == "Primary"]
-    return found[0] if len(found) == 1 else ""
-
-
-def verification_verdict(servers: Sequence[Mapping[str, Any]]) -> Verdict:
-    """Judge what the discovery collected, with every reason."""
-    disks = {str(one["name"]): one.get("disk") or {} for one in servers}
-    if not any(disks.values()):
+def verification_verdict(cluster: ClusterState) -> Verdict:
+    """Decide whether the disks may be verified, with every reason."""
+    disks = [node.disk for node in cluster.nodes if node.disk]
+    if not disks:
         return judge([unsafe("no_replicated_disk", "No disk is kept alike on two servers: nothing can be compared.")])
-    if any(is_shared(disk) for disk in disks.values()):
+    if any(disk.shared for disk in disks):
         return judge([unsafe("one_disk", "The servers share one disk: there is no second one to compare it with.")])
-    reasons = [reason for name, disk in disks.items() for reason in _of(name, disk)]
-    name = beginner(servers)
-    if name:
+    reasons = []
+    for node in cluster.nodes:
+        own = (
+            node.disk.verifiable.reasons
+            if isinstance(node.disk, DrbdDisk)
+            else (unknown("not_up", "the disk is not up."),)
+        )
+        reasons += [replace(reason, message=f"{node.name}: {reason.message}") for reason in own]
+    if name := source(cluster):
         reasons.append(safe("primary_known", f"{name} is Primary."))
     else:
         reasons.append(unknown("no_primary", "No disk is Primary: nobody could say whose blocks are the right ones."))

@@ -1,164 +1,98 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a person may make a server primary that the cluster does not promote by itself.
+"""Preconditions of ``failover.yml``: whether the operator may promote a node that the cluster does not promote itself.
 
-Pure. Two proofs are asked for. No other server can take a write: it answers and does not, or the cluster holds it for
-off (S1). And the server has every acknowledged commit: the resource agent's record says so, which it keeps in the
-cluster's configuration on all servers (C(LATEST): it was the last primary; C(STREAMING|SYNC): every commit waited for
-it), and the server's copy of it is no old one; or the WAL of all servers shows it (S8). Without the second proof a
-person has to accept by name that commits are lost.
+Two proofs are required. First, no other node can accept a write: it is reachable and read-only, or confirmed to be off
+(S1). Second, the node has every acknowledged commit, by a current record of the cluster manager or by the WAL of all
+nodes (S8). Without the second proof the operator must accept the loss, by naming the node.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from typing import Any
+from collections.abc import Sequence
 
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
-from ..postgres.model import HALF_REWOUND, REPLAYS, Lsn
-from ..stacks.advice import advice_of
-from ..status.newest import Copy, copy_of, divergence, divergence_point, lacks, newest, positions, refutes_record
-
-RECORD = "postgresql-data-status"
-COMPLETE = frozenset({"LATEST", "STREAMING|SYNC"})
-CURRENT = "pgha-current"
-"""Set by C(pgha-guard) on a server whose copy of that record is not from before; gone with the next boot."""
-UNSEEN = "disk not seen"
-"""The role of a server that does not see the disk which it shares with another one."""
-DOWN = "disk down"
-"""The role of a server whose replicated disk has not been started: nobody can say yet what is on it."""
+from ..model.cluster import ClusterState, NodeState
+from ..model.manager import Membership
+from ..model.service import Condition, Role
+from ..model.wal import Copy, divergence, divergence_point, lacks, lsn_text, newest, positions, refutes_record
+from .reasons import no_such_node
 
 
-@dataclass(frozen=True)
-class Server:
-    """One database server as it was found.
-
-    :ivar role: what PostgreSQL there is; empty when the server gave no answer.
-    :ivar member: what the cluster holds it for.
-    :ivar record: what the resource agent has recorded of its data.
-    :ivar held: why PostgreSQL does not run there, or writes wait, until a person decides.
-    :ivar torn: its data is neither old nor new.
-    :ivar replays: it was started as a standby, and does not answer before it has replayed its log.
-    :ivar current: that record is not from before the server was away.
-    :ivar position: timeline and LSN; None when they cannot be read.
-    :ivar age: how old the last commit or checkpoint is that it is known to have, in seconds; None when nobody knows.
-    :ivar stack: who decides, and so by which command a person vouches for what he has seen.
-    :ivar fenced_by_target: the one that takes over has it powered off first, by itself.
-    :ivar copy: its WAL; None when that cannot be read, and on a disk that moves.
-    """
-
-    name: str
-    role: str
-    member: str
-    record: str
-    position: tuple[int, Lsn] | None
-    age: float | None = None
-    stack: str = "pacemaker"
-    fenced_by_target: bool = False
-    current: bool = True
-    held: str = ""
-    replays: bool = False
-    torn: bool = False
-    copy: Copy | None = None
-
-    @property
-    def complete(self) -> bool:
-        """Whether it has every acknowledged commit."""
-        return self.record in COMPLETE and self.current
+def _may_become_writable(cluster: ClusterState, node: NodeState) -> bool:
+    """Return whether a server that does not respond could turn out to be a primary."""
+    return node.role is Role.NOT_ANSWERING and not (node.replaying and cluster.capabilities.always_starts_as_standby)
 
 
-def is_current(attributes: Mapping[str, Any], stack: str) -> bool:
-    """Tell whether what is recorded of a server is not from before: no other stack keeps such copies."""
-    return stack != "pacemaker" or attributes.get(CURRENT) == "yes"
+def _hangs(name: str) -> str:
+    return f"PostgreSQL on {name} runs and does not say what it is; stop it first."
 
 
-def server_of(found: Mapping[str, Any]) -> Server:
-    """Read one server from what the discovery collected."""
-    postgres = found.get("postgres") or {}
-    timeline, lsn = postgres.get("timeline"), postgres.get("lsn")
-    attributes, stack = found.get("attributes") or {}, str(found.get("stack") or "pacemaker")
-    recorded = attributes.get(RECORD) in COMPLETE and is_current(attributes, stack)
-    return Server(
-        copy=None if stack == "drbd" else copy_of(str(found["name"]), postgres, recorded=recorded),
-        name=str(found["name"]),
-        role=str(postgres.get("role") or ""),
-        member=str(found.get("member") or "unknown"),
-        record=str(attributes.get(RECORD, "")),
-        position=(int(timeline), Lsn.parse(lsn)) if timeline and lsn else None,
-        age=postgres.get("age_seconds"),
-        stack=stack,
-        fenced_by_target=attributes.get("pgha-fenced-by-peer") == "yes",
-        current=is_current(attributes, stack),
-        held=str(attributes.get("pgha-held", "")),
-        torn=postgres.get("problem") == HALF_REWOUND,
-        # The other stacks start a primary as one, and it takes writes when it is through.
-        replays=stack == "pacemaker" and postgres.get("problem") == REPLAYS,
+def _cannot_write(cluster: ClusterState, other: NodeState) -> Reason:
+    name = other.name
+    if other.is_primary:
+        return unsafe("primary_exists", f"{name} takes writes: there is nothing to fail over from.")
+    if _may_become_writable(cluster, other):
+        return unknown("still_runs", _hangs(name))
+    if other.role is not Role.UNKNOWN:
+        return safe("takes_no_writes", f"{name} answers and takes no writes ({other.role}).")
+    if other.member.membership is Membership.OFFLINE:
+        return safe("proven_off", f"the cluster holds {name} for off: it was fenced or left in order.")
+    if other.member.fenced_before_promotion:
+        return safe(
+            "to_be_proven",
+            f"{name} gives no answer; nothing is promoted before its fence device has said that it is off.",
+        )
+    advice = cluster.advice
+    condition = "" if advice.confirm_off else "where it has none, "
+    return unknown(
+        "not_proven_off",
+        f"{name} gives no answer and nobody has proven that it is off; make its fence device answer, or "
+        f"{condition}see with your own eyes that it is off and run "
+        f"{advice.confirm_off_without_device.format(name=name)}",
     )
 
 
-def _others(others: Sequence[Server]) -> Iterator[Reason]:
-    for other in others:
-        if other.role == "primary":
-            yield unsafe("primary_exists", f"{other.name} takes writes: there is nothing to fail over from.")
-        elif other.role == "not answering" and not other.replays:
-            yield unknown("still_runs", f"PostgreSQL on {other.name} runs and does not say what it is; stop it first.")
-        elif other.role:
-            yield safe("takes_no_writes", f"{other.name} answers and takes no writes ({other.role}).")
-        elif other.member == "offline":
-            yield safe("proven_off", f"the cluster holds {other.name} for off: it was fenced or left in order.")
-        elif other.fenced_by_target:
-            yield safe(
-                "to_be_proven",
-                f"{other.name} gives no answer; nothing is promoted before its fence device has said that it is off.",
-            )
-        else:
-            advice = advice_of(other.stack)
-            where = "" if advice.confirm else "where it has none, "
-            yield unknown(
-                "not_proven_off",
-                f"{other.name} gives no answer and nobody has proven that it is off; make its fence device answer, or "
-                f"{where}see with your own eyes that it is off and run {advice.confirm_bare.format(name=other.name)}",
-            )
-
-
-def _lost_seconds(target: Server, ahead: Server | None) -> str:
-    """Say of which time commits may be missing: no more than since the last that the target has."""
-    if target.age is None:
+def _lost_seconds(target: NodeState, ahead: NodeState | None) -> str:
+    """Describe the period from which commits may be missing: at most the time since the target's last commit."""
+    age = target.data.age_seconds
+    if age is None:
         return ""
-    last = f"the last commit or checkpoint that {target.name} is known to have"
-    said = f"; {last} is {target.age:.0f} seconds old by its own clock"
-    # Ages, because each is measured on its server's own clock.
-    if ahead is not None and ahead.age is not None and ahead.age < target.age:
-        said += f", and {ahead.name} went on for at least {target.age - ahead.age:.0f} of them"
-    return said
+    text = (
+        f"; the last commit or checkpoint that {target.name} is known to have is {age:.0f} seconds old by its own clock"
+    )
+    # Ages, not timestamps, because each is measured on its own node's clock.
+    if ahead is not None and ahead.data.age_seconds is not None and ahead.data.age_seconds < age:
+        text += f", and {ahead.name} went on for at least {age - ahead.data.age_seconds:.0f} of them"
+    return text
 
 
-def _loss(target: Server, accepted: str, message: str, advice: str) -> Reason:
+def _loss(target: NodeState, accepted: str, message: str, advice: str) -> Reason:
     if accepted == target.name:
         return safe("loss_accepted", f"{message} That was accepted.")
     return unsafe("may_lose_commits", f"{message} {advice}")
 
 
-def _by_wal(target: Server, mine: Copy, others: Sequence[Server], accepted: str) -> Reason | None:
-    """Judge by the WAL of the servers that answer; None where the record has to decide."""
-    theirs = [one.copy for one in others if one.copy]
-    copies, unread = [mine, *theirs], [one.name for one in others if not one.copy]
-    ahead = [one for one in theirs if (refutes_record if target.complete else lacks)(mine, one)]
+def _by_wal(target: NodeState, mine: Copy, others: Sequence[NodeState], accepted: str) -> Reason | None:
+    """Decide by the WAL of the reachable nodes; None if the cluster manager's record has to decide."""
+    theirs = [copy for node in others if (copy := node.copy)]
+    copies, unread = [mine, *theirs], [node.name for node in others if not node.copy]
     may_lack = f"{target.name} may lack acknowledged commits"
-    if ahead:
+    if any((refutes_record if mine.recorded else lacks)(mine, one) for one in theirs):
         best = newest(copies)
         if best is None:
             advice = 'Decide whose commits to keep: docs/runbooks/failover.md, "The nodes have diverged".'
             return _loss(target, accepted, f"{may_lack}: {divergence(copies)}.", advice)
-        more = best.wal.end.value - divergence_point(mine, best).value
-        message = f"{may_lack}: {positions(copies)}, so {target.name} has {more} bytes less of the WAL of {best.name}."
+        missing = best.wal.end - divergence_point(mine, best)
+        message = (
+            f"{may_lack}: {positions(copies)}, so {target.name} has {missing} bytes less of the WAL of {best.name}."
+        )
         among = " of those that could be read" if unread else ""
         return _loss(target, accepted, message, f"{best.name} has the newest data{among}: -e pgha_target={best.name}.")
-    if target.complete or not theirs:
+    if mine.recorded or not theirs:
         return None
     if not unread:
         return safe("has_newest_data", f"{target.name} has the newest data: {positions(copies)}.")
@@ -167,71 +101,74 @@ def _by_wal(target: Server, mine: Copy, others: Sequence[Server], accepted: str)
     return _loss(target, accepted, message, f"Rather bring back {names}, if its data still exists.")
 
 
-def _data(target: Server, others: Sequence[Server], accepted: str) -> Reason:
-    if target.copy and (reason := _by_wal(target, target.copy, others, accepted)):
-        return reason
-    if target.complete:
-        return safe("has_every_commit", f"{target.name} has every acknowledged commit ({target.record}).")
-    ahead = max((one for one in others if one.position), key=lambda one: one.position or (0, Lsn(0)), default=None)
-    seen = "how many nobody can say, as no other server's data can be read"
+def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) -> Reason:
+    name, member, mine = target.name, target.member, target.data.position
+    if member.has_all_commits:
+        return safe("has_every_commit", f"{name} has every acknowledged commit ({member.data_status}).")
+    known = [(node.data.position, node) for node in others if node.data.position]
+    theirs, ahead = max(known, key=lambda pair: pair[0], default=(None, None))
+    extent = "how many nobody can say, as no other server's data can be read"
     advice = "Rather bring back the server that has them."
-    if ahead is not None and ahead.position and target.position and ahead.position < target.position:
-        seen = f"{ahead.name} is at {ahead.position[1]} or later on timeline {ahead.position[0]}, and {target.name} at "
-        seen += f"{target.position[1]} or later on timeline {target.position[0]}"
-        advice = "Which server has the newest data is not known."
-    elif ahead is not None and ahead.position and target.position:
-        lost = max(ahead.position[1].value - target.position[1].value, 0)
-        # The control data of a server that crashed tell of its last checkpoint only.
-        seen = (
-            f"{ahead.name} is at {ahead.position[1]} or later and {target.name} at {target.position[1]}, "
-            f"at least {lost} bytes less"
-        )
-        if ahead.position[0] != target.position[0]:
-            seen += f" and on timeline {target.position[0]} instead of {ahead.position[0]}"
-    since = "" if target.current else ", which may be from before: it has not met the other servers since it came back"
+    if ahead and theirs and mine:
+        # The control data of a crashed server shows only its last checkpoint.
+        extent = f"{ahead.name} is at {lsn_text(theirs.lsn)} or later"
+        if theirs < mine:
+            extent += (
+                f" on timeline {theirs.timeline}, and {name} at {lsn_text(mine.lsn)} or later on timeline "
+                f"{mine.timeline}"
+            )
+            advice = "Which server has the newest data is not known."
+        else:
+            extent += f" and {name} at {lsn_text(mine.lsn)}, at least {max(theirs.lsn - mine.lsn, 0)} bytes less"
+            if theirs.timeline != mine.timeline:
+                extent += f" and on timeline {mine.timeline} instead of {theirs.timeline}"
+    stale = "" if member.current else ", which may be from before: it has not met the other servers since it came back"
     message = (
-        f"{target.name} may lack acknowledged commits (its data is recorded as {target.record or 'nothing'}{since}): "
-        f"{seen}{_lost_seconds(target, ahead)}."
+        f"{name} may lack acknowledged commits (its data is recorded as {member.data_status or 'nothing'}{stale}): "
+        f"{extent}{_lost_seconds(target, ahead)}."
     )
     return _loss(target, accepted, message, advice)
 
 
-def failover_verdict(servers: Sequence[Server], target: str, accepted: str, *, quorum: bool) -> Verdict:
-    """Judge whether the target may be made primary, with every reason.
-
-    :param accepted: the name of the server whose missing commits a person has accepted to lose.
-    :param quorum: whether the servers that answer may decide anything.
-    """
-    one = next((server for server in servers if server.name == target), None)
-    if one is None:
-        names = ", ".join(server.name for server in servers)
-        return judge([unsafe("no_such_server", f"pgha_target names {target or 'nothing'}; the servers are {names}.")])
-    others = [server for server in servers if server is not one]
-    reasons = list(_others(others))
-    if one.role == "primary" and not one.held:
-        reasons.append(unsafe("is_primary", f"{target} is the primary already."))
-    elif not one.role or one.member != "online":
-        reasons.append(unknown("not_ready", f"{target} gives no answer or is no member of the cluster ({one.member})."))
-    elif one.role == "not answering" and not one.replays:
-        reasons.append(unknown("not_ready", f"PostgreSQL on {target} runs and does not say what it is; stop it first."))
-    elif one.role == "none":
-        reasons.append(unsafe("no_data", f"{target} holds no data."))
-    elif one.torn:
-        said = f"The data of {target} is of no use: {HALF_REWOUND}. Bring another server back, or restore a backup."
-        reasons.append(unsafe("half_rewound", said))
-    elif one.role == UNSEEN:
-        reasons.append(unsafe("no_disk", f"{target} does not see the shared disk, and all data is on that."))
-    elif one.role == DOWN:
-        reasons.append(
-            unknown(
-                "disk_down",
-                f"The disk of {target} is down: the cluster starts it as soon as it holds every lost server for off. "
-                f"Run this again when the status says more of the disk of {target}.",
-            )
+def _target(cluster: ClusterState, target: NodeState, accepted: str) -> Reason:
+    name = target.name
+    if target.is_primary and not target.member.hold_reason:
+        return unsafe("is_primary", f"{name} is the primary already.")
+    if target.role is Role.UNKNOWN or not target.member.online:
+        return unknown(
+            "not_ready", f"{name} gives no answer or is no member of the cluster ({target.member.membership})."
         )
-    else:
-        reasons.append(_data(one, others, accepted))
-    # An agent takes a person's word for the arbiter's, and still wants its proof of the other server.
-    if not quorum and one.stack in ("pacemaker", "drbd"):
+    if _may_become_writable(cluster, target):
+        return unknown("not_ready", _hangs(name))
+    if target.role is Role.NO_DATA:
+        return unsafe("no_data", f"{name} holds no data.")
+    if target.service.condition is Condition.REWIND_INTERRUPTED:
+        return unsafe(
+            "half_rewound",
+            f"The data of {name} is of no use: {target.service.problem}. Bring another server back, or restore a "
+            "backup.",
+        )
+    if target.role is Role.DISK_NOT_SEEN:
+        return unsafe("no_disk", f"{name} does not see the shared disk, and all data is on that.")
+    if target.role is Role.DISK_DOWN:
+        return unknown(
+            "disk_down",
+            f"The disk of {name} is down: the cluster starts it as soon as it holds every lost server for off. Run "
+            f"this again when the status says more of the disk of {name}.",
+        )
+    others, copy = cluster.others(name), target.copy if cluster.capabilities.streaming else None
+    return (_by_wal(target, copy, others, accepted) if copy else None) or _by_record(target, others, accepted)
+
+
+def failover_verdict(cluster: ClusterState, target: str, accepted: str) -> Verdict:
+    """Decide whether the target may be promoted, with every reason.
+
+    :param accepted: the node for which the operator has accepted the loss of commits.
+    """
+    node = cluster.node(target)
+    if node is None:
+        return judge([no_such_node(cluster, target)])
+    reasons = [*(_cannot_write(cluster, other) for other in cluster.others(target)), _target(cluster, node, accepted)]
+    if not cluster.manager.quorum and cluster.capabilities.failover_needs_quorum:
         reasons.append(unknown("no_quorum", "The servers that answer have no quorum: the cluster starts nothing."))
     return judge(reasons)

@@ -83,7 +83,7 @@ def _postgresql(cib: ET.Element, mode: str) -> Iterator[str]:
             yield f"the operation {one.get('id')} of the resource postgresql is disabled, or its failure is ignored"
 
 
-def drift(cib: ET.Element, *, stack: str, mode: str, fenced: bool) -> Iterator[tuple[str, str]]:
+def drift(cib: ET.Element, *, streaming: bool, mode: str, fenced: bool) -> Iterator[tuple[str, str]]:
     """Yield each difference with the command that reverts it; the command is empty if a deploy reverts it."""
     properties = parse_properties(cib)
     fencing = properties.get("stonith-enabled", "true").lower() not in FALSE
@@ -101,7 +101,7 @@ def drift(cib: ET.Element, *, stack: str, mode: str, fenced: bool) -> Iterator[t
         if fenced and ours and requires in ("nothing", "quorum"):
             text = f"requires is {requires} for {name} in the CIB: a failover does not wait for fencing"
             yield text, f"on any node: crm configure edit, and remove requires={requires}"
-    if stack == "drbd":
+    if not streaming:
         replicated = cib.find("configuration/resources/clone[@id='disk-clone']") is not None
         found = [_constraint(cib, name, mode) for name in DRBD if replicated]
     else:

@@ -12,11 +12,8 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
-
-from ..common.errors import PghaError
 
 
 def inspect(data_directory: Path, owner: str) -> dict[str, Any]:
@@ -62,52 +59,3 @@ def _owned(path: Path, owner: str) -> bool:
     except (KeyError, FileNotFoundError):
         # An unknown UID, or a dangling link.
         return False
-
-
-def refuse_to_cover(found: Sequence[Mapping[str, Any]], covered: Collection[str]) -> None:
-    """Refuse to mount the cluster's disk over unrelated files.
-
-    :param found: the discovery results.
-    :param covered: the nodes that will mount it on the data directory's parent for the first time.
-    :raises PghaError: suggests another location.
-    """
-    for one in found:
-        layout = (one.get("postgres") or {}).get("ground") or {}
-        if one["name"] in covered and layout.get("beside"):
-            parent = Path(layout["data_directory"]).parent
-            raise PghaError(
-                f"On {one['name']} the disk would be mounted on {parent}, over {', '.join(layout['beside'])}.",
-                expected="a directory that contains only the data directory",
-                next_step="move those files elsewhere, or set postgresql_data_directory to an unused path such as "
-                f"{parent.parent}/pgha/main. Nothing was changed.",
-            )
-
-
-def refuse(found: Sequence[Mapping[str, Any]], kept: Collection[str]) -> None:
-    """Refuse a data directory that a clone could not replace.
-
-    :param found: the discovery results.
-    :param kept: the nodes whose data already belongs to the cluster. For these a mount point is tolerated.
-    :raises PghaError: explains how to fix the layout.
-    """
-    for one in found:
-        layout = (one.get("postgres") or {}).get("ground") or {}
-        data = layout.get("data_directory", "")
-        if layout.get("shared"):
-            parent = Path(data).parent
-            raise PghaError(
-                f"The data directory on {one['name']} would be {data}, but other users have files in {parent}: clones "
-                f"are created next to the data directory, so postgres must own {parent}.",
-                next_step=f"run `chown postgres {parent}` if everything there belongs to PostgreSQL, or set "
-                f"postgresql_data_directory to a deeper path such as {data}/main. Move existing data "
-                "first: see docs/runbooks/deploy.md. Nothing was changed.",
-            )
-        if layout.get("mounted") and one["name"] not in kept:
-            raise PghaError(
-                f"{data} on {one['name']} is a mount point, so a clone of the primary could not replace it.",
-                next_step=f"set postgresql_data_directory to a subdirectory such as {data}/main. Move existing data "
-                "first: see docs/runbooks/deploy.md. Nothing was changed.",
-            )
-
-
-look = inspect  # FORMER

@@ -8,22 +8,38 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..model.capabilities import Capabilities
-from .base import Stack
+from ..model.manager import Member
+from .advice import KEEPALIVED, VOTE
 from .inventory_rules.agent import KeepalivedRules, VoteRules
+from .manager_report import ManagerReportStack
+from .node_facts import Facts
 
 
-class AgentStack(Stack):
+class AgentStack(ManagerReportStack):
     """pgha-agent decides on failover between two nodes."""
 
     # The operator's decision replaces the witness's vote. The agent still requires proof that its peer is off.
     capabilities = Capabilities(agent=True, failover_needs_quorum=False, manages_auto_conf=True)
+
+    def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
+        """Add what only pgha-agent reports."""
+        return replace(
+            member,
+            claims_primary=attributes.get("pgha-role") == "primary",
+            hold_reason=str(attributes.get("pgha-held", "")),
+            isolated=attributes.get("pgha-unreached") == "yes",
+            fenced_before_promotion=attributes.get("pgha-fenced-by-peer") == "yes",
+        )
 
 
 class KeepalivedStack(AgentStack):
     """VRRP and the ping targets are the witness, and keepalived moves the VIPs."""
 
     name = "keepalived"
+    advice = KEEPALIVED
     inventory_rules = KeepalivedRules()
 
 
@@ -31,4 +47,5 @@ class VoteStack(AgentStack):
     """A third host is the witness, and pgha-agent moves the VIPs."""
 
     name = "vote"
+    advice = VOTE
     inventory_rules = VoteRules()

@@ -8,13 +8,54 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from ..model.advice import Advice
 from ..model.capabilities import Capabilities
+from ..model.cluster import ClusterState, NodeState
+from ..model.config import ClusterConfig
+from ..model.manager import ManagerState
 from .inventory_rules.base import InventoryRules
 
 
-class Stack:
-    """Everything that is specific to one stack. A new stack subclasses this and is listed in :mod:`registry`."""
+class Stack(ABC):
+    """Everything that is specific to one stack. A new stack subclasses this and is listed in :mod:`registry`.
+
+    Facts travel in two steps, because Ansible passes plain data between a filter and a module. A filter collects the
+    nodes' answers with :meth:`observed` or :meth:`discovered`, and a module parses the result with the matching
+    ``read_`` method. Only the adapter knows that format; :mod:`node_facts` parses the part that all stacks share.
+    """
 
     name: str
     capabilities: Capabilities
+    advice: Advice
     inventory_rules: InventoryRules
+
+    @abstractmethod
+    def observed(self, answers: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+        """Collect the facts for status. An unreachable node has an empty answer."""
+
+    @abstractmethod
+    def discovered(self, answers: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+        """Collect the facts for an operation. Each entry names the stack under the key ``stack``."""
+
+    @abstractmethod
+    def read_observed(self, servers: Sequence[Mapping[str, Any]], config: ClusterConfig) -> ClusterState:
+        """Parse the result of :meth:`observed`, and add the findings that are specific to this stack."""
+
+    @abstractmethod
+    def read_discovered(self, servers: Sequence[Mapping[str, Any]], config: ClusterConfig) -> ClusterState:
+        """Parse the result of :meth:`discovered`."""
+
+    def check_deploy(self, cluster: ClusterState) -> None:  # noqa: B027 - most stacks have no further precondition
+        """Raise a PghaError if a precondition of this stack forbids a deploy."""
+
+    def service_ids(self, cluster: ClusterState, first: str) -> dict[str, int]:
+        """Return the ``uid`` and ``gid`` that the service's user needs on every node; empty if any will do."""
+        return {}
+
+    def cluster(self, config: ClusterConfig, manager: ManagerState, nodes: Iterable[NodeState]) -> ClusterState:
+        """Assemble the state of a cluster of this stack."""
+        return ClusterState(self.name, self.capabilities, self.advice, config, manager, tuple(nodes))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server can say of the others' fence devices.
+"""Checks the other nodes' fence devices from one node.
 
 This module util is private to the collection.
 """
@@ -16,7 +16,7 @@ from ..agent.control import gateway as agent
 from ..common.runner import Runner
 from ..common.verdict import Reason, judge
 from ..fencing import gateway
-from ..fencing.check import Target, View, addressed, combine, fingerprint, stays_off, verdict
+from ..fencing.check import DeviceVerdict, Target, addressed, combine, fingerprint, stays_off, verdict
 from ..fencing.device import off_means_no_power
 from ..fencing.properties import milliseconds
 from ..fencing.race import race
@@ -26,7 +26,7 @@ from .fencing_state import Cluster, of_agent, of_pacemaker
 
 
 def _race(run: Runner, answering: list[tuple[dict[str, Any], dict[str, str], float]], cluster: Cluster) -> list[Reason]:
-    """Judge the first level that answers against the fence delay.
+    """Compare the response time of the first working fencing level with the fence delay.
 
     :param answering: device, parameters and the seconds of a status request, by level.
     """
@@ -39,43 +39,43 @@ def _race(run: Runner, answering: list[tuple[dict[str, Any], dict[str, str], flo
         return []
     # One slow answer may be this node's own load.
     best = {
-        device["name"]: min(seconds, gateway.ask(device["agent"], params, run).seconds)
+        device["name"]: min(seconds, gateway.query_status(device["agent"], params, run).seconds)
         for device, params, seconds in level
     }
     return race(best, delay)
 
 
 def _server(run: Runner, devices: list[dict[str, Any]], target: Target, cluster: Cluster) -> dict[str, Any]:
-    """Ask all devices of one server."""
+    """Query all fence devices of one node."""
     views, powers, answering, seconds = [], [], [], 0.0
-    # A test goes through all levels until one succeeds: with several devices it does not prove a single one.
+    # A test tries each level until one succeeds, so with several devices it proves none in particular.
     mark = ""
     for device in sorted(devices, key=lambda one: int(one["level"])):
         params = addressed({key: str(value) for key, value in device["params"].items()}, target.name)
-        # A new default of a later release does not void the test.
+        # A default that a later release adds must not invalidate the test.
         chosen = {key: value for key, value in params.items() if key not in device.get("defaulted", ())}
         mark = fingerprint(device["agent"], chosen, target.hardware) if len(devices) == 1 else ""
-        asked = gateway.ask(device["agent"], params, run)
-        judged = replace(
+        status = gateway.query_status(device["agent"], params, run)
+        current = replace(
             target,
             configured=cluster.has(device["name"]),
             start=cluster.start(device["name"]),
             may_be_suspended=stays_off(params) and not off_means_no_power(device["agent"]),
         )
-        said = verdict(judged, asked, cluster.properties, mark, params.get("pcmk_reboot_timeout", ""))
-        views.append(View(device["name"], int(device["level"]), said))
-        powers.append(asked.power)
-        seconds = max(seconds, asked.seconds)
+        result = verdict(current, status, cluster.properties, mark, params.get("pcmk_reboot_timeout", ""))
+        views.append(DeviceVerdict(device["name"], int(device["level"]), result))
+        powers.append(status.power)
+        seconds = max(seconds, status.seconds)
         # A SCSI reservation has no race: a node that has lost its key cannot remove the other one's.
-        if asked.power and not asked.disk:
-            answering.append((device, params, asked.seconds))
+        if status.power and not status.disk:
+            answering.append((device, params, status.seconds))
     combined = judge([*combine(views).reasons, *_race(run, answering, cluster)])
     answered = next((power for power in powers if power), "")
     return {**combined.as_result(), "power": answered, "seconds": round(seconds, 2), "fingerprint": mark}
 
 
 def by_pacemaker(observed: pacemaker.Observed | None) -> Cluster | None:
-    """Return the cluster as pacemaker has just told it; nothing where it does not run."""
+    """Convert Pacemaker's state; None if it is not running."""
     if observed is None:
         return None
     attributes, properties = parse.parse_attributes(observed.cib), parse.parse_properties(observed.cib)
@@ -83,19 +83,19 @@ def by_pacemaker(observed: pacemaker.Observed | None) -> Cluster | None:
 
 
 def by_agent(view: Mapping[str, Any]) -> Cluster | None:
-    """Return the cluster as the failover agent has just told it; nothing where it does not run."""
+    """Convert pgha-agent's state; None if it is not running."""
     return of_agent(view) if view["cluster_running"] else None
 
 
 def ask(manager: str, run: Runner) -> Cluster | None:
-    """Ask the one who decides, ``pacemaker`` or ``agent``; nothing where it does not run."""
-    return by_agent(agent.look(run)) if manager == "agent" else by_pacemaker(pacemaker.look(run))
+    """Query the cluster manager, ``pacemaker`` or ``agent``; None if it is not running."""
+    return by_agent(agent.look(run)) if manager == "agent" else by_pacemaker(pacemaker.read_state(run))
 
 
 def look(run: Runner, devices: list[dict[str, Any]], own: str, cluster: Cluster | None) -> dict[str, Any]:
-    """Ask the devices of the other servers, and compare with what the cluster says; nothing where it does not run.
+    """Query the other nodes' fence devices and compare with the cluster's view; empty if no cluster is running.
 
-    :param own: name of this server.
+    :param own: the name of this node.
     """
     if cluster is None:
         return {}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a fencing check has to know of the cluster, whoever decides there. Pure.
+"""What a fence check needs to know of the cluster, under either cluster manager.
 
 This module util is private to the collection.
 """
@@ -13,23 +13,24 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..fencing.check import Target
+from ..model.advice import Advice
 from ..pacemaker.model import Monitor
-from .advice import AGENT, PACEMAKER, Advice
+from .advice import AGENT, PACEMAKER
 
 
 @dataclass(frozen=True)
 class Cluster:
-    """The cluster as one server sees it.
+    """The cluster as one node sees it.
 
-    :ivar servers: its servers.
+    :ivar servers: its nodes.
     :ivar online: those that are members now.
-    :ivar present: those that have joined for good.
+    :ivar present: those that have finished joining.
     :ivar absent: those that have left.
-    :ivar failed: those whose last fencing failed, with none that succeeded since.
-    :ivar attributes: server to what is kept of it.
-    :ivar devices: the devices that it has by name; None when it takes all that are placed on its servers.
-    :ivar promoted: the servers that hold the role of the primary.
-    :ivar stopped: the devices that somebody has switched off, and that it does not use.
+    :ivar failed: those whose last completed fencing action failed.
+    :ivar attributes: the permanent attributes of each node.
+    :ivar devices: the configured fence devices; None if it uses all that are installed on its nodes.
+    :ivar promoted: the nodes that hold the primary role.
+    :ivar stopped: the fence devices that the operator has disabled.
     """
 
     servers: frozenset[str]
@@ -45,7 +46,7 @@ class Cluster:
     advice: Advice = field(default=PACEMAKER)
 
     def target(self, name: str, own: str) -> Target:
-        """Return a server that is to be powered off from the server ``own``."""
+        """Return a node as a fencing target of the node ``own``."""
         kept = self.attributes.get(name, {})
         return Target(
             name=name,
@@ -58,15 +59,15 @@ class Cluster:
                 other: self.attributes.get(other, {}).get("pgha-hardware", "")
                 for other in sorted({own, *self.servers} - {name})
             },
-            forget=self.advice.forget.format(name=name),
+            forget=self.advice.clear_fence_failure.format(name=name),
         )
 
     def has(self, device: str) -> bool:
-        """Tell whether the cluster has a device."""
+        """Return whether a fence device is configured."""
         return self.devices is None or device in self.devices
 
     def start(self, device: str) -> str:
-        """Return how a device that somebody has switched off is used again; empty for every other one."""
+        """Return the command that enables a disabled fence device; empty for any other."""
         return f"crm resource start {device}" if device in self.stopped else ""
 
 
@@ -75,10 +76,10 @@ def of_pacemaker(
     attributes: Mapping[str, tuple[Mapping[str, str], Mapping[str, str]]],
     properties: Mapping[str, str],
 ) -> Cluster:
-    """Return the cluster as pacemaker tells it."""
+    """Convert Pacemaker's state."""
     failed: dict[str, bool] = {}
     for event in monitor.fencing:
-        # What is under way is left out: pacemaker tries again without end, and each try would hide the failure before.
+        # Pending actions are skipped: Pacemaker retries forever, and each attempt would hide the previous failure.
         if event.status != "pending":
             failed.setdefault(event.target, event.status == "failed")
     return Cluster(
@@ -91,13 +92,13 @@ def of_pacemaker(
         properties=properties,
         devices=frozenset(one.id for one in monitor.resources),
         promoted=monitor.promoted,
-        # Not by its role: a device is Stopped also while its only server is down, and used as soon as that is back.
+        # Not by its role: a device is also Stopped while its only node is down, and is used once that is back.
         stopped=frozenset(one.id for one in monitor.resources if one.target_role.lower() == "stopped"),
     )
 
 
 def of_agent(view: Mapping[str, Any]) -> Cluster:
-    """Return the cluster as the failover agent tells it, in the shape of the module agent_info."""
+    """Convert the result of the module agent_info."""
     servers = frozenset(node["name"] for node in view["nodes"])
     online = frozenset(node["name"] for node in view["nodes"] if node["online"])
     return Cluster(

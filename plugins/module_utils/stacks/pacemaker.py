@@ -8,14 +8,61 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
 from ..model.capabilities import Capabilities
-from .base import Stack
+from ..model.cluster import ClusterState, NodeState
+from ..model.codes import Code
+from ..model.findings import Finding
+from ..model.manager import Member
+from ..model.service import Role
+from . import pacemaker_cib
+from .advice import PACEMAKER
 from .inventory_rules.pacemaker import PacemakerRules
+from .manager_report import ManagerReportStack
+from .node_facts import Facts
 
 
-class PacemakerStack(Stack):
+def _promotion_guard(cluster: ClusterState) -> Iterator[Finding]:
+    """Report the nodes that are not promoted because their ``pgsql-data-status`` may be stale."""
+    if not cluster.manager.quorum:
+        return
+    connected = [node.member for node in cluster.nodes if node.member.connected]
+    for name in (member.name for member in connected if not member.current):
+        if 2 * len(connected) > len(cluster.nodes):
+            yield Finding(
+                Code.PROMOTION_GUARD_PENDING,
+                f"{name} would not be promoted: nothing vouches for what is recorded of its data",
+                f"on {name}: systemctl status pgha-guard; right after a boot, look again",
+            )
+        else:
+            yield Finding(
+                Code.CIB_POSSIBLY_STALE,
+                f"{name} has not met the other servers since it came back, and they may have commits that it lacks: "
+                "the cluster does not promote it",
+                cluster.config.last_resort(name),
+            )
+
+
+class PacemakerStack(ManagerReportStack):
     """Pacemaker promotes one of several PostgreSQL instances through ``ocf:heartbeat:pgsql``."""
 
     name = "pacemaker"
-    inventory_rules = PacemakerRules()
     capabilities = Capabilities(corosync=True, scalable=True, always_starts_as_standby=True)
+    advice = PACEMAKER
+    inventory_rules = PacemakerRules()
+
+    def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
+        """Each node has its own copy of the CIB. pgha-guard marks it as current, until the next boot."""
+        member = pacemaker_cib.read_member(member, attributes, report)
+        return replace(member, current=attributes.get("pgha-current") == "yes")
+
+    def never_joined(self, node: NodeState, own_report: Facts) -> bool:
+        """A former member would have a data directory."""
+        return node.role is Role.NO_DATA
+
+    def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterator[Finding]:
+        """Report on the CIB and the promotion guard."""
+        yield from pacemaker_cib.findings(cluster, pacemaker_cib.Cib.of(report))
+        yield from _promotion_guard(cluster)

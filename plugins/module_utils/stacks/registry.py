@@ -8,8 +8,11 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from typing import Any
 
+from ..model.cluster import ClusterState
+from ..model.config import ClusterConfig
 from .agent import KeepalivedStack, VoteStack
 from .base import Stack
 from .drbd import DrbdStack
@@ -22,3 +25,9 @@ STACKS: Mapping[str, Stack] = {one.name: one for one in (DEFAULT, KeepalivedStac
 def stack_named(name: object) -> Stack:
     """Return a stack's adapter, or the default one for an unknown name, which inventory validation reports."""
     return STACKS.get(name, DEFAULT) if isinstance(name, str) else DEFAULT
+
+
+def read_discovered(servers: Sequence[Mapping[str, Any]], config: ClusterConfig | None = None) -> ClusterState:
+    """Parse the result of the filter ``discovered`` with the adapter that it names."""
+    stack = stack_named(next((one["stack"] for one in servers if one.get("stack")), None))
+    return stack.read_discovered(servers, config or ClusterConfig())

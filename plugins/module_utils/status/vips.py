@@ -1,52 +1,63 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the cluster's addresses are, and whether clients find anybody there.
-
-Pure.
+"""Which node holds each VIP, and whether PostgreSQL listens on it.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Any
+from collections.abc import Iterator
+from dataclasses import dataclass
 
-from ..model.cluster import Expected, Report, Seen
-from ..stacks.advice import advice_of
-
-
-def judge_addresses(report: Report, servers: Sequence[Seen], expected: Expected) -> dict[str, dict[str, Any]]:
-    """Return who holds each address, and add what is wrong with it."""
-    holders: dict[str, dict[str, Any]] = {
-        kind: {"address": one, "holders": [server.name for server in servers if one in server.addresses]}
-        for kind, one in expected.virtual.items()
-    }
-    nobody = "no server" if all(server.reached for server in servers) else "no server that answers"
-    for kind, held in holders.items():
-        if len(held["holders"]) != 1:
-            primary = next((server.name for server in servers if server.role == "primary"), "")
-            step = advice_of(expected.stack).address.format(name=primary, kind=kind) if primary else ""
-            report.add(
-                f"the {kind} address {held['address']} is on {' and '.join(held['holders']) or nobody}",
-                "" if held["holders"] else step,
-            )
-        for server in servers:
-            if held["address"] in server.unheard:
-                report.add(
-                    f"PostgreSQL on {server.name} does not listen on the {kind} address {held['address']}: clients are "
-                    "refused there",
-                    f"SHOW listen_addresses on {server.name}; take it out of pgha_postgresql_settings and run "
-                    f"{expected.command}deploy.yml, or ALTER SYSTEM RESET it; then "
-                    f"{expected.command}rolling_restart.yml",
-                )
-    return holders
+from ..model.cluster import ClusterState
+from ..model.codes import Code, Topic
+from ..model.findings import Finding
 
 
-def reachable(servers: Sequence[Seen], expected: Expected) -> bool:
-    """Return whether clients may find the primary; a server that is silent may hold the address."""
-    write = expected.virtual.get("write")
-    if any(write in server.unheard for server in servers):
+@dataclass(frozen=True)
+class Vip:
+    """A VIP and the nodes that have it configured."""
+
+    kind: str
+    address: str
+    holders: tuple[str, ...]
+
+
+def vips_of(cluster: ClusterState) -> list[Vip]:
+    """Locate each VIP."""
+    return [
+        Vip(kind, address, tuple(node.name for node in cluster.nodes if address in node.addresses))
+        for kind, address in cluster.config.vips.items()
+    ]
+
+
+def write_vip_reachable(cluster: ClusterState) -> bool:
+    """Return whether clients may be able to reach the primary. An unreachable node may hold the VIP."""
+    write = cluster.config.vips.get("write")
+    if any(write in node.not_listening for node in cluster.nodes):
         return False
-    return not write or any(write in server.addresses or not server.reached for server in servers)
+    return not write or any(write in node.addresses or not node.reached for node in cluster.nodes)
+
+
+def findings(cluster: ClusterState) -> Iterator[Finding]:
+    """Report VIPs that are on no node or on several, and those on which PostgreSQL does not listen."""
+    config, primary = cluster.config, cluster.primary
+    for vip in vips_of(cluster):
+        label = f"the {vip.kind} address {vip.address}"
+        if not vip.holders:
+            nowhere = "no server" if all(node.reached for node in cluster.nodes) else "no server that answers"
+            action = cluster.advice.restore_vip.format(name=primary.name, kind=vip.kind) if primary else ""
+            yield Finding(Code.VIP_MISSING, f"{label} is on {nowhere}", action)
+        elif len(vip.holders) > 1:
+            yield Finding(Code.VIP_DUPLICATED, f"{label} is on {' and '.join(vip.holders)}")
+        for node in cluster.nodes:
+            if vip.address in node.not_listening:
+                yield Finding(
+                    Code.VIP_NOT_LISTENING,
+                    f"PostgreSQL on {node.name} does not listen on {label}: clients are refused there",
+                    f"SHOW listen_addresses on {node.name}; take it out of pgha_postgresql_settings and run "
+                    f"{config.play('deploy')}, or ALTER SYSTEM RESET it; then {config.play('rolling_restart')}",
+                )
+    yield from cluster.stack_findings_on(Topic.VIPS)

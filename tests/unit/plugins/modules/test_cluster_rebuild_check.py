@@ -14,7 +14,10 @@ PRIMARY = {"name": "n2", "postgres": {"role": "primary"}, "attributes": {"postgr
 
 
 def check(target: str, n1: dict[str, Any], **more: str) -> dict[str, Any]:
-    return run_module("cluster_rebuild_check", {"target": target, "servers": [{"name": "n1", **n1}, PRIMARY], **more})
+    return run_module(
+        "cluster_rebuild_check",
+        {"target": target, "servers": [{"name": "n1", "member": "online", **n1}, PRIMARY], **more},
+    )
 
 
 def test_the_old_primary_is_rebuilt() -> None:

@@ -10,8 +10,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from ansible_collections.pgha.cluster.plugins.modules import cluster_status
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
 EXPECTED = {
     "cluster": "demo",
@@ -56,14 +58,17 @@ def test_only_what_can_be_done_now_is_offered() -> None:
 
 
 @pytest.mark.parametrize(
-    ("report", "server", "offered"),
-    [
-        ({"state": "ok", "restart_pending": {}}, {"postgres": {}}, True),
-        ({"state": "degraded", "restart_pending": {}}, {"postgres": {}}, False),
-        ({"state": "ok", "restart_pending": {}}, {"postgres": {"unit": "nginx"}}, False),
-    ],
+    ("changed", "offered"), [({}, True), ({"archive_waits": 3}, False), ({"unit": "nginx"}, False)]
 )
-def test_whose_updates_nobody_installs_is_said_where_they_can_be(
-    report: dict[str, Any], server: dict[str, Any], offered: bool
-) -> None:
-    assert ("pgha_restart=updates" in str(list(cluster_status.to_try(report, [server])))) is offered
+def test_security_updates_are_offered_for_a_healthy_postgresql_cluster(changed: dict[str, Any], offered: bool) -> None:
+    arguments = json.loads((PROJECT / "tests/fixtures/status/pacemaker.json").read_text())
+    arguments["servers"][0]["postgres"] |= changed
+    assert ("pgha_restart=updates" in str(run_module("cluster_status", arguments)["lines"])) is offered
+
+
+def test_every_key_of_the_report_is_documented() -> None:
+    documented = yaml.safe_load(cluster_status.RETURN)["report"]["contains"]
+    report = run_module("cluster_status", {"servers": [seen("n1", "stopped")], "expected": EXPECTED})["report"]
+    assert set(report) == set(documented)
+    for key in ("servers", "findings"):
+        assert set(report[key][0]) == set(documented[key]["contains"])

@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import is_current
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan_node import REBOOT, Wanted, make_plan
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
 
@@ -22,4 +22,5 @@ def test_the_target_is_marked_current_until_its_next_boot() -> None:
             {"n1": ({}, {})}, Wanted("n1", "unchanged", one["attributes"], one.get("lifetime", "forever"))
         )
     ]
-    assert is_current({step.name: step.value for step in steps if step.lifetime == REBOOT}, "pacemaker")
+    attributes = {step.name: step.value for step in steps if step.lifetime == REBOOT}
+    assert discover([{"name": "n1", "attributes": attributes}]).nodes[0].member.current

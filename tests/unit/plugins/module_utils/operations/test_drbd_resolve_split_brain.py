@@ -13,6 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.drbd_resol
     resolved,
     victim_verdict,
 )
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 
 FLAGS = ("consistent", "up_to_date", "was_primary", "was_connected", "peer_outdated", "crashed_primary")
 
@@ -47,17 +48,17 @@ def test_whose_writes_may_be_given_up(
     servers: list[dict[str, Any]], victim: str, value: Value, codes: set[str]
 ) -> None:
     for order in (servers, servers[::-1]):
-        verdict = victim_verdict(order, victim)
+        verdict = victim_verdict(discover(order), victim)
         assert (verdict.value, {reason.code for reason in verdict.reasons}) == (value, codes)
 
 
 def test_what_the_victim_loses_is_said() -> None:
-    said = victim_verdict([server("n1", "A0"), server("n2", "B0")], "n2").reasons[0].message
+    said = victim_verdict(discover([server("n1", "A0"), server("n2", "B0")]), "n2").reasons[0].message
     assert "n2 loses up to 8192 bytes" in said
 
 
 def test_disks_that_are_together_again_are_resolved() -> None:
     together = [server(name, "A0", connection="Connected") for name in ("n1", "n2")]
-    assert resolved(together)
-    assert not resolved([server("n1", "A0"), server("n2", "B0")])
-    assert not resolved([server("n1", "A0", connection="Connected"), DOWN])
+    assert resolved(discover(together))
+    assert not resolved(discover([server("n1", "A0"), server("n2", "B0")]))
+    assert not resolved(discover([server("n1", "A0", connection="Connected"), DOWN]))

@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.drbd_verify import beginner, verification_verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.drbd_verify import source, verification_verdict
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 from ansible_collections.pgha.cluster.tests.support.drbd import disk
 
 
@@ -48,11 +49,11 @@ OTHER_STACK: list[dict[str, Any]] = [{"name": name, "disk": {}} for name in ("n1
 )
 def test_verdicts(servers: list[dict[str, Any]], value: Value, codes: set[str]) -> None:
     for order in (servers, servers[::-1]):
-        verdict = verification_verdict(order)
+        verdict = verification_verdict(discover(order))
         assert (verdict.value, {reason.code for reason in verdict.reasons}) == (value, codes)
 
 
 def test_the_primary_begins_and_a_reason_names_its_server() -> None:
     servers = [server("n1", "Secondary"), server("n2", "Primary", connection="StandAlone")]
-    assert beginner(servers) == "n2"
-    assert any(reason.message.startswith("n2: ") for reason in verification_verdict(servers).reasons)
+    assert source(discover(servers)) == "n2"
+    assert any(reason.message.startswith("n2: ") for reason in verification_verdict(discover(servers)).reasons)

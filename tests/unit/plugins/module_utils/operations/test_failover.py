@@ -5,18 +5,14 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value, Verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import (
-    COMPLETE,
-    Server,
-    failover_verdict,
-    server_of,
-)
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import HALF_REWOUND, REPLAYS, Lsn
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -28,7 +24,7 @@ def found(name: str, record: str = "", role: str = "stopped", **changed: Any) ->
 
 
 def judged(*servers: dict[str, Any], target: str = "n1", accepted: str = "", quorum: bool = True) -> Verdict:
-    return failover_verdict([server_of(one) for one in servers], target, accepted, quorum=quorum)
+    return failover_verdict(discover(servers, quorum=quorum), target, accepted)
 
 
 LAST = found("n1", "LATEST")
@@ -137,24 +133,27 @@ def test_without_another_server_nobody_can_say_what_is_lost() -> None:
 
 
 SERVERS = st.builds(
-    Server,
-    name=st.just("n1"),
+    SimpleNamespace,
     role=st.sampled_from(["", "primary", "standby", "stopped", "none", "not answering"]),
     member=st.sampled_from(["online", "offline", "unclean", "pending", "standby", "maintenance", "unknown"]),
     record=st.sampled_from(["", "LATEST", "STREAMING|SYNC", "STREAMING|ASYNC", "DISCONNECT"]),
-    position=st.none() | st.tuples(st.integers(1, 9), st.integers(0, 2**40).map(Lsn)),
+    position=st.none() | st.tuples(st.integers(1, 9), st.integers(0, 2**40).map(Lsn).map(str)),
     current=st.booleans(),
 )
 
 
 @given(st.tuples(SERVERS, SERVERS, SERVERS), st.booleans(), st.sampled_from(["", "n1", "n2"]))
-def test_safe_needs_both_proofs(three: tuple[Server, Server, Server], quorum: bool, accepted: str) -> None:
-    servers = [replace(one, name=f"n{number}") for number, one in enumerate(three, 1)]
-    target, *others = servers
-    verdict = failover_verdict(servers, "n1", accepted, quorum=quorum)
+def test_safe_needs_both_proofs(three: tuple[SimpleNamespace, ...], quorum: bool, accepted: str) -> None:
+    servers = [found(f"n{number}", one.record, one.role, member=one.member) for number, one in enumerate(three, 1)]
+    for server, one in zip(servers, three, strict=True):
+        server["attributes"]["pgha-current"] = "yes" if one.current else ""
+        if one.role:
+            server["postgres"]["timeline"], server["postgres"]["lsn"] = one.position or (None, None)
+    target, *others = three
+    verdict = judged(*servers, accepted=accepted, quorum=quorum)
     nobody_else_writes = all(
         one.role in ("standby", "stopped", "none") or (not one.role and one.member == "offline") for one in others
     )
-    complete = (target.record in COMPLETE and target.current) or accepted == "n1"
+    complete = (target.record in ("LATEST", "STREAMING|SYNC") and target.current) or accepted == "n1"
     able = target.role in ("standby", "stopped") and target.member == "online" and quorum
     assert (verdict.value is Value.SAFE) == (nobody_else_writes and complete and able)

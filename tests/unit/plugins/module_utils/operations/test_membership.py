@@ -5,21 +5,33 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value, Verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.membership import (
-    Server,
-    Situation,
-    add_verdict,
-    joined,
-    joining,
-    remove_verdict,
-)
+from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import ClusterState
+from ansible_collections.pgha.cluster.plugins.module_utils.model.config import ClusterConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import ManagerState, Votes
+from ansible_collections.pgha.cluster.plugins.module_utils.model.service import Role
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.add_standby import add_verdict, joined
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import joining
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_standby import remove_verdict
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, discover, node_state
 from hypothesis import given
 from hypothesis import strategies as st
+
+
+@dataclass(frozen=True)
+class Server:
+    """The arguments of node_state."""
+
+    name: str
+    role: str
+    member: str
+    identifier: str
+    streams: bool
+
 
 OURS, THEIRS = "7300000000000000001", "7300000000000000002"
 N1 = Server("n1", role="primary", member="online", identifier=OURS, streams=False)
@@ -29,9 +41,24 @@ BARE = Server("n3", role="none", member="unknown", identifier="", streams=False)
 SILENT = Server("n3", role="", member="unknown", identifier="", streams=False)
 
 
-def now(*servers: Server, **changes: Any) -> Situation:
-    whole = Situation(servers, True, "", True, frozenset({"n1", "n2", "n3", "n4"}), False)
-    return replace(whole, **changes)
+FENCED = frozenset({"n1", "n2", "n3", "n4"})
+
+
+def now(
+    *servers: Server,
+    quorum=True,
+    window="",
+    vote=True,
+    fenced=FENCED,
+    accept_split_brain=False,
+    one_disk=False,
+    missing=0,
+) -> ClusterState:
+    return replace(
+        cluster_of([node_state(**vars(one)) for one in servers], "drbd" if one_disk else "pacemaker"),
+        config=ClusterConfig(witness="v1" if vote else "", fenced=fenced, accept_split_brain=accept_split_brain),
+        manager=ManagerState(running=True, quorum=quorum, votes=Votes(4, 4 - missing), maintenance_until=window),
+    )
 
 
 def against(verdict: Verdict) -> list[str]:
@@ -88,7 +115,7 @@ ADD = [
 
 
 @pytest.mark.parametrize(("situation", "value", "codes"), [one[1:] for one in ADD], ids=[one[0] for one in ADD])
-def test_adding(situation: Situation, value: Value, codes: list[str]) -> None:
+def test_adding(situation: ClusterState, value: Value, codes: list[str]) -> None:
     verdict = add_verdict(situation, "n3")
     assert against(verdict) == codes
     assert verdict.value is value
@@ -141,7 +168,7 @@ REMOVE = [
 
 
 @pytest.mark.parametrize(("situation", "value", "codes"), [one[1:] for one in REMOVE], ids=[one[0] for one in REMOVE])
-def test_removing(situation: Situation, value: Value, codes: list[str]) -> None:
+def test_removing(situation: ClusterState, value: Value, codes: list[str]) -> None:
     verdict = remove_verdict(situation, "n3")
     assert against(verdict) == codes
     assert verdict.value is value
@@ -150,12 +177,16 @@ def test_removing(situation: Situation, value: Value, codes: list[str]) -> None:
 def test_what_the_discovery_found_is_read() -> None:
     postgres = {"role": "standby", "system_identifier": 73, "streaming": False}
     found = {"name": "n2", "postgres": postgres, "member": "online", "attributes": {"postgresql-status": "HS:async"}}
-    assert Server.of(found) == Server("n2", "standby", "online", "73", True)
-    assert Server.of({"name": "n3"}) == SILENT
-    inventory = {"vote": "v1", "fenced": ["n1"], "accept_split_brain": False}
-    situation = Situation.of([{**found, "quorum": True, "window": "10:00"}], inventory)
-    assert (situation.quorum, situation.window, situation.vote) == (True, "10:00", True)
-    assert situation.fenced == frozenset({"n1"})
+    assert discover([{"name": "n3"}]).nodes[0].role is Role.UNKNOWN
+    cluster = discover([found], quorum=True, window="10:00")
+    (node,) = cluster.nodes
+    assert (node.role, node.member.online, node.data.system_identifier, node.is_working_standby) == (
+        Role.STANDBY,
+        True,
+        "73",
+        True,
+    )
+    assert (cluster.manager.quorum, cluster.manager.maintenance_until) == (True, "10:00")
 
 
 def test_a_standby_of_another_cluster_has_not_joined() -> None:
@@ -213,8 +244,8 @@ def test_what_is_added_never_brings_data_of_its_own(servers: list[Server], quoru
     ids=["no cluster runs", "all are members", "a new one", "a new one beside a lost one"],
 )
 def test_a_server_joins_when_a_running_cluster_does_not_know_it(members: dict[str, str], expected: list[str]) -> None:
-    assert joining([{"name": name, "member": member} for name, member in members.items()]) == expected
-    assert joining([{"name": "n1"}]) == []
+    assert joining(discover([{"name": name, "member": member} for name, member in members.items()])) == expected
+    assert joining(discover([{"name": "n1"}])) == []
 
 
 @pytest.mark.parametrize(
@@ -233,5 +264,5 @@ def test_a_new_machine_under_an_old_name_joins_as_any_new_one(member: str, role:
         {"name": "n1", "member": member, "postgres": {"role": role}},
         {"name": "n2", "member": "online"},
     ]
-    assert joining(servers) == (["n1"] if joins else [])
-    assert joining([{**one, "stack": "drbd"} for one in servers]) == []
+    assert joining(discover(servers)) == (["n1"] if joins else [])
+    assert joining(discover([{**one, "stack": "drbd"} for one in servers])) == []

@@ -7,29 +7,33 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
+from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import NodeState
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.rebuild_standby import (
-    Server,
     chosen,
     needed,
     rebuild_verdict,
-    server_of,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import REPLAYS
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, discover, node_state
 from hypothesis import given
 from hypothesis import strategies as st
 
-PRIMARY = Server("n2", reached=True, takes_writes=True, follows=False)
-STOPPED = Server("n1", reached=True, takes_writes=False, follows=False)
-FOLLOWER = Server("n1", reached=True, takes_writes=False, follows=True, proven=True)
-GONE = Server("n1", reached=False, takes_writes=False, follows=False)
-RIVAL = Server("n1", reached=True, takes_writes=True, follows=False)
+PRIMARY = node_state("n2", "primary")
+STOPPED = node_state("n1", "stopped")
+STREAMING = node_state("n1", "standby", streams=True, verified=True)
+GONE = node_state("n1", "")
+RIVAL = node_state("n1", "primary")
+
+
+def server_of(found: dict) -> NodeState:
+    return discover([found]).nodes[0]
 
 
 @pytest.mark.parametrize(
     ("servers", "target", "value", "codes"),
     [
         ([STOPPED, PRIMARY], "n1", Value.SAFE, ["primary_known"]),
-        ([FOLLOWER, PRIMARY], "n1", Value.SAFE, ["primary_known"]),
+        ([STREAMING, PRIMARY], "n1", Value.SAFE, ["primary_known"]),
         ([STOPPED, PRIMARY], "n2", Value.UNSAFE, ["is_primary"]),
         ([STOPPED, PRIMARY], "n9", Value.UNSAFE, ["no_such_server"]),
         ([STOPPED, PRIMARY], "", Value.UNSAFE, ["no_such_server"]),
@@ -38,62 +42,64 @@ RIVAL = Server("n1", reached=True, takes_writes=True, follows=False)
         ([STOPPED], "n1", Value.UNKNOWN, ["no_primary"]),
     ],
 )
-def test_verdicts(servers: list[Server], target: str, value: Value, codes: list[str]) -> None:
-    verdict = rebuild_verdict(servers, target)
+def test_verdicts(servers: list[NodeState], target: str, value: Value, codes: list[str]) -> None:
+    verdict = rebuild_verdict(cluster_of(servers), target)
     assert verdict.value is value
     assert [reason.code for reason in verdict.reasons] == codes
 
 
 def test_without_a_name_neither_the_primary_nor_a_silent_server_is_chosen() -> None:
-    assert chosen([STOPPED, PRIMARY], "") == ["n1"]
-    assert chosen([GONE, PRIMARY], "") == []
-    assert chosen([FOLLOWER, PRIMARY], "") == []
-    assert chosen([FOLLOWER, PRIMARY], "n1") == ["n1"]
+    assert chosen(cluster_of([STOPPED, PRIMARY]), "") == ["n1"]
+    assert chosen(cluster_of([GONE, PRIMARY]), "") == []
+    assert chosen(cluster_of([STREAMING, PRIMARY]), "") == []
+    assert chosen(cluster_of([STREAMING, PRIMARY]), "n1") == ["n1"]
 
 
 def test_one_that_replays_its_log_is_rebuilt_only_by_name() -> None:
     replays = server_of({"name": "n1", "postgres": {"role": "not answering", "problem": REPLAYS}})
-    assert chosen([replays, PRIMARY], "") == []
-    assert chosen([replays, PRIMARY], "n1") == ["n1"]
+    assert chosen(cluster_of([replays, PRIMARY]), "") == []
+    assert chosen(cluster_of([replays, PRIMARY]), "n1") == ["n1"]
 
 
 def test_one_that_was_never_deployed_is_not_rebuilt() -> None:
     """It is in the inventory, and next to it another server waits for its rebuild."""
     bare = server_of({"name": "n3", "postgres": {"role": "none"}, "member": "unknown"})
-    assert chosen([bare, STOPPED, PRIMARY], "") == ["n1"]
-    assert [one.code for one in rebuild_verdict([bare, PRIMARY], "n3").reasons] == ["primary_known", "never_deployed"]
+    assert chosen(cluster_of([bare, STOPPED, PRIMARY]), "") == ["n1"]
+    assert [one.code for one in rebuild_verdict(cluster_of([bare, PRIMARY]), "n3").reasons] == [
+        "primary_known",
+        "never_deployed",
+    ]
     emptied = server_of({"name": "n1", "postgres": {"role": "none"}, "member": "online"})
-    assert chosen([emptied, PRIMARY], "") == ["n1"]
+    assert chosen(cluster_of([emptied, PRIMARY]), "") == ["n1"]
 
 
 def test_a_follower_needs_nothing() -> None:
-    assert needed([FOLLOWER, PRIMARY], "n1") is False
-    assert needed([STOPPED, PRIMARY], "n1") is True
+    assert needed(STREAMING) is False
+    assert needed(STOPPED) is True
 
 
 def test_a_status_left_over_from_before_a_crash_is_no_proof_of_following() -> None:
     left_over = {"name": "n1", "postgres": {"role": "none"}, "attributes": {"postgresql-status": "HS:sync"}}
-    assert server_of(left_over).follows is False
+    assert server_of(left_over).is_working_standby is False
     assert server_of({"name": "n1", "postgres": {}, "attributes": {}}).reached is False
 
 
 @given(
     st.lists(
         st.builds(
-            Server,
+            node_state,
             name=st.sampled_from(["n1", "n2", "n3"]),
-            reached=st.booleans(),
-            takes_writes=st.booleans(),
-            follows=st.booleans(),
+            role=st.sampled_from(["", "primary", "standby", "stopped"]),
+            streams=st.booleans(),
         ),
         unique_by=lambda server: server.name,
         max_size=3,
     ),
     st.sampled_from(["n1", "n2", "n3"]),
 )
-def test_the_only_copy_that_takes_writes_is_never_rebuilt(servers: list[Server], target: str) -> None:
-    verdict = rebuild_verdict(servers, target)
-    writers = [server.name for server in servers if server.takes_writes]
+def test_the_only_copy_that_takes_writes_is_never_rebuilt(servers: list[NodeState], target: str) -> None:
+    verdict = rebuild_verdict(cluster_of(servers), target)
+    writers = [server.name for server in servers if server.is_primary]
     if verdict.value is Value.SAFE:
         assert len(writers) == 1
         assert writers != [target]

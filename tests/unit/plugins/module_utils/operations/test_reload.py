@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.reload import reload_verdict, waiting
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.reload import pending_restarts, reload_verdict
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 
 READY = {"pgha-data": "ready"}
 PRIMARY = {"name": "n1", "postgres": {"role": "primary", "running": True}, "attributes": READY}
@@ -33,7 +34,7 @@ BARE = {"name": "n2", "postgres": {"role": "none", "running": False}, "attribute
     ],
 )
 def test_verdicts(servers: list[dict[str, Any]], value: Value, codes: list[str]) -> None:
-    verdict = reload_verdict(servers)
+    verdict = reload_verdict(discover(servers))
     assert verdict.value is value
     assert [reason.code for reason in verdict.reasons] == codes
 
@@ -42,6 +43,8 @@ def test_what_waits_is_told_by_setting() -> None:
     def server(name: str, *settings: str) -> dict[str, Any]:
         return {"name": name, "postgres": {"restart_pending": list(settings)}}
 
-    found = waiting([server("n1", "wal_level", "max_connections"), server("n2", "max_connections"), server("n3")])
+    found = pending_restarts(
+        discover([server("n1", "wal_level", "max_connections"), server("n2", "max_connections"), server("n3")])
+    )
     assert found == {"max_connections": ["n1", "n2"], "wal_level": ["n1"]}
-    assert waiting([SILENT]) == {}
+    assert pending_restarts(discover([SILENT])) == {}

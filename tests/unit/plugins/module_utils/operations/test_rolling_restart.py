@@ -9,8 +9,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.rolling_restart import Order, restart_order
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.rolling_restart import Order, Scope, restart_order
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import UPDATE
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 
 WAITS: dict[str, Any] = {"restart_pending": ["shared_buffers"]}
 COMMON = {"attributes": {"pgha-data": "ready", "pgha-current": "yes"}, "member": "online"}
@@ -28,7 +29,7 @@ def standby(name: str = "n2", **changed: Any) -> dict[str, Any]:
 
 
 def ordered(*found: dict[str, Any], which: str = "pending", accepted: tuple[str, ...] = ()) -> Order:
-    return restart_order([{**one, "quorum": True} for one in found], "sync", accepted, which=which)
+    return restart_order(discover(found, quorum=True), Scope(which), accepted)
 
 
 def test_nothing_waits() -> None:

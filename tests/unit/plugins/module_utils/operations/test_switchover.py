@@ -10,12 +10,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value, Verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import ClusterState
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import (
     ACCEPTABLE,
-    Situation,
     choose,
     switchover_verdict,
 )
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -51,8 +52,8 @@ def standby(name: str = "n2", *, found: dict[str, Any] | None = None, **changed:
     } | (found or {})
 
 
-def situation(*servers: dict[str, Any], mode: str = "sync", quorum: bool = True, window: str = "") -> Situation:
-    return Situation.of([{**one, "quorum": quorum, "window": window} for one in servers], mode)
+def situation(*servers: dict[str, Any], mode: str = "sync", quorum: bool = True, window: str = "") -> ClusterState:
+    return discover([{**one, "quorum": quorum, "window": window} for one in servers], mode)
 
 
 def judged(*servers: dict[str, Any], target: str = "n2", accepted: Sequence[str] = (), **more: Any) -> Verdict:
@@ -121,17 +122,19 @@ def test_who_may_take_over(servers: list[dict[str, Any]], asked: dict[str, Any],
 def test_safe_means_that_every_commit_is_there(
     *, role: str, state: str, sync_state: str, behind: int | None, member: str, quorum: bool, accepted: set[str]
 ) -> None:
-    giver = primary(replica("n2", state=state, sync_state=sync_state, lag_bytes=behind))
-    taker = standby(role=role, found={"member": member})
-    if judged(giver, taker, quorum=quorum, accepted=sorted(accepted)).value is Value.SAFE:
+    old_primary = primary(replica("n2", state=state, sync_state=sync_state, lag_bytes=behind))
+    candidate = standby(role=role, found={"member": member})
+    if judged(old_primary, candidate, quorum=quorum, accepted=sorted(accepted)).value is Value.SAFE:
         assert (role, state, member, quorum) == ("standby", "streaming", "online", True)
         assert sync_state in {"sync", "quorum"}
         assert behind is not None
 
 
 def test_the_standby_that_is_least_behind_is_chosen() -> None:
-    giver = primary(replica("n2", lag_bytes=500), replica("n3", lag_bytes=100), replica("n4", sync_state="potential"))
-    servers = [giver, standby("n2"), standby("n3"), standby("n4")]
+    old_primary = primary(
+        replica("n2", lag_bytes=500), replica("n3", lag_bytes=100), replica("n4", sync_state="potential")
+    )
+    servers = [old_primary, standby("n2"), standby("n3"), standby("n4")]
     assert choose(situation(*servers)) == "n3"
     assert choose(situation(*servers, quorum=False)) == ""
     assert choose(situation(*servers[1:])) == ""

@@ -16,7 +16,7 @@ DEPLOYED = (PROJECT / "tests/fixtures/pacemaker/2.1/configuration-deployed.xml")
 
 def said(text: str, mode: str = "sync") -> list[str]:
     cib = ET.fromstring(f"<cib>{text}</cib>")
-    return [problem for problem, _step in drift(cib, stack="pacemaker", mode=mode, fenced=True)]
+    return [problem for problem, _step in drift(cib, streaming=True, mode=mode, fenced=True)]
 
 
 def test_a_deployed_cluster_has_no_drift() -> None:

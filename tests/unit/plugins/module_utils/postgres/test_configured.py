@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_settings import refuse_too_few
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.settings import refuse_too_few
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import configured, info
-from ansible_collections.pgha.cluster.plugins.module_utils.status.settings import judge_settings
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, Messages, discover, on_topic
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 
 
@@ -46,14 +46,13 @@ def observed(server: LocalPostgres) -> dict[str, Any]:
     return info.observe(server.data, server.bin, str(server.directory), server.port, owner="postgres")
 
 
-def judged(server: LocalPostgres, stack: str = "pacemaker") -> Report:
-    report, expected = Report(), Expected("demo", stack, "sync", {}, "", frozenset(), False, "play ")
-    judge_settings(report, [Seen("n1", True, observed(server), {}, {}, ())], expected)
-    return report
+def judged(server: LocalPostgres, stack: str = "pacemaker") -> Messages:
+    expected = Expected("demo", stack, "sync", {}, "", frozenset(), False, "play ")
+    return on_topic(Topic.SETTINGS, [Answer("n1", True, observed(server), {}, {}, ())], expected)
 
 
 def test_nothing_is_said_of_what_a_deploy_has_set(server: LocalPostgres) -> None:
-    assert judged(server) == Report()
+    assert judged(server) == Messages()
 
 
 @pytest.mark.parametrize(
@@ -78,7 +77,7 @@ def test_a_problem_is_named_and_its_next_step_ends_it(server: LocalPostgres, sta
     assert [said in problem for problem in report.problems] == [True], report
     assert "secret" not in str(observed(server))
     server.sql(*report.steps[0].removeprefix("on n1: ").split("; "))
-    assert judged(server) == Report()
+    assert judged(server) == Messages()
 
 
 def test_the_superuser_s_own_value_hides_nothing(server: LocalPostgres) -> None:
@@ -95,7 +94,7 @@ def test_alter_system_that_outranks_the_deploy_is_a_warning(server: LocalPostgre
 
 def test_pgha_agent_uses_alter_system_itself(server: LocalPostgres) -> None:
     server.sql("ALTER SYSTEM SET primary_slot_name = 'pgha_n1'")
-    assert judged(server, "vote") == Report()
+    assert judged(server, "vote") == Messages()
 
 
 def test_a_file_that_outranks_the_deploy_s_is_named(server: LocalPostgres) -> None:
@@ -116,7 +115,7 @@ def test_each_slot_that_a_failover_would_lose_is_a_warning(server: LocalPostgres
         "the logical replication slot cdc",
     ]
     assert not report.problems
-    assert judged(server, "drbd") == Report(), "they move with the disk"
+    assert judged(server, "drbd") == Messages(), "they move with the disk"
 
 
 def refusal(server: LocalPostgres, **settings: object) -> str:
@@ -124,7 +123,7 @@ def refusal(server: LocalPostgres, **settings: object) -> str:
     postgres = {"stored": configured.stored(server.data), "version": server.version}
     wanted = {"max_replication_slots": 10, "wal_level": "replica", **settings}
     try:
-        refuse_too_few([{"name": "n1", "postgres": postgres, "settings": wanted}, {"name": "n2"}], {"n1"})
+        refuse_too_few(discover([{"name": "n1", "postgres": postgres, "settings": wanted}, {"name": "n2"}]), {"n1"})
     except PghaError as refused:
         return str(refused.as_result()["msg"])
     return ""

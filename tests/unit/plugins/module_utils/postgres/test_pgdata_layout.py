@@ -9,11 +9,16 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata_layout import (
-    inspect,
-    refuse,
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import (
+    plan,
+    refuse_bad_layout,
     refuse_to_cover,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata_layout import (
+    inspect,
+)
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 
 
 def shared(data: Path | str, owner: str = "postgres") -> bool:
@@ -43,20 +48,21 @@ def test_a_disk_is_mounted_over_nothing_that_somebody_has(tmp_path: Path) -> Non
     for own in ("main", "main.pgha-old-20260101", "lost+found", ".pgpass"):
         (tmp_path / "15" / own).mkdir(parents=True)
     found = {"name": "n2", "postgres": {"ground": inspect(data, "postgres")}}
-    refuse_to_cover([{"name": "n1"}, found], {"n1", "n2"})
+    refuse_to_cover(discover([found]).nodes[0])
     (tmp_path / "15" / "reports").mkdir()
     found = {"name": "n2", "postgres": {"ground": inspect(data, "postgres")}}
-    refuse_to_cover([found], set())
+    plan(STACKS["drbd"], discover([found], stack="drbd", resources=["filesystem"]), "n2")
     with pytest.raises(PghaError, match=r"mounted on .*/15, over reports\.") as refused:
-        refuse_to_cover([found], {"n2"})
+        plan(STACKS["drbd"], discover([found], stack="drbd"), "n2")
     assert f"{tmp_path}/pgha/main" in str(refused.value.as_result())
     assert inspect(Path("/proc/main"), "postgres")["beside"][-1] == "a file system of its own"
 
 
 def test_a_place_without_room_for_a_copy_is_refused() -> None:
     def refused(data: str, kept: set[str], **changed: bool) -> None:
-        refuse(
-            [{"name": "n1"}, {"name": "n2", "postgres": {"ground": inspect(Path(data), "postgres") | changed}}], kept
+        refuse_bad_layout(
+            discover([{"name": "n2", "postgres": {"ground": inspect(Path(data), "postgres") | changed}}]).nodes[0],
+            kept="n2" in kept,
         )
 
     refused("/nowhere/main", set())

@@ -9,10 +9,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import newest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_extent import Extent
-from ansible_collections.pgha.cluster.plugins.module_utils.status.newest import copy_of, newest
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 
@@ -26,7 +27,12 @@ def seen(instance: LocalPostgres) -> dict[str, Any]:
 
 
 def named(*instances: LocalPostgres, recorded: str = "") -> str | None:
-    copies = [copy_of(one.name, seen(one), recorded=one.name == recorded) for one in instances]
+    record = {"pgha-current": "yes", "postgresql-data-status": "LATEST"}
+    found = [
+        {"name": one.name, "postgres": seen(one), "attributes": record if one.name == recorded else {}}
+        for one in instances
+    ]
+    copies = [node.copy for node in discover(found).nodes]
     assert all(copies)
     best = newest([one for one in copies if one])
     return best.name if best else None

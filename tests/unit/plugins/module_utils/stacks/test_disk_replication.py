@@ -11,19 +11,13 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import discovered_of
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import server_of as to_fail_over
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.rebuild_standby import chosen
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.rebuild_standby import server_of as to_rebuild
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, switchover_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import (
-    complete,
-    line_of,
-    on_one_disk,
-    suspended,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.status.storage import judge_disks
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import switchover_verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disks import read_disk
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, on_topic, status
 from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER, disk
 from hypothesis import given
 from hypothesis import strategies as st
@@ -45,7 +39,7 @@ def pair(active: dict[str, Any] | None = None, passive: dict[str, Any] | None = 
 
 
 def verdict(found: list[dict[str, Any]]) -> tuple[Value, set[str]]:
-    made = switchover_verdict(Situation.of(on_one_disk(found), "sync"), "n2", ())
+    made = switchover_verdict(discover(with_disk_roles(found), "sync"), "n2", ())
     return made.value, {reason.code for reason in made.reasons}
 
 
@@ -67,8 +61,8 @@ def test_a_failover_waits_for_the_disk_and_asks_what_is_on_it(
 ) -> None:
     found = pair(passive=passive)
     found[0] |= {"postgres": {}, "disk": {}, "member": "offline"}
-    servers = [to_fail_over({**one, "stack": "drbd"}) for one in on_one_disk(found)]
-    made = failover_verdict(servers, "n2", accepted, quorum=True)
+    servers = discover(with_disk_roles(found))
+    made = failover_verdict(servers, "n2", accepted)
     said = {reason.code for reason in made.reasons} & code.keys()
     assert said == {list(code)[-1 if accepted else 0]}
     assert made.value is code[said.pop()]
@@ -98,15 +92,15 @@ def test_a_failover_by_what_the_servers_and_the_cluster_say(
     crm = {"cluster_running": True, "with_quorum": True, "nodes": nodes, "constraints": [barred] if holder else []}
     found = {"n1": active, "n2": {"postgres": NONE, "disk": passive, "crm": crm}}
     hostvars = {name: {"stack_drbd_discovered": one} for name, one in found.items()}
-    servers = [to_fail_over(one) for one in discovered_of(hostvars, list(found), "drbd")]
-    made = failover_verdict(servers, "n2", "", quorum=True)
+    servers = discover(discovered_of(hostvars, list(found), "drbd"))
+    made = failover_verdict(servers, "n2", "")
     assert made.value is value
     assert said in " ".join(reason.message for reason in made.reasons)
 
 
 def test_where_no_disk_is_meant_nothing_changes() -> None:
     found = [{"name": "n1", "postgres": {"role": "none"}, "disk": {}}, {"name": "n2", "postgres": {}}]
-    assert on_one_disk(found) == found
+    assert with_disk_roles(found) == found
 
 
 def test_the_passive_server_may_take_over() -> None:
@@ -140,13 +134,13 @@ def test_a_server_without_its_part_of_the_disk_is_no_standby() -> None:
 
 
 def test_a_rebuild_chooses_the_disk_that_does_not_follow() -> None:
-    assert chosen([to_rebuild(one) for one in on_one_disk(pair())], "") == []
+    assert chosen(discover(with_disk_roles(pair())), "") == []
     apart = pair(disk("Primary", connection="StandAlone"), disk("Secondary", connection="StandAlone"))
-    assert chosen([to_rebuild(one) for one in on_one_disk(apart)], "") == ["n2"]
+    assert chosen(discover(with_disk_roles(apart)), "") == ["n2"]
 
 
 def test_a_replica_is_behind_by_what_its_disk_lacks() -> None:
-    told = on_one_disk(pair(SYNCING, TARGET))
+    told = with_disk_roles(pair(SYNCING, TARGET))
     assert told[0]["postgres"]["replicas"] == [
         {
             "name": "n2",
@@ -169,45 +163,54 @@ def test_nothing_but_two_up_to_date_disks_is_redundant(connection: str, own: str
 
 
 def test_only_an_up_to_date_disk_is_complete() -> None:
-    assert [state for state in DISK_STATES if complete(disk("Secondary", disk=state))] == ["UpToDate"]
-    told = on_one_disk(pair(None, disk("Secondary", disk="Consistent")))
+    assert [state for state in DISK_STATES if read_disk("n1", disk("Secondary", disk=state)).has_all_commits()] == [
+        "UpToDate"
+    ]
+    told = with_disk_roles(pair(None, disk("Secondary", disk="Consistent")))
     assert [one["attributes"]["postgresql-data-status"] for one in told] == ["LATEST", ""]
 
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset(), False, "play ")
 
 
-def seen(name: str, one: dict[str, Any]) -> Seen:
-    return Seen(name, True, {}, {}, {}, (), one)
+def line_of(server: Answer) -> str:
+    return "".join(status([server], EXPECTED)["disks"])
+
+
+def suspended(servers: list[Answer]) -> bool:
+    return status(servers, EXPECTED)["state"] == "waiting"
+
+
+def seen(name: str, one: dict[str, Any]) -> Answer:
+    return Answer(name, True, {}, {}, {}, (), one)
 
 
 @pytest.mark.parametrize("knows", ["both", "primary", "standby"])
 def test_disks_that_a_verification_found_to_differ_are_no_safe_place(knows: str) -> None:
     primary = disk("Primary", peer_role="Secondary", out_of_sync=65536 if knows != "standby" else 0)
     standby = disk("Secondary", peer_role="Primary", out_of_sync=65536 if knows != "primary" else 0)
-    told = on_one_disk(pair(primary, standby))
+    told = with_disk_roles(pair(primary, standby))
     assert verdict(pair(primary, standby)) == (Value.UNSAFE, {"disks_differ"})
     assert told[0]["postgres"]["replicas"][0]["sync_state"] == "differs"
     # It is told of every write: that is another thing, and no problem here.
     assert told[1]["postgres"]["streaming"] is True
-    assert chosen([to_rebuild(one) for one in told], "") == ["n2"]
-    report = Report()
-    judge_disks(report, [seen("n1", primary), seen("n2", standby)], EXPECTED)
+    assert chosen(discover(told), "") == ["n2"]
+    report = on_topic(Topic.STORAGE, [seen("n1", primary), seen("n2", standby)], EXPECTED)
     assert len(report.problems) == 1 and report.problems[0].startswith("64 kB of the two disks differ")
     assert "play rebuild_standby.yml -e pgha_target=n2" in report.steps[0]
 
 
 def test_what_differs_while_the_service_is_down_is_nobody_s_to_repair() -> None:
-    report = Report()
     disks = [disk("Secondary", peer_role="Secondary", out_of_sync=4096) for _name in ("n1", "n2")]
-    judge_disks(report, [seen("n1", disks[0]), seen("n2", disks[1])], EXPECTED)
+    report = on_topic(Topic.STORAGE, [seen("n1", disks[0]), seen("n2", disks[1])], EXPECTED)
     assert len(report.problems) == 1
     assert "pgha_target" not in report.steps[0]
 
 
 def test_whole_disks_are_no_problem() -> None:
-    report = Report()
-    judge_disks(report, [seen("n1", disk("Primary")), seen("n2", disk("Secondary")), seen("n3", {})], EXPECTED)
+    report = on_topic(
+        Topic.STORAGE, [seen("n1", disk("Primary")), seen("n2", disk("Secondary")), seen("n3", {})], EXPECTED
+    )
     assert report.problems == []
 
 

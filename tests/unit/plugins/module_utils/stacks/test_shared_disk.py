@@ -10,32 +10,30 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Seen
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import server_of as to_fail_over
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import (
-    Situation,
-    choose,
-    switchover_verdict,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import on_one_disk
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.shared_disk import follows, line_of, sees
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import FileSystem, Look
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose, switchover_verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disks import read_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import DiskView, FileSystem
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, status
 from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER
 from hypothesis import given
 from hypothesis import strategies as st
 
 FILES = FileSystem("b244f42f", "pgha-1", protected=True, holder="n1")
-ACTIVE = Look("/dev/mapper/a", "n1", seen=True, size=100, filesystem=FILES, mounted=("/var/lib/postgresql/15",))
+ACTIVE = DiskView("/dev/mapper/a", "n1", seen=True, size=100, filesystem=FILES, mounted=("/var/lib/postgresql/15",))
 PASSIVE = replace(ACTIVE, node="n2", mounted=())
-GONE = Look("/dev/mapper/a", "n2", seen=False, problem="/dev/mapper/a does not exist")
+GONE = DiskView("/dev/mapper/a", "n2", seen=False, problem="/dev/mapper/a does not exist")
 OTHER = replace(PASSIVE, filesystem=replace(FILES, uuid="c355"))
 PRIMARY = {"role": "primary", "timeline": 1, "system_identifier": "7", "lsn": "0/3000000"}
 NONE = {"role": "none"}
 
 
-def pair(passive: Look = PASSIVE, active: Look = ACTIVE, member: str = "online") -> list[dict[str, Any]]:
+def disk_of(view: DiskView):
+    return read_disk("n2", view.as_result())
+
+
+def pair(passive: DiskView = PASSIVE, active: DiskView = ACTIVE, member: str = "online") -> list[dict[str, Any]]:
     return [
         {"name": "n1", "postgres": PRIMARY, "disk": active.as_result(), "member": "online", **MEMBER},
         {"name": "n2", "postgres": NONE, "disk": passive.as_result(), "member": member, **MEMBER},
@@ -57,14 +55,14 @@ def pair(passive: Look = PASSIVE, active: Look = ACTIVE, member: str = "online")
 def test_the_service_moves_only_to_a_server_that_sees_the_same_disk(
     found: list[dict[str, Any]], value: Value, code: str
 ) -> None:
-    now = Situation.of(on_one_disk(found), "sync")
+    now = discover(with_disk_roles(found), "sync")
     made = switchover_verdict(now, "n2", ())
     assert made.value is value
     assert code in {reason.code for reason in made.reasons}
     assert choose(now) == ("n2" if value is Value.SAFE else "")
 
 
-def down(passive: Look = PASSIVE, member: str = "offline") -> list[dict[str, Any]]:
+def down(passive: DiskView = PASSIVE, member: str = "offline") -> list[dict[str, Any]]:
     """n1 is away without a word, and n2 is back alone."""
     found = pair(passive)
     found[0] |= {"postgres": {}, "disk": {}, "member": member}
@@ -82,15 +80,15 @@ def down(passive: Look = PASSIVE, member: str = "offline") -> list[dict[str, Any
     ],
 )
 def test_a_failover_asks_for_fencing_and_for_the_disk(found: list[dict[str, Any]], value: Value, code: str) -> None:
-    servers = [to_fail_over({**one, "stack": "drbd"}) for one in on_one_disk(found)]
-    made = failover_verdict(servers, "n2", "", quorum=True)
+    servers = discover(with_disk_roles(found))
+    made = failover_verdict(servers, "n2", "")
     assert made.value is value
     assert code in {reason.code for reason in made.reasons}
 
 
 _FILES = st.one_of(st.none(), st.sampled_from("ab").map(lambda uuid: replace(FILES, uuid=uuid)))
 _LOOKS = st.builds(
-    Look,
+    DiskView,
     device=st.just("/dev/mapper/a"),
     node=st.just("n"),
     seen=st.booleans(),
@@ -101,11 +99,11 @@ _LOOKS = st.builds(
 
 
 @given(_LOOKS, _LOOKS)
-def test_following_is_mutual_and_means_the_same_file_system(one: Look, other: Look) -> None:
-    forth, back = (follows(a.as_result(), b.as_result()) for a, b in ((one, other), (other, one)))
+def test_following_is_mutual_and_means_the_same_file_system(one: DiskView, other: DiskView) -> None:
+    forth, back = (disk_of(a).same_as(disk_of(b)) for a, b in ((one, other), (other, one)))
     assert forth == back
     if forth:
-        assert sees(one.as_result()) and sees(other.as_result())
+        assert disk_of(one).usable and disk_of(other).usable
         assert one.filesystem == other.filesystem
         assert one.size == other.size
 
@@ -118,8 +116,8 @@ def observed(found: list[dict[str, Any]], *, cluster: bool = True) -> dict[str, 
     told = [{key: one[key] for key in ("name", "postgres", "disk")} | {"crm": crm} for one in found]
     fencing = {one["name"]: {"verdict": "safe", "reasons": []} for one in found}
     servers = [
-        Seen(one["name"], bool(one["postgres"]), one["postgres"], crm, fencing, (), one["disk"])
-        for one in on_one_disk(told)
+        Answer(one["name"], bool(one["postgres"]), one["postgres"], crm, fencing, (), one["disk"])
+        for one in with_disk_roles(told)
     ]
     expected = Expected("demo", "drbd", "sync", {}, "v1", frozenset({"n1", "n2"}), False, "play ")
     return status(servers, expected)
@@ -156,7 +154,7 @@ def test_two_disks_and_two_mounts_are_shouted_out() -> None:
 
 
 def test_a_line_says_what_a_server_sees() -> None:
-    assert line_of("n2", GONE.as_result()) == "disk of n2: NOT SEEN (/dev/mapper/a does not exist)"
-    assert "without the cluster's file system" in line_of("n2", replace(PASSIVE, filesystem=None).as_result())
+    assert disk_of(GONE).summary == "NOT SEEN (/dev/mapper/a does not exist)"
+    assert "without the cluster's file system" in disk_of(replace(PASSIVE, filesystem=None)).summary
     nobody = replace(PASSIVE, filesystem=replace(FILES, holder=""))
-    assert line_of("n2", nobody.as_result()).endswith("held by nobody")
+    assert disk_of(nobody).summary.endswith("held by nobody")

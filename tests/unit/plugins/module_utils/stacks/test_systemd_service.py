@@ -10,14 +10,15 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import OUTSIDE, Expected, Report, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.reload import no_postgresql, reload_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.rolling_restart import restart_order
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, choose
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import on_one_disk
+from ansible_collections.pgha.cluster.plugins.module_utils.model.service import Role
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.reasons import no_postgresql
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.reload import reload_verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.rolling_restart import Scope, restart_order
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.systemd_service import service_of
-from ansible_collections.pgha.cluster.plugins.module_utils.status.stopped_nodes import judge_down
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import FileSystem, Look
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import DiskView, FileSystem
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, status
 from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER
 
 
@@ -26,7 +27,7 @@ from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER
     [
         ("loaded", "active", True, "primary"),
         ("loaded", "reloading", True, "primary"),
-        ("loaded", "active", False, OUTSIDE),
+        ("loaded", "active", False, Role.UNMANAGED),
         ("loaded", "inactive", True, "stopped"),
         ("loaded", "failed", False, "stopped"),
         ("loaded", "activating", True, "stopped"),
@@ -58,7 +59,7 @@ def pair(passive: str = "stopped") -> list[dict[str, Any]]:
         {
             "name": name,
             "postgres": {"unit": "nginx", "role": role},
-            "disk": Look("/dev/mapper/a", name, seen=True, size=1, filesystem=FILES).as_result(),
+            "disk": DiskView("/dev/mapper/a", name, seen=True, size=1, filesystem=FILES).as_result(),
             **common,
         }
         for name, role in roles.items()
@@ -66,23 +67,22 @@ def pair(passive: str = "stopped") -> list[dict[str, Any]]:
 
 
 def test_the_server_that_sees_the_disk_may_take_the_unit_over() -> None:
-    assert choose(Situation.of(on_one_disk(pair()), "sync")) == "n2"
+    assert choose(discover(with_disk_roles(pair()), "sync")) == "n2"
 
 
 def test_one_on_which_somebody_else_has_started_it_may_not() -> None:
-    told = on_one_disk(pair(OUTSIDE))
-    assert told[1]["postgres"]["role"] == OUTSIDE
-    assert choose(Situation.of(told, "sync")) == ""
-    report = Report()
-    servers = [Seen(one["name"], True, one["postgres"], {}, {}, ()) for one in told]
-    judge_down(report, servers[1], Expected("demo", "drbd", "sync", {}, "", frozenset(), False, "play "), {}, servers)
-    assert report.problems == ["nginx runs on n2 without its disk"]
-    assert report.steps == ["on n2: systemctl stop nginx"]
+    told = with_disk_roles(pair(Role.UNMANAGED))
+    assert told[1]["postgres"]["role"] == Role.UNMANAGED
+    assert choose(discover(told, "sync")) == ""
+    servers = [Answer(one["name"], True, one["postgres"], {}, {}, ()) for one in told]
+    report = status(servers, Expected("demo", "drbd", "sync", {}, "", frozenset(), False, "play "))
+    found = [(one["message"], one["action"]) for one in report["findings"] if one["code"] == "service_unmanaged"]
+    assert found == [("nginx runs on n2 without its disk", "on n2: systemctl stop nginx")]
 
 
 def test_what_is_postgresql_s_alone_is_refused() -> None:
-    reload, restart = reload_verdict(pair()), restart_order(pair(), "sync", (), which="all")
+    reload, restart = reload_verdict(discover(pair())), restart_order(discover(pair()), Scope.ALL, ())
     assert reload.value is restart.verdict.value is Value.UNSAFE
     assert not restart.needed
-    assert reload.reasons == restart.verdict.reasons == (no_postgresql(["nginx"]),)
+    assert reload.reasons == restart.verdict.reasons == (no_postgresql(discover(pair())),)
     assert "runs nginx and not PostgreSQL" in reload.reasons[0].message

@@ -9,19 +9,21 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Seen, members, membership, witness
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import REPLAYS
-from ansible_collections.pgha.cluster.plugins.module_utils.status.cluster_findings import remembered
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
-from ansible_collections.pgha.cluster.plugins.module_utils.status.text import lines
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import (
+    best_report,
+    listed_nodes,
+    membership,
+)
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
     SAFE,
     crm,
     gone,
+    mentions,
     node,
     primary,
-    says,
     standby,
     stopped,
 )
@@ -37,18 +39,18 @@ def resource(**changed: Any) -> dict[str, Any]:
 def test_a_primary_that_we_cannot_ask_is_not_reported_as_down() -> None:
     report = status([gone("n1"), standby("n2", crm(promoted=["n1"]))], EXPECTED)
     assert (report["state"], report["primary"], report["redundant"]) == ("degraded", "n1", False)
-    assert says(report, "n1 is primary by the word of the cluster only")
-    assert not says(report, "no server that answers takes writes")
-    assert not says(report, "NOT REDUNDANT")
-    assert says(report, "the write address 10.0.0.100 is on no server that answers")
-    text = lines(report, [])
+    assert mentions(report, "n1 is primary by the word of the cluster only")
+    assert not mentions(report, "no server that answers takes writes")
+    assert not mentions(report, "NOT REDUNDANT")
+    assert mentions(report, "the write address 10.0.0.100 is on no server that answers")
+    text = report.lines
     assert text[0].endswith("DEGRADED: n1 is primary but does not answer; redundancy unknown")
     assert "write address 10.0.0.100: not seen" in text
 
 
 def test_an_address_that_nobody_has_is_nowhere_only_when_all_were_asked() -> None:
     view = crm()
-    asked = lines(status([stopped("n1", view), stopped("n2", view)], EXPECTED), [])
+    asked = status([stopped("n1", view), stopped("n2", view)], EXPECTED).lines
     assert "write address 10.0.0.100: NOWHERE" in asked
     assert asked[0].endswith("NOT REDUNDANT")
 
@@ -66,35 +68,35 @@ def test_an_address_that_nobody_has_is_nowhere_only_when_all_were_asked() -> Non
 def test_the_word_of_a_cluster_that_cannot_know_is_not_taken(view: dict[str, Any]) -> None:
     report = status([gone("n1"), standby("n2", view)], EXPECTED)
     assert (report["state"], report["primary"]) == ("down", None)
-    assert says(report, "no server that answers takes writes; n1 could not be asked")
+    assert mentions(report, "no server that answers takes writes; n1 could not be asked")
 
 
 @pytest.mark.parametrize(("word", "back"), [("standby", "crm node online n2"), ("maintenance", "crm node ready n2")])
 def test_a_server_that_is_held_back_does_not_come_up_by_itself(word: str, back: str) -> None:
     view = crm(nodes=[node("n1"), node("n2", **{word: True})])
     report = status([primary("n1", [], crm=view), stopped("n2", view)], EXPECTED)
-    assert says(report, f"n2 is in {word}")
-    assert says(report, back)
-    assert not says(report, "nothing keeps the cluster from starting it")
-    assert not says(report, "look again")
-    assert not says(report, "rebuild_standby")
+    assert mentions(report, f"n2 is in {word}")
+    assert mentions(report, back)
+    assert not mentions(report, "nothing keeps the cluster from starting it")
+    assert not mentions(report, "look again")
+    assert not mentions(report, "rebuild_standby")
 
 
 def test_a_server_whose_data_is_not_proven_may_be_the_last_one() -> None:
     """Its PostgreSQL crashed and it gave its reign up; then the other server was lost for good."""
     view = crm(nodes=[node("n1"), node("n2", online=False)], decision={"reason": "out"}, node_attributes={"n1": {}})
     report = status([stopped("n1", view), gone("n2")], EXPECTED)
-    assert says(report, "the data of n1 is not proven")
-    assert says(report, "failover.yml -e pgha_target=n1")
+    assert mentions(report, "the data of n1 is not proven")
+    assert mentions(report, "failover.yml -e pgha_target=n1")
 
 
 def test_a_new_machine_under_an_old_name_is_to_be_added() -> None:
     """Nothing is installed there that could be started, or rebuilt."""
     view = crm(nodes=[node("n1"), node("n2", online=False)])
     report = status([primary("n1", [], crm=view), stopped("n2", {"cluster_running": False}, "none")], EXPECTED)
-    assert says(report, "add_standby.yml -e pgha_target=n2")
-    assert not says(report, "systemctl start")
-    assert not says(report, "rebuild_standby")
+    assert mentions(report, "add_standby.yml -e pgha_target=n2")
+    assert not mentions(report, "systemctl start")
+    assert not mentions(report, "rebuild_standby")
 
 
 def test_a_cluster_without_fencing_waits_for_nobody_and_still_has_no_proof() -> None:
@@ -102,14 +104,14 @@ def test_a_cluster_without_fencing_waits_for_nobody_and_still_has_no_proof() -> 
     bare = replace(EXPECTED, fenced=frozenset(), accept_split_brain=True)
     report = status([gone("n1"), standby("n2", view)], bare)
     assert "n1 is lost and nobody has proven that it is off: it has no fence device." in report["problems"]
-    assert says(report, "stonith_admin --confirm n1")
+    assert mentions(report, "stonith_admin --confirm n1")
 
 
 def test_what_a_server_says_outweighs_the_word_of_the_cluster() -> None:
     view = crm(promoted=["n1"])
     report = status([stopped("n1", view), standby("n2", view)], EXPECTED)
     assert (report["state"], report["primary"]) == ("down", None)
-    assert says(report, "no server takes writes")
+    assert mentions(report, "no server takes writes")
 
 
 @pytest.mark.parametrize(
@@ -141,8 +143,8 @@ def test_what_stands_in_the_way_is_named_with_its_next_step(changed: dict[str, A
 def test_an_absent_servers_vote_is_not_the_vote_hosts() -> None:
     view = crm(votes={"expected": 3, "total": 2}, nodes=[node("n1"), node("n2", online=False)])
     report = status([primary("n1", [], crm=view), gone("n2")], EXPECTED)
-    assert says(report, "2 of 3 votes are present")
-    assert not says(report, "v1")
+    assert mentions(report, "2 of 3 votes are present")
+    assert not mentions(report, "v1")
 
 
 @pytest.mark.parametrize(
@@ -154,37 +156,37 @@ def test_an_absent_servers_vote_is_not_the_vote_hosts() -> None:
 )
 def test_maintenance_is_told_once_and_not_for_each_resource(view: dict[str, Any]) -> None:
     report = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
-    assert says(report, "in maintenance")
-    assert not says(report, "not managed")
+    assert mentions(report, "in maintenance")
+    assert not mentions(report, "not managed")
 
 
 def test_a_remembered_failure_is_told_and_is_no_problem() -> None:
     view = crm(failures=[{"resource": "postgresql", "task": "monitor", "node": "n2", "reason": "", "status": "error"}])
     report = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
     assert (report["state"], report["problems"]) == ("ok", [])
-    assert "  - postgresql: monitor on n2 at ?: error" in lines(report, [])
-    assert remembered({}) == []
+    assert "  - postgresql: monitor on n2 at ?: error" in report.lines
+    assert status([gone("n1")], EXPECTED)["failures"] == []
 
 
 def test_data_of_another_cluster_is_named() -> None:
     ours, theirs = primary("n1"), standby("n2")
     servers = [
-        Seen(one.name, True, {**one.postgres, "system_identifier": number}, one.crm, one.fencing, one.addresses)
+        Answer(one.name, True, {**one.postgres, "system_identifier": number}, one.crm, one.fencing, one.addresses)
         for one, number in ((ours, "7"), (theirs, "8"))
     ]
-    assert says(status(servers, EXPECTED), "data of different clusters (system identifiers n1: 7, n2: 8)")
+    assert mentions(status(servers, EXPECTED), "data of different clusters (system identifiers n1: 7, n2: 8)")
 
 
 def test_a_postgresql_that_hangs_is_not_called_stopped() -> None:
     report = status([stopped("n1", crm(), "not answering"), primary("n2", [])], EXPECTED)
-    assert says(report, "PostgreSQL on n1 runs and does not answer")
+    assert mentions(report, "PostgreSQL on n1 runs and does not answer")
 
 
 def test_a_standby_that_replays_is_left_alone() -> None:
     replays = stopped("n1", crm(), "not answering")
     replays = replace(replays, postgres={**replays.postgres, "problem": REPLAYS})
     report = status([replays, primary("n2", [])], EXPECTED)
-    assert says(report, "PostgreSQL on n1 replays its log")
+    assert mentions(report, "PostgreSQL on n1 replays its log")
     assert "rebuild_standby" not in str(report["next"])
 
 
@@ -203,7 +205,7 @@ def test_who_finds_another_server_behind_a_device_outweighs_who_does_not() -> No
         "verdict": "unsafe",
         "reasons": [{"code": "wrong_plug", "message": "another server's device", "verdict": "unsafe"}],
     }
-    third = Seen("n3", True, {"role": "standby", "streaming": True}, crm(), {"n1": wrong, "n2": SAFE}, ())
+    third = Answer("n3", True, {"role": "standby", "streaming": True}, crm(), {"n1": wrong, "n2": SAFE}, ())
     report = status([primary("n1"), standby("n2"), third], EXPECTED)
     assert report["fencing"]["n1"]["verdict"] == "unsafe"
     assert report["fencing"]["n2"]["verdict"] == "safe"
@@ -211,10 +213,10 @@ def test_who_finds_another_server_behind_a_device_outweighs_who_does_not() -> No
 
 def test_a_view_with_quorum_is_believed_before_one_without() -> None:
     alone, many = crm(with_quorum=False), crm()
-    assert witness([alone, many]) is many
-    assert witness([alone, {}]) is alone
-    assert witness([{}]) == {}
-    assert membership(members(many)["n1"]) == "online"
+    assert best_report([alone, many]) is many
+    assert best_report([alone, {}]) is alone
+    assert best_report([{}]) == {}
+    assert membership(listed_nodes(many)["n1"]) == "online"
     assert membership(None) == "unknown"
 
 
@@ -247,7 +249,7 @@ def test_whatever_is_seen_the_first_line_is_true(view: dict[str, Any], first: st
         "gone": gone,
     }
     report = status([makers[first]("n1"), makers[second]("n2")], EXPECTED)
-    assert lines(report, ["status"])
+    assert report.lines
     assert (report["state"] == "unknown") == (first == second == "gone")
     if first == "primary":
         assert report["primary"] == "n1"
@@ -289,5 +291,5 @@ def test_an_archive_that_takes_nothing_is_told_before_the_disk_is_full() -> None
     one = replace(primary("n1"), postgres={**primary("n1").postgres, "archive_waits": 12})
     report = status([one, standby("n2")], EXPECTED)
     assert report["state"] == "degraded"
-    assert says(report, "the archive of n1 takes no WAL: 12 files wait")
-    assert says(report, "PostgreSQL's log says why")
+    assert mentions(report, "the archive of n1 takes no WAL: 12 files wait")
+    assert mentions(report, "PostgreSQL's log says why")

@@ -11,17 +11,14 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import (
-    RECORD,
-    failover_verdict,
-    server_of,
-)
+from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import Copy, newest
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Fork, History, Lsn
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_extent import Extent
-from ansible_collections.pgha.cluster.plugins.module_utils.status.newest import Copy, newest
-from ansible_collections.pgha.cluster.plugins.module_utils.status.recovery_advice import last_step
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import DATA_STATUS
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.node_facts import wal_of
+from ansible_collections.pgha.cluster.plugins.module_utils.status.recovery_advice import fallback_action
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, discover, observe, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import EXPECTED, crm, node
 from hypothesis import event, given, settings
 from hypothesis import strategies as st
@@ -84,14 +81,14 @@ def histories(draw: st.DrawFn) -> dict[str, Node]:
 
 def found(name: str, wal: Extent, role: str = "stopped") -> dict[str, Any]:
     postgres = {"role": role, "timeline": wal.history.timeline, "lsn": str(wal.end), "wal": wal.as_result()}
-    attributes = {"pgha-data": "ready", "pgha-current": "yes", RECORD: "DISCONNECT"}
+    attributes = {"pgha-data": "ready", "pgha-current": "yes", DATA_STATUS: "DISCONNECT"}
     return {"name": name, "member": "online", "postgres": postgres, "attributes": attributes}
 
 
 def told(servers: list[dict[str, Any]], stack: str = "pacemaker", **view: Any) -> dict[str, Any]:
     attributes = {one["name"]: one["attributes"] for one in servers}
     whole = crm(nodes=[node(name) for name in attributes], node_attributes=attributes, **view)
-    seen = [Seen(one["name"], bool(one["postgres"]), one["postgres"], whole, {}, ()) for one in servers]
+    seen = [Answer(one["name"], bool(one["postgres"]), one["postgres"], whole, {}, ()) for one in servers]
     return status(seen, replace(EXPECTED, stack=stack))
 
 
@@ -100,8 +97,8 @@ def targets(report: dict[str, Any]) -> set[str]:
 
 
 def allowed(servers: list[dict[str, Any]]) -> set[str]:
-    read = [server_of(one) for one in servers]
-    return {one.name for one in read if not failover_verdict(read, one.name, "", quorum=True).blocks}
+    cluster = discover(servers, quorum=True)
+    return {one.name for one in cluster.nodes if not failover_verdict(cluster, one.name, "").blocks}
 
 
 @settings(max_examples=300, deadline=None)
@@ -149,14 +146,14 @@ NEW = Extent(History(2, (Fork(1, Lsn(500)),)), Lsn(800), Lsn(0), last_commit=Lsn
 def test_commits_after_the_divergence_point_count_unless_they_were_never_acknowledged(
     standby: str | None, recorded: bool, restarted: bool, named: str | None
 ) -> None:
-    old = Copy("n1", replace(OLD, last_start=Lsn(550) if restarted else None), synchronous_standby=standby)
-    best = newest([old, Copy("n2", NEW, recorded=recorded)])
+    old = Copy("n1", wal_of(replace(OLD, last_start=Lsn(550) if restarted else None)), synchronous_standby=standby)
+    best = newest([old, Copy("n2", wal_of(NEW), recorded=recorded)])
     assert (best and best.name) == named
 
 
 def test_the_wal_counts_over_an_outdated_record() -> None:
     servers = [found("n1", replace(OLD, last_commit=Lsn(400))), found("n2", NEW)]
-    servers[0]["attributes"][RECORD] = "LATEST"
+    servers[0]["attributes"][DATA_STATUS] = "LATEST"
     assert targets(told(servers)) == allowed(servers) == {"n2"}
 
 
@@ -169,8 +166,8 @@ def test_a_stale_primary_is_no_source_for_a_rebuild() -> None:
 def test_a_cluster_that_is_down_for_no_known_reason_has_a_step() -> None:
     view = crm()
     safe = {"verdict": "safe", "reasons": []}
-    servers = [Seen(name, True, {"role": "standby"}, view, {"n1": safe, "n2": safe}, ()) for name in ("n1", "n2")]
-    assert status(servers, replace(EXPECTED, virtual={}))["next"] == [last_step(EXPECTED)]
+    servers = [Answer(name, True, {"role": "standby"}, view, {"n1": safe, "n2": safe}, ()) for name in ("n1", "n2")]
+    assert status(servers, replace(EXPECTED, virtual={}))["next"] == [fallback_action(observe(servers, EXPECTED))]
 
 
 def test_an_agent_that_has_itself_on_record_as_primary_has_to_forget_that_first() -> None:
@@ -184,6 +181,6 @@ def test_an_agent_that_has_itself_on_record_as_primary_has_to_forget_that_first(
 
 def test_no_failover_is_urged_while_the_cluster_manager_may_promote_a_node() -> None:
     servers = [found("n1", NEW, "standby"), found("n2", NEW, "standby")]
-    servers[0]["attributes"] = {"pgha-data": "ready", RECORD: "STREAMING|SYNC"}
+    servers[0]["attributes"] = {"pgha-data": "ready", DATA_STATUS: "STREAMING|SYNC"}
     (step,) = (one for one in told(servers)["next"] if "failover.yml" in one)
     assert "failover.yml" not in step.partition("; or, ")[0]

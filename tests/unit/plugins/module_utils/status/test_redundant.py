@@ -6,9 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
-from ansible_collections.pgha.cluster.plugins.module_utils.status.settings import judge_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, on_topic, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
     crm,
@@ -29,9 +28,10 @@ def test_a_standby_with_less_than_its_primary_could_not_take_over(own: str, said
     """It stops replaying, and goes on receiving: everything looks well until it is needed."""
     view = {"cluster_running": True, "with_quorum": True, "nodes": []}
     servers = [
-        Seen(name, True, {"role": role, "settings": {"max_connections": most}}, view, {}, ())
+        Answer(name, True, {"role": role, "settings": {"max_connections": most}}, view, {}, ())
         for name, role, most in (("n1", "primary", "200"), ("n2", "standby", own))
     ]
-    report = Report()
-    judge_settings(report, servers, Expected("demo", "pacemaker", "sync", {}, "", frozenset(), False, "play "))
+    report = on_topic(
+        Topic.SETTINGS, servers, Expected("demo", "pacemaker", "sync", {}, "", frozenset(), False, "play ")
+    )
     assert ("max_connections of n2 is less than that of n1" in str(report.problems)) is said

@@ -28,7 +28,7 @@ DECIDED = {
         *settings.COSTLY,
         *settings.COSTLY_WHEN_STREAMING,
         *settings.COSTLY_FOR_AGENT,
-        *(name for name, _value in settings.CARELESS),
+        *(name for name, _value in settings.NOT_DURABLE),
     },
 }
 OTHERS = set(" ".join(yaml.safe_load(Path(__file__).with_name("other_settings.yml").read_text()).values()).split())

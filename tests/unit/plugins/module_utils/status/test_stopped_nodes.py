@@ -9,11 +9,9 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Seen
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import REPLAYS
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
-from ansible_collections.pgha.cluster.plugins.module_utils.status.stopped_nodes import GUARD
-from ansible_collections.pgha.cluster.plugins.module_utils.status.text import lines
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, status
 from ansible_collections.pgha.cluster.tests.support.drbd import disk
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset({"n1", "n2"}), False, "play ")
@@ -30,8 +28,8 @@ def test_a_new_machine_on_the_stack_drbd_is_told_from_a_stopped_one(files: dict[
     stopped = {"cluster_running": False, "configured_nodes": files}
     active, gone = disk("Primary", connection="Connecting"), {"resource": None}
     servers = [
-        Seen("n1", True, {"role": "primary"}, view, {}, (), active),
-        Seen("n2", True, {"role": "disk down"}, stopped, {}, (), gone),
+        Answer("n1", True, {"role": "primary"}, view, {}, (), active),
+        Answer("n2", True, {"role": "disk down"}, stopped, {}, (), gone),
     ]
     report = status(servers, EXPECTED)
     assert step in report["next"]
@@ -44,7 +42,7 @@ def test_a_new_disk_needs_more_than_a_copy() -> None:
     expected = replace(EXPECTED, stack="pacemaker")
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": True}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
-    servers = [Seen(name, True, {"role": role}, view, {}, ()) for name, role in (("n1", "primary"), ("n2", "none"))]
+    servers = [Answer(name, True, {"role": role}, view, {}, ()) for name, role in (("n1", "primary"), ("n2", "none"))]
     report = status(servers, expected)
     assert "n2 has no data" in report["problems"]
     assert "play deploy.yml gives it a copy of the primary's" in report["next"]
@@ -64,7 +62,7 @@ def test_the_last_server_is_told_how_it_may_go_on(stack: str, role: str, record:
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": False}]
     attributes = {"n1": {"postgresql-data-status": record, "pgha-current": "yes"}}
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes, "node_attributes": attributes}
-    servers = [Seen("n1", True, {"role": role}, view, {}, ()), Seen("n2", False, {}, {}, {}, ())]
+    servers = [Answer("n1", True, {"role": role}, view, {}, ()), Answer("n2", False, {}, {}, {}, ())]
     report = status(servers, replace(EXPECTED, stack=stack))
     assert report["state"] == "down"
     assert ("play failover.yml -e pgha_target=n1" in str(report["next"])) is named
@@ -92,10 +90,10 @@ def test_an_old_primary_is_not_to_go_on_while_another_server_takes_over(
         "n1": {"pgha-data": "ready", "pgha-current": "yes", "postgresql-data-status": "LATEST"},
         "n2": {"pgha-data": "ready", "pgha-current": current, "postgresql-data-status": record},
     }
-    failures = [{"node": "n1", "resource": "postgresql", "reason": GUARD}]
+    failures = [{"node": "n1", "resource": "postgresql", "reason": LOCK_FILE_ERROR}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
     view |= {"node_attributes": attributes, "failures": failures}
-    servers = [Seen(name, True, said, view, {}, ()) for name, said in (("n1", {"role": "stopped"}), ("n2", other))]
+    servers = [Answer(name, True, said, view, {}, ()) for name, said in (("n1", {"role": "stopped"}), ("n2", other))]
     report = status(servers, replace(EXPECTED, stack="pacemaker", mode=mode))
     assert ("play failover.yml -e pgha_target=n1" in report["next"]) is not takes_over
     assert ("n2 is about to take over" in str(report["problems"])) is takes_over
@@ -108,7 +106,7 @@ def test_a_server_that_is_about_to_stop_is_not_to_be_rebuilt_yet() -> None:
     view["node_attributes"] = {"n2": {"pgha-data": "ready"}}
     for problem, wait in (("FATAL:  the database system is shutting down", True), ("timeout", False)):
         silent = {"role": "not answering", "problem": problem}
-        servers = [Seen("n1", True, {"role": "primary"}, view, {}, ()), Seen("n2", True, silent, view, {}, ())]
+        servers = [Answer("n1", True, {"role": "primary"}, view, {}, ()), Answer("n2", True, silent, view, {}, ())]
         steps = status(servers, replace(EXPECTED, stack="pacemaker"))["next"]
         assert ("play rebuild_standby.yml -e pgha_target=n2" in steps) is not wait
         assert ("if it stays so: play rebuild_standby.yml -e pgha_target=n2" in str(steps)) is wait
@@ -118,7 +116,7 @@ def test_one_of_two_servers_is_told_its_way_out() -> None:
     """Corosync waits until it has seen both, and fences nobody until then."""
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": False}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": False, "nodes": nodes}
-    servers = [Seen("n1", True, {"role": "stopped"}, view, {}, ()), Seen("n2", False, {}, {}, {}, ())]
+    servers = [Answer("n1", True, {"role": "stopped"}, view, {}, ()), Answer("n2", False, {}, {}, {}, ())]
     report = status(servers, replace(EXPECTED, stack="pacemaker", vote=""))
     assert "docs/runbooks/both_servers_lost.md" in str(report["next"])
     assert "nothing keeps the cluster from starting it" not in str(report["problems"])
@@ -133,9 +131,9 @@ def test_one_of_two_servers_is_told_its_way_out() -> None:
 def test_an_address_that_nobody_has_is_told_how_it_comes_back(stack: str, step: str) -> None:
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": [{"name": "n1", "online": True}]}
     expected = replace(EXPECTED, stack=stack, virtual={"write": "10.0.0.100"})
-    report = status([Seen("n1", True, {"role": "primary"}, view, {}, ())], expected)
+    report = status([Answer("n1", True, {"role": "primary"}, view, {}, ())], expected)
     assert (report["state"], step in report["next"]) == ("down", True)
-    assert "n1 is primary, and clients do not reach it" in lines(report, [])[0]
+    assert "n1 is primary, and clients do not reach it" in report.lines[0]
 
 
 def test_a_standby_that_replays_what_a_copy_has_brought_is_left_alone() -> None:
@@ -144,7 +142,7 @@ def test_a_standby_that_replays_what_a_copy_has_brought_is_left_alone() -> None:
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
     for problem, advised in (("", True), (REPLAYS, False)):
         behind = {"role": "standby", "streaming": False, "problem": problem}
-        servers = [Seen("n1", True, {"role": "primary"}, view, {}, ()), Seen("n2", True, behind, view, {}, ())]
+        servers = [Answer("n1", True, {"role": "primary"}, view, {}, ()), Answer("n2", True, behind, view, {}, ())]
         report = status(servers, replace(EXPECTED, stack="pacemaker"))
         assert ("n2 replays the log that it has" in str(report["problems"])) is not advised
         assert ("rebuild_standby" in str(report["next"])) is advised
@@ -156,7 +154,7 @@ def test_a_standby_that_replays_what_a_copy_has_brought_is_left_alone() -> None:
 def test_a_disk_that_is_nearly_full_is_told_before_postgresql_stops(free: int, size: int, told: bool) -> None:
     place = {"directory": "/var/lib/postgresql/15/main", "bytes": size * 2**30, "free_bytes": free * 2**30}
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": [{"name": "n1", "online": True}]}
-    report = status([Seen("n1", True, {"role": "primary", "room": [place]}, view, {}, ())], EXPECTED)
+    report = status([Answer("n1", True, {"role": "primary", "room": [place]}, view, {}, ())], EXPECTED)
     said = f"on n1 is nearly full: {free} GB of {size} GB are left"
     assert (said in str(report["problems"])) is told
     assert ("A disk is full" in str(report["next"])) is told
@@ -173,6 +171,7 @@ def test_a_disk_that_is_nearly_full_is_told_before_postgresql_stops(free: int, s
 def test_a_server_that_no_ping_target_answers_is_named(attribute: str, value: str, effect: str) -> None:
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": [{"name": "n1", "online": True}]}
     view["node_attributes"] = {"n1": {attribute: value}}
-    told = str(status([Seen("n1", True, {"role": "primary"}, view, {}, ())], EXPECTED)["problems"])
+    expected = replace(EXPECTED, stack="vote") if attribute == "pgha-unreached" else EXPECTED
+    told = str(status([Answer("n1", True, {"role": "primary"}, view, {}, ())], expected)["problems"])
     assert ("none of pgha_ping_targets answers n1" in told) is bool(effect)
     assert effect in told

@@ -8,23 +8,22 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
-from ansible_collections.pgha.cluster.plugins.module_utils.status.vips import reachable
+from ansible_collections.pgha.cluster.plugins.module_utils.status.vips import write_vip_reachable
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, observe, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
     SAFE,
     crm,
     gone,
+    mentions,
     primary,
-    says,
     standby,
 )
 
 
 def test_an_address_on_two_servers_is_named() -> None:
-    both = Seen("n2", True, {"role": "standby", "streaming": True}, crm(), {"n1": SAFE}, ("10.0.0.100", "10.0.0.101"))
-    assert says(status([primary("n1"), both], EXPECTED), "write address 10.0.0.100 is on n1 and n2")
+    both = Answer("n2", True, {"role": "standby", "streaming": True}, crm(), {"n1": SAFE}, ("10.0.0.100", "10.0.0.101"))
+    assert mentions(status([primary("n1"), both], EXPECTED), "write address 10.0.0.100 is on n1 and n2")
 
 
 @pytest.mark.parametrize(
@@ -34,13 +33,13 @@ def test_an_address_on_two_servers_is_named() -> None:
 def test_an_address_at_which_postgresql_does_not_listen_is_named(address: str, kind: str, state: str) -> None:
     report = status([primary("n1", unheard=(address,)), standby("n2")], EXPECTED)
     assert (report["state"], report["primary"]) == (state, "n1")
-    assert says(report, f"PostgreSQL on n1 does not listen on the {kind} address {address}") == bool(kind)
+    assert mentions(report, f"PostgreSQL on n1 does not listen on the {kind} address {address}") == bool(kind)
 
 
 def test_nobody_writes_where_no_server_has_the_write_address() -> None:
     """A start of it had failed there weeks before: the primary runs, and no client finds it."""
     bare = replace(primary("n1"), addresses=())
-    assert reachable([primary("n1"), standby("n2")], EXPECTED)
-    assert not reachable([bare, standby("n2")], EXPECTED)
+    assert write_vip_reachable(observe([primary("n1"), standby("n2")], EXPECTED))
+    assert not write_vip_reachable(observe([bare, standby("n2")], EXPECTED))
     assert status([bare, standby("n2")], EXPECTED)["state"] == "down"
     assert status([bare, gone("n2")], EXPECTED)["state"] == "degraded", "it may have the address"

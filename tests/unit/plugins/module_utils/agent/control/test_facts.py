@@ -11,12 +11,11 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.facts import EMPTY, stopped, view_of
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import discovered_of
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Seen, membership
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict, server_of
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, choose
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status as judged
-from ansible_collections.pgha.cluster.plugins.module_utils.status.text import lines
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import membership
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, status
 
 HEARD = {
     "n1": {"reign": 3, "role": "standby", "postgres": "standby", "eligible": True},
@@ -184,7 +183,7 @@ EXPECTED = Expected(
 )
 SAFE = {"verdict": "safe", "reasons": []}
 REPLICA = {"name": "n2", "state": "streaming", "sync_state": "sync", "lag_bytes": 0, "lag_seconds": 0.0}
-N1 = Seen(
+N1 = Answer(
     "n1",
     True,
     {"role": "primary", "timeline": 1, "replicas": [REPLICA]},
@@ -192,21 +191,21 @@ N1 = Seen(
     {"n2": SAFE},
     ("10.0.0.100",),
 )
-N2 = Seen(
+N2 = Answer(
     "n2", True, {"role": "standby", "timeline": 1, "streaming": True}, view_of(STANDBY), {"n1": SAFE}, ("10.0.0.101",)
 )
 
 
 def test_the_status_of_a_whole_cluster_is_ok() -> None:
-    report = judged([N1, N2], EXPECTED)
+    report = status([N1, N2], EXPECTED)
     assert (report["state"], report["problems"], report["quorum"]) == ("ok", [], True)
-    assert "tie-breaker: VRRP and the ping targets" in str(lines(report, []))
+    assert "tie-breaker: VRRP and the ping targets" in str(report.lines)
 
 
 def test_a_cluster_without_devices_is_whole_in_strict_mode() -> None:
-    report = judged([N1, N2], replace(EXPECTED, mode="strict", fenced=frozenset()))
+    report = status([N1, N2], replace(EXPECTED, mode="strict", fenced=frozenset()))
     assert (report["state"], report["problems"]) == ("ok", [])
-    report = judged([N1, N2], replace(EXPECTED, fenced=frozenset()))
+    report = status([N1, N2], replace(EXPECTED, fenced=frozenset()))
     assert "fencing of n1: there is no device" in report["problems"]
 
 
@@ -220,8 +219,8 @@ def test_a_cluster_without_devices_is_whole_in_strict_mode() -> None:
 def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str) -> None:
     # The primary hears of the pause from the other agent.
     paused = {"fresh": True, "heard": {**HEARD["n1"], "paused": bool(view["cluster_running"])}}
-    first = Seen(**{**vars(N1), "crm": view_of({**PRIMARY, "peer_state": paused})})
-    report = judged([first, Seen(**{**vars(N2), "crm": view})], EXPECTED)
+    first = Answer(**{**vars(N1), "crm": view_of({**PRIMARY, "peer_state": paused})})
+    report = status([first, Answer(**{**vars(N2), "crm": view})], EXPECTED)
     assert problem in report["problems"]
     assert step in report["next"]
     assert "crm " not in str(report["next"])
@@ -229,13 +228,13 @@ def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str)
 
 def test_a_lost_primary_is_confirmed_by_this_stack_s_own_command() -> None:
     lost = view_of({**STANDBY, "follows": False, "fenced": "failed", "peer_state": SILENT})
-    servers = [Seen("n1", False, {}, {}, {}, ()), Seen(**{**vars(N2), "crm": lost})]
-    report = judged(servers, EXPECTED)
+    servers = [Answer("n1", False, {}, {}, {}, ()), Answer(**{**vars(N2), "crm": lost})]
+    report = status(servers, EXPECTED)
     assert "n1 is lost and nobody has proven that it is off: its fencing failed" in str(report["problems"])
     assert "make the fence device of n1 answer" in str(report["next"])
     # With a device only its word counts; a person's would make n2 primary, whatever it lacks.
     assert "own eyes" not in str(report["next"])
-    bare = judged(servers, replace(EXPECTED, fenced=frozenset(), mode="strict"))
+    bare = status(servers, replace(EXPECTED, fenced=frozenset(), mode="strict"))
     assert "it has no fence device" in str(bare["problems"])
     assert "own eyes that n1 is off, on the server that is to go on: pgha-agent failover" in str(bare["next"])
     assert "stonith" not in str([report, bare])
@@ -244,8 +243,8 @@ def test_a_lost_primary_is_confirmed_by_this_stack_s_own_command() -> None:
 def test_a_returned_primary_says_what_it_waits_for() -> None:
     decision = {"action": "nothing", "reason": "returned", "text": "only the other one can say what came after"}
     view = view_of({**PRIMARY, "postgres": "stopped", "waits": False, "decision": decision, "peer_state": SILENT})
-    server = Seen("n1", True, {"role": "stopped"}, view, {}, ())
-    report = judged([server, Seen("n2", False, {}, {}, {}, ())], EXPECTED)
+    server = Answer("n1", True, {"role": "stopped"}, view, {}, ())
+    report = status([server, Answer("n2", False, {}, {}, {}, ())], EXPECTED)
     assert "PostgreSQL does not run on n1: only the other one can say what came after" in report["problems"]
     assert "bring another one back; or, to be told what may be lost: failover.yml -e pgha_target=n1" in report["next"]
 
@@ -255,26 +254,26 @@ def test_a_switchover_finds_its_standby_in_strict_mode_too() -> None:
     for one, server in zip(found, (N1, N2), strict=True):
         one["postgres"] = server.postgres
     for mode in ("sync", "strict"):
-        assert choose(Situation.of(found, mode)) == "n2"
+        assert choose(discover(found, mode)) == "n2"
     unproven = {**N1.postgres, "replicas": [{**REPLICA, "sync_state": "async"}]}
     found[0]["postgres"] = unproven
-    assert choose(Situation.of(found, "strict")) == ""
+    assert choose(discover(found, "strict")) == ""
 
 
 def test_writes_that_wait_for_a_person_are_told_and_can_be_released() -> None:
     decision = {"action": "nothing", "reason": "doubtful", "text": "the standby may have taken over"}
     view = view_of({**PRIMARY, "decision": decision, "follows": False, "peer_state": SILENT})
-    server = Seen(**{**vars(N1), "crm": view, "postgres": {**N1.postgres, "replicas": []}})
-    report = judged([server, Seen("n2", False, {}, {}, {}, ())], EXPECTED)
+    server = Answer(**{**vars(N1), "crm": view, "postgres": {**N1.postgres, "replicas": []}})
+    report = status([server, Answer("n2", False, {}, {}, {}, ())], EXPECTED)
     assert report["state"] == "waiting"
     assert "writes on n1 wait: the standby may have taken over" in report["problems"]
     assert "failover.yml -e pgha_target=n1" in str(report["next"])
     assert "the cluster tries again" not in str(report["next"])
     found = discovered_of(hostvars(view, {}), ["n1", "n2"], "keepalived")
     found[0]["postgres"] = server.postgres
-    servers = [server_of(one) for one in found]
-    assert failover_verdict(servers, "n1", "", quorum=True).blocks
-    assert not failover_verdict(servers, "n1", "n1", quorum=True).blocks
+    servers = discover(found, quorum=True)
+    assert failover_verdict(servers, "n1", "").blocks
+    assert not failover_verdict(servers, "n1", "n1").blocks
 
 
 def lost_primary(**changed: Any) -> list[dict[str, Any]]:
@@ -287,7 +286,7 @@ def lost_primary(**changed: Any) -> list[dict[str, Any]]:
 
 def test_a_failover_names_this_stack_s_command() -> None:
     found = lost_primary(fencing=False)
-    verdict = failover_verdict([server_of(one) for one in found], "n2", "", quorum=True)
+    verdict = failover_verdict(discover(found, quorum=True), "n2", "")
     text = " ".join(reason.message for reason in verdict.reasons)
     assert verdict.blocks
     assert "pgha-agent failover" in text
@@ -295,6 +294,6 @@ def test_a_failover_names_this_stack_s_command() -> None:
 
 
 def test_a_person_may_decide_without_an_arbiter_where_the_agent_can_have_the_other_server_powered_off() -> None:
-    verdict = failover_verdict([server_of(one) for one in lost_primary(fencing=True)], "n2", "", quorum=False)
+    verdict = failover_verdict(discover(lost_primary(fencing=True), quorum=False), "n2", "")
     assert not verdict.blocks
     assert "fence device has said that it is off" in " ".join(reason.message for reason in verdict.reasons)

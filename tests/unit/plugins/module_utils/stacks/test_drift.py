@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common import deploy_record
-from ansible_collections.pgha.cluster.plugins.module_utils.status import drift
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks import drift
 
 
 def test_only_what_counts_is_drift(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

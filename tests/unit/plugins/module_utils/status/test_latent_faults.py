@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.facts import view_of
-from ansible_collections.pgha.cluster.plugins.module_utils.status.report import status
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control.test_facts import EXPECTED as AGENTS
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control.test_facts import (
     N1,
@@ -21,9 +21,9 @@ from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.tes
     EXPECTED,
     crm,
     gone,
+    mentions,
     node,
     primary,
-    says,
     standby,
 )
 
@@ -43,7 +43,7 @@ def test_writes_that_wait_for_a_lost_standby_are_no_writes_that_are_taken() -> N
     alone = replace(alone, postgres={**alone.postgres, "synchronous_standby_names": '"n2"'})
     report = status([alone, gone("n2")], EXPECTED)
     assert (report["state"], report["redundant"]) == ("waiting", False)
-    assert says(report, "writes on n1 wait for a standby")
+    assert mentions(report, "writes on n1 wait for a standby")
 
 
 @pytest.mark.parametrize(

@@ -9,12 +9,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_disks import refuse_other_numbers
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_owner import numbers
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import Situation, switchover_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import on_one_disk
-from ansible_collections.pgha.cluster.plugins.module_utils.status.storage import judge_disks
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import switchover_verdict
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_owner import common_ids
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_preconditions import service_ids
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disks import owner_of
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, on_topic
 from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER, disk
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset({"n1", "n2"}), False, "play ")
@@ -44,13 +45,14 @@ def pair(one: dict[str, Any], other: dict[str, Any], **more: Any) -> list[dict[s
 def test_a_server_without_the_user_gets_the_number_of_the_other_one(
     one: dict[str, Any], other: dict[str, Any], number: int
 ) -> None:
-    assert refuse_other_numbers(pair(one, other), "n1") == {"uid": number, "gid": number}
-    assert numbers([other, one]) == numbers([one, other])
+    assert service_ids(discover(pair(one, other)), "n1") == {"uid": number, "gid": number}
+    owners = [owner_of(node.disk) for node in discover(pair(one, other)).nodes]
+    assert common_ids(owners[::-1]) == common_ids(owners)
 
 
 @pytest.mark.parametrize("found", [[{"name": "n1"}, {"name": "n2", "disk": {}}], pair({}, {}), pair(knows(107), {})])
 def test_nothing_is_said_of_a_user_that_nobody_knows(found: list[dict[str, Any]]) -> None:
-    assert refuse_other_numbers(found, "n1") == {}
+    assert service_ids(discover(found), "n1") == {}
 
 
 @pytest.mark.parametrize(
@@ -68,7 +70,7 @@ def test_a_new_cluster_is_refused_with_what_mends_it(
 ) -> None:
     old, new = change
     with pytest.raises(PghaError, match="has not the same number on n1 and n2") as refused:
-        refuse_other_numbers(pair(one, other), first)
+        service_ids(discover(pair(one, other)), first)
     assert (refused.value.next_step or "").splitlines()[:-1] == [
         f"on {mended}: usermod --uid {new} postgres && groupmod --gid {new} postgres && {FIND} "
         f"-uid {old} -exec chown --no-dereference {new} {{}} + , -gid {old} -exec chgrp --no-dereference {new} {{}} +"
@@ -77,9 +79,9 @@ def test_a_new_cluster_is_refused_with_what_mends_it(
 
 def test_a_cluster_that_knows_its_data_is_deployed_all_the_same() -> None:
     found = pair(knows(107), knows(109), attributes={"pgha-data": "ready"})
-    assert refuse_other_numbers(found, "n1") == {"uid": 107, "gid": 107}
+    assert service_ids(discover(found), "n1") == {"uid": 107, "gid": 107}
     found[1]["postgres"] = {"role": "primary"}
-    assert refuse_other_numbers(found, "n1") == {"uid": 109, "gid": 109}, "what is on the disk counts"
+    assert service_ids(discover(found), "n1") == {"uid": 109, "gid": 109}, "what is on the disk counts"
 
 
 def running(one: dict[str, Any], other: dict[str, Any]) -> list[dict[str, Any]]:
@@ -106,11 +108,13 @@ def running(one: dict[str, Any], other: dict[str, Any]) -> list[dict[str, Any]]:
 def test_a_server_that_could_not_read_the_disk_is_named_and_gets_no_switchover(
     one: dict[str, Any], other: dict[str, Any], steps: list[str]
 ) -> None:
-    told, report = on_one_disk(running(one, other)), Report()
-    judge_disks(
-        report, [Seen(each["name"], True, each["postgres"], {}, {}, (), each["disk"]) for each in told], EXPECTED
+    told = with_disk_roles(running(one, other))
+    report = on_topic(
+        Topic.STORAGE,
+        [Answer(each["name"], True, each["postgres"], {}, {}, (), each["disk"]) for each in told],
+        EXPECTED,
     )
     assert [problem[:19] for problem in report.problems] == (["n2 cannot take over"] if steps else [])
     assert all(step in report.steps[0] for step in steps)
-    reasons = switchover_verdict(Situation.of(told, "sync"), "n2", ()).reasons
+    reasons = switchover_verdict(discover(told, "sync"), "n2", ()).reasons
     assert ("other_numbers" in [reason.code for reason in reasons]) is bool(steps)

@@ -9,11 +9,14 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_settings import (
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import plan
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.settings import (
     lowered,
     refuse_lowered,
     refuse_without_logical,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import DEFAULT
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 
 WRITTEN = {
     "max_connections": 200,
@@ -60,7 +63,7 @@ def pair(wanted: dict[str, Any], **written: int) -> list[dict[str, Any]]:
     ],
 )
 def test_what_is_not_refused(situation: str, found: list[dict[str, Any]]) -> None:
-    assert lowered(found, {"n1", "n2"}) == [], situation
+    assert lowered(discover(found), {"n1", "n2"}) == [], situation
 
 
 @pytest.mark.parametrize(
@@ -112,52 +115,53 @@ def test_what_is_not_refused(situation: str, found: list[dict[str, Any]]) -> Non
     ],
 )
 def test_what_is_refused(situation: str, found: list[dict[str, Any]], said: list[str]) -> None:
-    lines = lowered(found, {"n1", "n2"})
+    lines = lowered(discover(found), {"n1", "n2"})
     assert len(lines) == len(said), situation
     for line, words in zip(lines, said, strict=True):
         assert words in line, situation
 
 
 def test_a_new_cluster_is_written_with_postgresqls_own_values() -> None:
-    """Seen: initdb writes 100 into the control data, and the first start, which is a standby's, fails with 50."""
+    """Answer: initdb writes 100 into the control data, and the first start, which is a standby's, fails with 50."""
     found = [{"name": name, "settings": ROLE | {"max_connections": 50}, "postgres": {}} for name in ("n1", "n2")]
-    assert lowered(found, {"n1"}, first=True) == [
+    assert lowered(discover(found), {"n1"}, new=True) == [
         "max_connections = 50 on n1 and n2, but a new cluster is written with 100."
     ]
-    assert lowered([{**one, "settings": ROLE} for one in found], {"n1"}, first=True) == []
+    assert lowered(discover([{**one, "settings": ROLE} for one in found]), {"n1"}, new=True) == []
 
 
 def test_data_that_is_replaced_forbids_nothing() -> None:
     """A server that gets a copy loses the log that it has."""
     found = [server("n1", ROLE), server("n2", ROLE, max_connections=500)]
-    assert lowered(found, {"n1"}) == []
-    assert len(lowered(found, {"n1", "n2"})) == 1
+    assert lowered(discover(found), {"n1"}) == []
+    assert len(lowered(discover(found), {"n1", "n2"})) == 1
 
 
 @pytest.mark.parametrize(("stack", "sentences"), [("pacemaker", 1), ("keepalived", 1), ("vote", 1), ("drbd", 0)])
 def test_where_the_disk_moves_no_server_starts_as_a_standby(stack: str, sentences: int) -> None:
     found = [{**one, "stack": stack} for one in pair({"max_connections": 50})]
-    assert len(lowered(found, {"n1", "n2"})) == sentences
-    assert len(lowered(found, {"n1"}, first=True)) == sentences
+    assert len(lowered(discover(found), {"n1", "n2"})) == sentences
+    assert len(lowered(discover(found), {"n1"}, new=True)) == sentences
 
 
 def test_the_refusal_says_what_to_do() -> None:
     with pytest.raises(PghaError) as refused:
-        refuse_lowered(pair({"max_connections": 150}), {"n1", "n2"})
+        refuse_lowered(discover(pair({"max_connections": 150})), {"n1", "n2"})
     said = refused.value.as_result()["msg"]
     assert "set it back in pgha_postgresql_settings" in said
     assert "Nothing was changed" in said
-    refuse_lowered(pair({}), {"n1", "n2"})
+    refuse_lowered(discover(pair({})), {"n1", "n2"})
 
 
 def test_a_database_with_logical_replication_keeps_it() -> None:
     found = [server(name, ROLE) for name in ("n1", "n2")]
-    refuse_without_logical(found, "n1")
+    refuse_without_logical(discover(found).nodes[0])
     found[0]["postgres"]["control"]["wal_level"] = "logical"
     with pytest.raises(PghaError, match="logical replication slot") as refused:
-        refuse_without_logical(found, "n1")
+        refuse_without_logical(discover(found).nodes[0])
     assert "write wal_level: logical into pgha_postgresql_settings" in str(refused.value.as_result())
-    # A cluster that knows its data: whoever lowers it there has been told by PostgreSQL, or has no slot.
-    refuse_without_logical(found, "")
+    # In a deployed cluster the check of the existing slots applies instead.
+    deployed = [{**one, "postgres": {**one["postgres"], "system_identifier": "7"}} for one in found]
+    assert not plan(DEFAULT, discover(deployed, attributes={"pgha-data": "ready"}), "n1").first
     found[0]["settings"] = {"WAL_LEVEL": "logical"}
-    refuse_without_logical(found, "n1")
+    refuse_without_logical(discover(found).nodes[0])

@@ -8,15 +8,15 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import Expected, Report, Seen
-from ansible_collections.pgha.cluster.plugins.module_utils.status.storage import judge_disks
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, on_topic
 from ansible_collections.pgha.cluster.tests.support.drbd import disk
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset(), False, "play ")
 
 
-def seen(name: str, one: dict[str, Any]) -> Seen:
-    return Seen(name, True, {}, {}, {}, (), one)
+def seen(name: str, one: dict[str, Any]) -> Answer:
+    return Answer(name, True, {}, {}, {}, (), one)
 
 
 def generations(current: str, bitmap: str) -> dict[str, Any]:
@@ -25,21 +25,19 @@ def generations(current: str, bitmap: str) -> dict[str, Any]:
 
 
 def test_a_split_brain_names_what_is_lost_and_the_way_out() -> None:
-    report = Report()
     own = {"n1": generations("A0", "10"), "n2": generations("B0", "10")}
     apart = [disk("Primary", connection="StandAlone", out_of_sync=8192, generations=own[name]) for name in own]
-    judge_disks(report, [seen(name, one) for name, one in zip(own, apart, strict=True)], EXPECTED)
+    report = on_topic(Topic.STORAGE, [seen(name, one) for name, one in zip(own, apart, strict=True)], EXPECTED)
     assert len(report.problems) == 1 and report.problems[0].startswith("SPLIT BRAIN")
     assert "n2 loses up to 8192 bytes" in report.problems[0]
     assert "play drbd_resolve_split_brain.yml" in report.steps[0]
 
 
 def test_a_disk_of_another_cluster_is_no_split_brain_and_has_its_own_way_out() -> None:
-    report = Report()
     own = {"n1": generations("A0", "10"), "n2": generations("B0", "20") | {"history": ["C1", "D1"]}}
     roles = {"n1": "Primary", "n2": "Secondary"}
     apart = [seen(name, disk(roles[name], connection="StandAlone", generations=own[name])) for name in own]
-    judge_disks(report, apart, EXPECTED)
+    report = on_topic(Topic.STORAGE, apart, EXPECTED)
     assert len(report.problems) == 1 and "DIFFERENT CLUSTERS" in report.problems[0]
     assert "crm node standby <server>" in report.steps[0], "whose data is the right one, no state of the disks tells"
 
@@ -52,13 +50,12 @@ def test_a_disk_of_another_cluster_is_no_split_brain_and_has_its_own_way_out() -
     ],
 )
 def test_a_split_brain_is_told_with_its_time_and_both_generations(times: tuple[float | None, ...], since: str) -> None:
-    report = Report()
     own = {"n1": generations("A0", "10"), "n2": generations("B0", "10")}
     apart = [
         seen(name, disk("Primary", connection="StandAlone", generations=own[name]) | {"split_brain_seen": when})
         for name, when in zip(own, times, strict=True)
     ]
-    judge_disks(report, apart, EXPECTED)
+    report = on_topic(Topic.STORAGE, apart, EXPECTED)
     assert since in report.problems[0]
     assert "n1 00000000000000A0:0000000000000010, n2 00000000000000B0:0000000000000010" in report.problems[0]
 
@@ -71,8 +68,7 @@ def test_a_split_brain_is_told_with_its_time_and_both_generations(times: tuple[f
     ],
 )
 def test_what_is_wrong_with_a_disk_is_said(one: dict[str, Any], problem: str) -> None:
-    report = Report()
-    judge_disks(report, [seen("n1", one)], EXPECTED)
+    report = on_topic(Topic.STORAGE, [seen("n1", one)], EXPECTED)
     assert len(report.problems) == 1 and problem in report.problems[0]
 
 
@@ -89,7 +85,7 @@ def test_what_is_wrong_with_a_disk_is_said(one: dict[str, Any], problem: str) ->
 )
 def test_a_disk_that_stands_alone_is_connected_by_what_can_do_it(primary: str, alone: set[str], playbook: str) -> None:
     servers = [
-        Seen(
+        Answer(
             name,
             True,
             {"role": "primary" if name == primary else "none"},
@@ -100,8 +96,7 @@ def test_a_disk_that_stands_alone_is_connected_by_what_can_do_it(primary: str, a
         )
         for name in ("n1", "n2")
     ]
-    report = Report()
-    judge_disks(report, servers, EXPECTED)
+    report = on_topic(Topic.STORAGE, servers, EXPECTED)
     assert len(report.problems) == len(alone)
     assert report.steps == [f"play {playbook}"]
 
@@ -121,9 +116,8 @@ def test_a_server_that_could_not_start_the_service_is_no_refuge_for_a_while(
     role: str, changed: dict[str, str], *, told: bool
 ) -> None:
     failure = {"resource": "postgresql", "task": "start", "node": "n1", "reason": "Can't start PostgreSQL."}
-    report = Report()
     crm = {"failures": [failure | changed]}
-    judge_disks(report, [Seen("n1", True, {"role": role}, crm, {}, (), disk("Secondary"))], EXPECTED)
+    report = on_topic(Topic.STORAGE, [Answer("n1", True, {"role": role}, crm, {}, (), disk("Secondary"))], EXPECTED)
     assert bool(report.problems) is told
     if told:
         assert "postgresql could not be started there (Can't start PostgreSQL.)" in report.problems[0]
@@ -156,9 +150,10 @@ def test_a_member_whose_disk_the_cluster_does_not_run_is_named(
     runs = changed.pop("runs", ["n1", "n2"])
     disks = [{"id": "disk", "nodes": [name]} for name in runs] + [{"id": "disk", "nodes": []}]
     crm = {"cluster_running": True, "with_quorum": True, "nodes": NODES, "resources": disks} | changed
-    report = Report()
     servers = {"n1": disk("Primary"), "n2": own}
-    judge_disks(report, [Seen(name, True, {}, crm, {}, (), one) for name, one in servers.items()], EXPECTED)
+    report = on_topic(
+        Topic.STORAGE, [Answer(name, True, {}, crm, {}, (), one) for name, one in servers.items()], EXPECTED
+    )
     assert len(report.problems) == bool(told)
     assert told in "".join(report.problems) and step in "".join(report.steps)
 
@@ -177,7 +172,8 @@ def test_a_bar_that_nobody_has_taken_away_is_named(changed: dict[str, Any], *, t
     left = {"id": "drbd-fence-by-handler-pgha-disk-clone", "resources": ["disk-clone"], "node": "n1"}
     crm = {"cluster_running": True, "with_quorum": True, "nodes": NODES, "constraints": [left]}
     disks = {"n1": disk("Primary"), "n2": disk("Secondary", **changed)}
-    report = Report()
-    judge_disks(report, [Seen(name, True, {}, crm, {}, (), one) for name, one in disks.items()], EXPECTED)
+    report = on_topic(
+        Topic.STORAGE, [Answer(name, True, {}, crm, {}, (), one) for name, one in disks.items()], EXPECTED
+    )
     assert report.problems == ["n2 is still barred from taking over, and its disk has every commit"] * told
     assert all(f"[@id='{left['id']}']" in step for step in report.steps)

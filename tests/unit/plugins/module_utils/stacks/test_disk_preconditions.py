@@ -10,16 +10,21 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy_disks import refuse_without_disk
-from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import FileSystem, Look, label_of
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_preconditions import check_disks
+from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import (
+    DiskView,
+    FileSystem,
+    label_of,
+)
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 
 BARE = {"installed": False, "module": {"loaded": "", "available": "8.4.11"}, "resource": None}
 CLOUD = {**BARE, "module": {"loaded": "", "available": ""}}
-LOOK = Look("/dev/mapper/a", "n1", seen=True, size=100)
+LOOK = DiskView("/dev/mapper/a", "n1", seen=True, size=100)
 SEEN = LOOK.as_result()
 OWN = replace(LOOK, filesystem=FileSystem("u1", label_of("orders"), protected=True)).as_result()
 OTHER = replace(LOOK, filesystem=FileSystem("u2", label_of("bills"), protected=True)).as_result()
-UNSEEN = Look("/dev/mapper/a", "n2", seen=False, problem="/dev/mapper/a does not exist").as_result()
+UNSEEN = DiskView("/dev/mapper/a", "n2", seen=False, problem="/dev/mapper/a does not exist").as_result()
 
 
 def pair(one: dict[str, Any], other: dict[str, Any], *, known: bool = False) -> list[dict[str, Any]]:
@@ -50,10 +55,10 @@ def pair(one: dict[str, Any], other: dict[str, Any], *, known: bool = False) -> 
 )
 def test_who_cannot_have_the_disk(found: list[dict[str, Any]], said: str) -> None:
     if not said:
-        refuse_without_disk(found, "orders")
+        check_disks(discover(found, stack="drbd"))
         return
     with pytest.raises(PghaError) as refused:
-        refuse_without_disk(found, "orders")
+        check_disks(discover(found, stack="drbd"))
     told = refused.value.as_result()["msg"]
     assert said in told
     assert "Nothing was changed" in told

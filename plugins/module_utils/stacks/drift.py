@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the safety rules depend on, on one node, that is no longer as the deploy left it.
+"""Detects changes since the last deploy to what the safety rules depend on, on one node.
 
 This module util is private to the collection.
 """
@@ -20,6 +20,7 @@ from ..common.runner import Runner
 from ..common.systemd import ACTIVE, properties_of, show
 from ..pacemaker import agent_hooks, cib_drift
 from ..postgres.start_guard import PROGRAM, StartGuard
+from .registry import stack_named
 
 OPTIONS: dict[str, dict[str, Any]] = {
     "stack": {"type": "str", "required": True},
@@ -35,6 +36,9 @@ FILES = (
     "/usr/local/lib/pgha/drbd/*",
     "/usr/lib/ocf/resource.d/pgha/*",
     "/usr/lib/pgha/pgha-agent-hand",
+    "/usr/lib/pgha/current",
+    "/usr/lib/pgha/releases/*/pgha/daemons/*.py",
+    "/usr/lib/pgha/releases/*/pgha/postgres/shutdown.py",
     "/usr/bin/pgha-agent",
     "/etc/pgha/agent.json",
     "/etc/pgha/fence.json",
@@ -50,7 +54,7 @@ FILES = (
 )
 """Of the files in the deploy record, those that only a deploy may change."""
 SECRETS = ("/etc/pgha/*", "/etc/postgresql/*/pgha-server.key", "/var/lib/postgresql/.pgpass")
-"""Others may change these too, but not who can read them (S6)."""
+"""Others may change these too, but not their permissions (S6)."""
 SERVICES = {
     "/etc/systemd/system/pgha-guard.service": "pgha-guard.service",
     "/etc/systemd/system/pgha-watch.service": "pgha-watch.service",
@@ -58,7 +62,7 @@ SERVICES = {
     "/etc/systemd/system/pgha-recall.service": "pgha-recall.service",
     "/etc/systemd/system/keepalived.service.d/pgha.conf": "keepalived.service",
 }
-"""What has to run, now and after a boot, where the deploy placed that file."""
+"""The service that must be running and enabled if the deploy installed that file."""
 STATES = ("ActiveState", "UnitFileState", "Restart")
 HOOK_STEP = (
     "install the previous version of the package resource-agents and hold it (apt-mark hold resource-agents), or a "
@@ -96,7 +100,7 @@ def _services(runner: Runner, traces: Mapping[str, str]) -> Iterator[str]:
 
 
 def start_mode(config_directory: Path) -> str:
-    """Return what start.conf says, as pg_ctlcluster reads it."""
+    """Return the mode in start.conf, as pg_ctlcluster reads it."""
     path = config_directory / "start.conf"
     lines = path.read_text(encoding="utf-8", errors="replace").splitlines() if path.exists() else []
     return next(filter(None, (line.partition("#")[0].strip() for line in lines)), "auto")
@@ -129,27 +133,27 @@ def look(
     cib: ET.Element | None,
     fenced: bool,
 ) -> list[dict[str, str]]:
-    """Return each difference as C(problem) and C(step); the step is empty where a deploy undoes it.
+    """Return each difference as C(problem) and C(step); the step is empty if a deploy undoes it.
 
     :param given: as :data:`OPTIONS`.
-    :param data_directory: None where the service is not PostgreSQL.
-    :param cib: None where Pacemaker does not run.
+    :param data_directory: None if the service is not PostgreSQL.
+    :param cib: None if Pacemaker does not run.
     """
-    stack, traces = given["stack"], _traces(Path(given["record"]))
+    capabilities, traces = stack_named(given["stack"]).capabilities, _traces(Path(given["record"]))
     config = Path(given["config_directory"] or "/nonexistent")
     here = [(text, "") for text in (*changed_files(traces), *_services(runner, traces))]
     if data_directory and (config / "postgresql.conf").exists():
         here += [(text, "") for text in _autostart(runner, config)]
-        if stack != "drbd":
+        if capabilities.streaming:
             guard = StartGuard(config, data_directory)
             here += [(gap.text, "") for gap in guard.gaps()]
             if guard.is_open():
                 step = f"look again in half a minute; or, if it stays so, on {name}: {PROGRAM.name} settle"
                 here.append(("PostgreSQL is stopped and has a start permit, so that anything can start it", step))
     found = [(f"drift on {name}: {text}", step) for text, step in here]
-    if data_directory and stack in ("pacemaker", "drbd") and (traces or cib is not None):
-        found += [(f"on {name}, {one}", HOOK_STEP) for one in agent_hooks.complaints(replication=stack != "drbd")]
+    if data_directory and capabilities.corosync and (traces or cib is not None):
+        found += [(f"on {name}, {one}", HOOK_STEP) for one in agent_hooks.problems(replication=capabilities.streaming)]
     if cib is not None:
-        changed = cib_drift.drift(cib, stack=stack, mode=given["mode"], fenced=fenced)
+        changed = cib_drift.drift(cib, streaming=capabilities.streaming, mode=given["mode"], fenced=fenced)
         found += [(f"drift: {text}", step) for text, step in changed]
     return [{"problem": problem, "step": step} for problem, step in found]

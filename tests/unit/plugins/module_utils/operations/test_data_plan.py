@@ -9,35 +9,42 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import (
+from ansible_collections.pgha.cluster.plugins.module_utils.model.service import Role
+from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import Position
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.data_plan import (
     Action,
-    Observed,
+    NodeData,
     data_plan,
-    observed,
+    node_data,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
 from hypothesis import given
 from hypothesis import strategies as st
 
 A, B = "7300000000000000001", "7300000000000000002"
 
 
-def found(name: str, identifier: str | None = None, ready: bool = False) -> Observed:
-    return Observed(name, identifier, ready, was_primary=True, position=(1, Lsn(16)) if identifier else None)
+def observed(server: dict) -> NodeData:
+    cluster = discover([server])
+    return node_data(cluster, cluster.nodes[0])
 
 
-def holds(name: str, role: str, lsn: int = 16, *, timeline: int = 1, was_primary: bool = False) -> Observed:
+def found(name: str, identifier: str | None = None, ready: bool = False) -> NodeData:
+    return NodeData(name, identifier, ready, was_primary=True, position=Position(1, 16) if identifier else None)
+
+
+def holds(name: str, role: str, lsn: int = 16, *, timeline: int = 1, was_primary: bool = False) -> NodeData:
     """A server with data that no cluster knows yet."""
-    return Observed(name, A, False, role, was_primary, (timeline, Lsn(lsn)))
+    return NodeData(name, A, False, Role(role), was_primary, Position(timeline, lsn))
 
 
-def disk(name: str, taken: bool) -> Observed:
+def disk(name: str, taken: bool) -> NodeData:
     """A server that may have the one disk; of one that has not, the disk tells what the other one has."""
     return replace(holds(name, "primary" if taken else "standby"), on_disk=taken)
 
 
 NEW = ["initialise", "clone"]
-UNREAD = Observed("n1", None, True, "stopped")
+UNREAD = NodeData("n1", None, True, Role.STOPPED)
 
 
 @pytest.mark.parametrize(
@@ -69,12 +76,12 @@ UNREAD = Observed("n1", None, True, "stopped")
         ("a standby that joins", [found("n1", A, True), holds("n2", "standby")], ["keep", "clone"]),
         (
             "a disk that is known on one side",
-            [replace(disk("n1", False), ready=True), disk("n2", True)],
+            [replace(disk("n1", False), verified=True), disk("n2", True)],
             ["keep", "clone"],
         ),
         (
             "a server with a history of its own beside the primary",
-            [replace(holds("n1", "primary"), ready=True), holds("n2", "stopped", timeline=2)],
+            [replace(holds("n1", "primary"), verified=True), holds("n2", "stopped", timeline=2)],
             ["keep", "clone"],
         ),
         ("deployed", [found("n1", A, True), found("n2", A, True)], ["keep", "keep"]),
@@ -82,11 +89,11 @@ UNREAD = Observed("n1", None, True, "stopped")
         ("the named primary was replaced by a new server", [found("n1"), found("n2", A, True)], ["clone", "keep"]),
         ("a proven one was replaced, too", [found("n1", None, True), found("n2", A, True)], ["clone", "keep"]),
         ("a proven server cannot be read now", [UNREAD, found("n2", A, True)], ["keep", "keep"]),
-        ("nor why", [replace(UNREAD, unread="no tool"), found("n2", A, True)], ["keep", "keep"]),
+        ("nor why", [replace(UNREAD, read_error="no tool"), found("n2", A, True)], ["keep", "keep"]),
         ("a disk of which nothing is known now", [replace(found("n1", None, True), on_disk=False)], ["keep"]),
     ],
 )
-def test_actions(situation: str, servers: list[Observed], actions: list[str]) -> None:
+def test_actions(situation: str, servers: list[NodeData], actions: list[str]) -> None:
     assert [step.action.value for step in data_plan(servers, "n1")] == actions, situation
 
 
@@ -105,19 +112,22 @@ def test_actions(situation: str, servers: list[Observed], actions: list[str]) ->
         ([holds("n1", "stopped", 99), holds("n2", "stopped", 98, was_primary=True)], "n2 was primary last"),
         ([holds("n1", "stopped", was_primary=True), holds("n2", "stopped", was_primary=True)], "last, and n1 as well"),
         ([holds("n1", "stopped"), holds("n2", "standby", 17)], "n2 is at 0/11 and n1 at 0/10"),
-        ([holds("n1", "stopped"), Observed("n2", A, False, "stopped")], "nobody knows how far the data of n2 goes"),
+        ([holds("n1", "stopped"), NodeData("n2", A, False, Role.STOPPED)], "nobody knows how far the data of n2 goes"),
         ([found("n1", A, True), holds("n2", "primary")], "n2 takes writes, and the cluster knows n1 only"),
         ([found("n1", A, True), holds("n2", "stopped", timeline=2)], "n2 was primary last, and the cluster"),
         ([disk("n1", False), replace(found("n2"), on_disk=False)], "n1 holds PostgreSQL data on a disk of its own"),
-        ([replace(holds("n1", "primary"), altered=("port",)), found("n2")], "ALTER SYSTEM RESET port;"),
-        ([Observed("n1", None, False, unread="no tool"), found("n2")], "n1 holds PostgreSQL data that cannot be read"),
-        ([found("n1", A), Observed("n2", None, False, elsewhere="/pg")], "postgresql_data_directory: /pg"),
+        ([replace(holds("n1", "primary"), conflicts=("port",)), found("n2")], "ALTER SYSTEM RESET port;"),
+        (
+            [NodeData("n1", None, False, read_error="no tool"), found("n2")],
+            "n1 holds PostgreSQL data that cannot be read",
+        ),
+        ([found("n1", A), NodeData("n2", None, False, port_taken_by="/pg")], "postgresql_data_directory: /pg"),
         ([found("n1", None, True), found("n2", None, True)], "knows the data of n1 and n2, and there is none any more"),
         ([found("n1", None, True), found("n2", A)], "knows the data of n1, and there is none any more"),
-        ([found("n1", A, True), Observed("n2", A, True, elsewhere="/pg")], "On n2 another PostgreSQL has the port"),
+        ([found("n1", A, True), NodeData("n2", A, True, port_taken_by="/pg")], "On n2 another PostgreSQL has the port"),
     ],
 )
-def test_refusals(servers: list[Observed], says: str) -> None:
+def test_refusals(servers: list[NodeData], says: str) -> None:
     with pytest.raises(PghaError) as refusal:
         data_plan(servers, "n1")
     assert says in refusal.value.as_result()["msg"]
@@ -126,8 +136,8 @@ def test_refusals(servers: list[Observed], says: str) -> None:
 def test_observed_reads_module_results() -> None:
     control = {"state": "in archive recovery"}
     standby = {"system_identifier": A, "role": "standby", "timeline": 2, "lsn": "0/11", "control": control}
-    assert observed({"name": "n1", "postgres": standby, "attributes": {"pgha-data": "ready"}}) == Observed(
-        "n1", A, True, "standby", False, (2, Lsn(17))
+    assert observed({"name": "n1", "postgres": standby, "attributes": {"pgha-data": "ready"}}) == NodeData(
+        "n1", A, True, Role.STANDBY, False, Position(2, 17)
     )
     for state, was_primary in (("in production", True), ("shut down", True), ("shut down in recovery", False)):
         assert observed({"name": "n1", "postgres": {"control": {"state": state}}}).was_primary is was_primary
@@ -139,11 +149,16 @@ def test_observed_reads_module_results() -> None:
         silent = {"role": "not answering", "control": {"state": state}}
         assert observed({"name": "n1", "postgres": silent}).role == role, "nothing is installed to ask it with"
     nothing = observed({"name": "n1", "attributes": {"pgha-data": "cloning"}})
-    assert (nothing.system_identifier, nothing.ready, nothing.position, nothing.runs) == (None, False, None, False)
+    assert (nothing.system_identifier, nothing.verified, nothing.position, nothing.running) == (
+        None,
+        False,
+        None,
+        False,
+    )
     unread = {"role": "stopped", "system_identifier": None, "problem": "no tool", "elsewhere": ""}
-    assert observed({"name": "n1", "postgres": unread}).unread == "no tool"
-    assert not observed({"name": "n1", "postgres": {"role": "none", "problem": ""}}).unread
-    assert observed({"name": "n1", "postgres": {"role": "none", "elsewhere": "/pg"}}).elsewhere == "/pg"
+    assert observed({"name": "n1", "postgres": unread}).read_error == "no tool"
+    assert not observed({"name": "n1", "postgres": {"role": "none", "problem": ""}}).read_error
+    assert observed({"name": "n1", "postgres": {"role": "none", "elsewhere": "/pg"}}).port_taken_by == "/pg"
 
 
 @pytest.mark.parametrize(
@@ -153,20 +168,20 @@ def test_what_alter_system_has_set_counts_where_the_cluster_sets_it(stack: str, 
     """An agent writes the connection to that file itself, so that a run that was interrupted finds it there."""
     postgres = {"altered": ["port", "primary_conninfo", "work_mem"]}
     given = {"name": "n1", "postgres": postgres, "settings": {"Port": 5432, "ssl": True}, "stack": stack}
-    assert observed(given).altered == altered
+    assert observed(given).conflicts == altered
 
 
 @pytest.mark.parametrize("stack", ["pacemaker", "keepalived"])
 def test_a_recovery_target_of_long_ago_is_in_the_way(stack: str) -> None:
     """A standby would stop there, count as complete, and be promoted without all that came after."""
     postgres = {"settings": {"recovery_target_time": "2024-01-01", "recovery_target_xid": "", "fsync": "on"}}
-    assert observed({"name": "n1", "postgres": postgres, "stack": stack}).altered == ("recovery_target_time",)
+    assert observed({"name": "n1", "postgres": postgres, "stack": stack}).conflicts == ("recovery_target_time",)
 
 
 @pytest.mark.parametrize(("stack", "knows"), [("drbd", True), ("pacemaker", False)])
 def test_a_cluster_that_is_stopped_still_knows_the_data_of_its_disk(stack: str, knows: bool) -> None:
     """Elsewhere somebody may have given it a file system of his own, which says nothing of PostgreSQL's data."""
-    assert observed({"name": "n1", "stack": stack, "resources": ["filesystem"]}).ready is knows
+    assert observed({"name": "n1", "stack": stack, "resources": ["filesystem"]}).verified is knows
 
 
 @pytest.mark.parametrize(
@@ -195,10 +210,10 @@ def test_a_database_that_runs_is_taken_over_with_a_word_about_what_its_clients_w
 
 servers_strategy = st.lists(
     st.builds(
-        Observed,
+        NodeData,
         name=st.sampled_from(["n1", "n2", "n3"]),
         system_identifier=st.sampled_from([None, A, B]),
-        ready=st.booleans(),
+        verified=st.booleans(),
     ),
     min_size=1,
     max_size=3,
@@ -207,13 +222,13 @@ servers_strategy = st.lists(
 
 
 @given(servers_strategy)
-def test_no_data_is_ever_made_where_data_exists(servers: list[Observed]) -> None:
+def test_no_data_is_ever_made_where_data_exists(servers: list[NodeData]) -> None:
     try:
         steps = data_plan(servers, "n1")
     except PghaError:
         return
     made = [step for step in steps if step.action is Action.INITIALISE]
-    assert not made or not any(server.system_identifier or server.ready for server in servers)
-    assert [step.server for step in steps] == [server.name for server in servers]
+    assert not made or not any(server.system_identifier or server.verified for server in servers)
+    assert [step.node for step in steps] == [server.name for server in servers]
     sources = [step for step in steps if step.action is not Action.CLONE]
     assert sources, "somebody must have the data that the others copy"

@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The commands and terms that differ between stacks in messages to the operator.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from .manager import Membership
+
+RECHECK = "look again in half a minute"
+"""How advice begins for a state that usually passes by itself."""
+
+
+@dataclass(frozen=True)
+class Advice:
+    """The advice of one stack. ``{name}`` stands for the node. An empty string means that there is no such command.
+
+    :ivar manager: the name of the cluster manager.
+    :ivar start: starts the cluster manager on a node.
+    :ivar start_with_witness: the same in a cluster with a witness host, if that differs.
+    :ivar logs: shows the log of the cluster manager.
+    :ivar return_to_service: by membership state, what puts a node back into service.
+    :ivar resume: ends cluster-wide maintenance mode.
+    :ivar confirm_off: confirms that a lost node is off. Empty if that would also promote a node that may lack commits.
+    :ivar confirm_off_without_device: the same for a node that has no fence device.
+    :ivar release_writes: the same for a primary whose commits are blocked. ``{primary}`` stands for it.
+    :ivar stop_primary: takes one of two primaries out of service.
+    :ivar forget_term: makes a node forget that it was primary.
+    :ivar clear_fence_failure: clears a failed fencing action.
+    :ivar check_witness: checks the service on the witness host.
+    :ivar restore_vip: restores a VIP that no node holds. ``{name}`` is the primary, ``{kind}`` the kind of VIP.
+    :ivar change_synchronous: makes ``{name}`` the synchronous standby in place of ``{current}``.
+    :ivar stale_record: why ``{name}`` cannot be promoted while its data status is not confirmed as current.
+    :ivar isolation_effect: the consequence when a node reaches none of the ping targets.
+    :ivar witness: what acts as the witness if there is no witness host.
+    """
+
+    manager: str
+    start: str
+    logs: str
+    stop_primary: str
+    start_with_witness: str = ""
+    return_to_service: Mapping[Membership, str] = field(default_factory=dict)
+    resume: str = ""
+    confirm_off: str = ""
+    confirm_off_without_device: str = ""
+    release_writes: str = ""
+    forget_term: str = ""
+    clear_fence_failure: str = ""
+    check_witness: str = ""
+    restore_vip: str = ""
+    change_synchronous: str = ""
+    stale_record: str = ""
+    isolation_effect: str = ""
+    witness: str = "none"

@@ -1,0 +1,160 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the cluster manager knows, whichever product that is.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import enum
+from dataclasses import dataclass
+
+
+class Membership(enum.StrEnum):
+    """A node's state in the cluster. The values appear in the status JSON."""
+
+    ONLINE = "online"
+    OFFLINE = "offline"
+    """Fenced, or shut down cleanly."""
+    LOST = "unclean"
+    """Out of contact, and not proven to be off."""
+    PENDING = "pending"
+    MAINTENANCE = "maintenance"
+    DRAINED = "standby"
+    """The operator has told the cluster manager to run nothing there."""
+    UNKNOWN = "unknown"
+    """Not a member, or no cluster manager answered."""
+
+
+class Admission(enum.Enum):
+    """Whether the cluster manager accepts a node's data as the cluster's."""
+
+    NONE = enum.auto()
+    PENDING = enum.auto()
+    VERIFIED = enum.auto()
+
+
+class Commits(enum.Enum):
+    """Which acknowledged commits a node has, as the cluster manager recorded it."""
+
+    ALL = enum.auto()
+    """It was the last primary, or the synchronous standby."""
+    ASYNCHRONOUS = enum.auto()
+    CANDIDATE = enum.auto()
+    """It would become the synchronous standby if the present one failed."""
+    BEHIND = enum.auto()
+    UNKNOWN = enum.auto()
+
+
+class Lockout(enum.Enum):
+    """Why the cluster manager refuses to start the service on a node."""
+
+    NONE = enum.auto()
+    CRASHED_AS_PRIMARY = enum.auto()
+    AHEAD_OF_PRIMARY = enum.auto()
+
+
+@dataclass(frozen=True)
+class Member:
+    """The cluster manager's record of one node.
+
+    :ivar connected: the cluster manager is in contact with it, even if it is drained or in maintenance mode.
+    :ivar has_record: the cluster manager has recorded anything at all about it.
+    :ivar data_status: the cluster manager's own term for ``commits``, for messages.
+    :ivar current: ``commits`` cannot date from before the node was away.
+    :ivar streaming: the cluster manager sees it streaming.
+    :ivar claims_primary: it has itself on record as primary, which blocks another node's promotion.
+    :ivar hold_reason: why the cluster manager keeps PostgreSQL stopped or writes blocked until the operator decides.
+    :ivar leaving: its removal has started.
+    :ivar isolated: it reaches none of the ping targets.
+    :ivar fenced_before_promotion: its peer powers it off before it promotes itself.
+    :ivar failures: recent failures of the service on it.
+    """
+
+    name: str
+    membership: Membership = Membership.UNKNOWN
+    connected: bool = False
+    promoted: bool = False
+    has_record: bool = False
+    admission: Admission = Admission.NONE
+    commits: Commits = Commits.UNKNOWN
+    data_status: str = ""
+    current: bool = True
+    streaming: bool = False
+    claims_primary: bool = False
+    hold_reason: str = ""
+    lockout: Lockout = Lockout.NONE
+    leaving: bool = False
+    isolated: bool = False
+    fenced_before_promotion: bool = False
+    failures: tuple[str, ...] = ()
+
+    @property
+    def online(self) -> bool:
+        """Whether it is a member in service."""
+        return self.membership is Membership.ONLINE
+
+    @property
+    def out_of_service(self) -> bool:
+        """Whether the operator has taken it out of service."""
+        return self.membership in (Membership.DRAINED, Membership.MAINTENANCE)
+
+    @property
+    def verified(self) -> bool:
+        """Whether its data is accepted as the cluster's."""
+        return self.admission is Admission.VERIFIED
+
+    @property
+    def has_all_commits(self) -> bool:
+        """Whether a current record shows that it has every acknowledged commit."""
+        return self.commits is Commits.ALL and self.current
+
+
+@dataclass(frozen=True)
+class Votes:
+    """The quorum votes."""
+
+    expected: int
+    present: int
+
+    @property
+    def missing(self) -> int:
+        """The number of votes that are absent."""
+        return self.expected - self.present
+
+
+@dataclass(frozen=True)
+class ManagerState:
+    """The cluster manager's view, taken from a node with quorum if there is one.
+
+    :ivar running: it answered on at least one node.
+    :ivar members: the nodes that it knows, whether or not the inventory lists them.
+    :ivar unlisted: members that the inventory does not list, and that a deploy would therefore evict.
+    :ivar promotes_on_request: it accepts a manual failover now, even without quorum.
+    :ivar maintenance_until: the end of the maintenance window of a switchover.
+    :ivar fencing_pending: the nodes that are being fenced.
+    :ivar fencing_failed: the nodes with a failed fencing action.
+    :ivar failures: failed operations that it still lists, for display.
+    :ivar resources: the names of what it is configured to run.
+    """
+
+    running: bool = False
+    quorum: bool = False
+    votes: Votes | None = None
+    members: tuple[Member, ...] = ()
+    unlisted: tuple[str, ...] = ()
+    promotes_on_request: bool = False
+    maintenance: bool = False
+    maintenance_until: str = ""
+    fencing_enabled: bool = True
+    fencing_pending: tuple[str, ...] = ()
+    fencing_failed: frozenset[str] = frozenset()
+    failures: tuple[str, ...] = ()
+    resources: tuple[str, ...] = ()
+
+    @property
+    def connected(self) -> list[str]:
+        """The names of the members that it is in contact with."""
+        return [one.name for one in self.members if one.connected]

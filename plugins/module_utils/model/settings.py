@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""PostgreSQL settings on one node.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+HOT_STANDBY_LIMITS = {
+    "max_connections": 100,
+    "max_worker_processes": 8,
+    "max_wal_senders": 10,
+    "max_prepared_transactions": 0,
+    "max_locks_per_transaction": 64,
+}
+"""The settings that must not be lower on a standby than in the WAL that it replays, with PostgreSQL's defaults."""
+
+
+class Origin(enum.StrEnum):
+    """Where a value is set."""
+
+    DEPLOY = "deploy"
+    ALTER_SYSTEM = "system"
+    FILE = "file"
+    CATALOG = "catalog"
+    """By ALTER ROLE or ALTER DATABASE."""
+
+
+@dataclass(frozen=True)
+class Assignment:
+    """One value of a setting.
+
+    :ivar value: ``...`` stands for a string that may be a secret.
+    :ivar sources: the file, or the beginning of each statement that set it.
+    :ivar deployed: the deploy sets it too.
+    """
+
+    name: str
+    value: str
+    origin: Origin
+    sources: tuple[str, ...] = ()
+    deployed: bool = False
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The settings of one node. The mappings are keyed by the name of the setting.
+
+    :ivar effective: the values of the running server, for the settings that replication depends on.
+    :ivar wanted: the values that the inventory and the roles ask for, under lower-case names.
+    :ivar in_wal: the :data:`HOT_STANDBY_LIMITS` in ``pg_control``.
+    :ivar wal_level: ``wal_level`` in ``pg_control``.
+    :ivar altered: the settings in ``postgresql.auto.conf``.
+    :ivar restart_pending: the settings and updates that take effect at the next restart.
+    :ivar restart_lowers: those of them that are :data:`HOT_STANDBY_LIMITS` and would be lowered.
+    """
+
+    effective: Mapping[str, str] = field(default_factory=dict)
+    wanted: Mapping[str, object] = field(default_factory=dict)
+    in_wal: Mapping[str, int] = field(default_factory=dict)
+    wal_level: str = ""
+    assignments: tuple[Assignment, ...] = ()
+    altered: tuple[str, ...] = ()
+    restart_pending: tuple[str, ...] = ()
+    restart_lowers: tuple[str, ...] = ()

@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Preconditions of ``add_standby.yml``.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
+from ..model.cluster import ClusterState, NodeState
+from ..model.manager import Membership
+from ..model.service import Role
+from .membership import in_service, no_even_split, single_primary, stable
+from .reasons import no_such_node
+
+
+def joined(cluster: ClusterState, target: str) -> bool:
+    """Return whether the target is already a member that streams from this cluster's primary."""
+    node = cluster.node(target)
+    primary = next((other for other in cluster.others(target) if other.is_primary), None)
+    if node is None or primary is None or not node.data.system_identifier:
+        return False
+    same_data = node.data.system_identifier == primary.data.system_identifier
+    return node.member.online and node.is_working_standby and same_data
+
+
+def _data(target: NodeState, others: Sequence[NodeState]) -> Iterator[Reason]:
+    name, identifier = target.name, target.data.system_identifier
+    own = {node.data.system_identifier for node in others if node.is_primary}
+    if target.role is Role.UNKNOWN:
+        yield unknown("not_reached", f"{name} gives no answer.")
+    elif target.is_primary:
+        yield unsafe("takes_writes", f"{name} takes writes itself.")
+    elif target.role is Role.NO_DATA:
+        yield safe("no_data", f"{name} holds no data.")
+    elif not identifier:
+        yield unknown("data_unreadable", f"{name} holds PostgreSQL data, and nobody can tell whose.")
+    elif identifier in own:
+        yield safe("own_data", f"{name} holds data of this cluster.")
+    elif own:
+        yield unsafe(
+            "foreign_data",
+            f"{name} holds PostgreSQL data of another cluster ({identifier}); move it aside by hand if it is not "
+            "wanted.",
+        )
+
+
+def add_verdict(cluster: ClusterState, target: str) -> Verdict:
+    """Decide whether the target may be added, with every reason."""
+    node, others = cluster.node(target), cluster.others(target)
+    if node is None:
+        return judge([no_such_node(cluster, target)])
+    if not cluster.capabilities.streaming:
+        why = f"Two servers have the disk, and no third. A new machine in the place of {target} joins by deploy.yml."
+        return judge([unsafe("one_disk", why)])
+    if joined(cluster, target):
+        return judge([safe("joined", f"{target} is a member and follows already: there is nothing to do.")])
+    reasons = [single_primary(others), *stable(cluster), *in_service(others), *_data(node, others)]
+    state = node.member.membership
+    if node.member.out_of_service or state is Membership.LOST:
+        reasons.append(unsafe("held_back", f"the cluster holds {target} for {state}; the status says how to end that."))
+    reasons += no_even_split(cluster, cluster.nodes)
+    if cluster.config.fenced and target not in cluster.config.fenced:
+        reasons.append(unsafe("not_fenced", f"{target} has no fence device, and the others have one."))
+    return judge(reasons)

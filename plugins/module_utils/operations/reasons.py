@@ -1,0 +1,27 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reasons that several operations share.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from ..common.verdict import Reason, unknown, unsafe
+from ..model.cluster import ClusterState
+
+SEE_STATUS = "run the status playbook, which says what is wrong and what to do"
+NAME_TARGET = f"{SEE_STATUS}; then name the server with -e pgha_target=<server>"
+NO_QUORUM = unknown("no_quorum", "The servers that answer have no quorum.")
+
+
+def no_such_node(cluster: ClusterState, name: str, variable: str = "pgha_target") -> Reason:
+    """Return the reason for a name that is not a database node of the inventory."""
+    names = ", ".join(node.name for node in cluster.nodes)
+    return unsafe("no_such_server", f"{variable} names {name or 'nothing'}; the servers are {names}.")
+
+
+def no_postgresql(cluster: ClusterState) -> Reason:
+    """Return the reason why a PostgreSQL operation does not apply to a cluster that runs a systemd unit."""
+    return unsafe("no_postgresql", f"This cluster runs {', '.join(cluster.units)} and not PostgreSQL.")

@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about fence devices, and about lost nodes that have not been fenced.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..common.verdict import Value
+from ..model.cluster import ClusterState, FenceCheck, FenceReason, NodeState
+from ..model.codes import Code, Topic
+from ..model.config import Mode
+from ..model.findings import Finding
+from ..model.manager import Membership
+
+_BEST_FIRST = (Value.SAFE, Value.UNKNOWN, Value.UNSAFE)
+
+
+def check_of(cluster: ClusterState, target: str) -> FenceCheck:
+    """Return the best check of a node's fence devices, unless any node has found that they control another machine."""
+    checks = [node.fence_checks[target] for node in cluster.nodes if target in node.fence_checks]
+    if not checks:
+        return FenceCheck(Value.UNKNOWN, (FenceReason("no other server could ask its device"),))
+    wrong = [check for check in checks if check.wrong_target]
+    return wrong[0] if wrong else min(checks, key=lambda check: _BEST_FIRST.index(check.verdict))
+
+
+def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -> str:
+    advice = cluster.advice
+    if primary and cluster.config.mode is Mode.STRICT:
+        # In strict mode the primary never continues without a standby, whatever is proven.
+        return "bring it back, or put a new machine in its place: docs/guides/standbys.md"
+    if name in cluster.config.fenced:
+        action = f"make the fence device of {name} answer: the cluster tries again."
+        confirm = advice.confirm_off or (advice.release_writes if primary else "")
+    else:
+        action, confirm = "bring it back.", advice.confirm_off_without_device
+    if not confirm:
+        return action
+    command = confirm.format(name=name, primary=primary.name if primary else "")
+    return f"{action} Or, only after you have seen with your own eyes that {name} is off, {command}"
+
+
+def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
+    """Report the members that are out of contact and not proven to be off."""
+    if primary and primary.member.hold_reason:
+        # Fencing is not what the cluster manager is waiting for then.
+        return
+    manager = cluster.manager
+    effect = " No server is promoted before that." if not primary and manager.fencing_enabled else ""
+    for name in (one.name for one in manager.members if one.membership is Membership.LOST):
+        why = "it has no fence device"
+        if name in cluster.config.fenced:
+            why = f"its fencing {'failed' if name in manager.fencing_failed else 'has not succeeded yet'}"
+        message = f"{name} is lost and nobody has proven that it is off: {why}.{effect}"
+        yield Finding(Code.NODE_LOST_UNFENCED, message, _resolve_lost(cluster, name, primary))
+
+
+def _devices(cluster: ClusterState, name: str) -> Iterator[Finding]:
+    check = check_of(cluster, name)
+    if check.may_be_suspended:
+        yield Finding(
+            Code.NODE_OFF_OR_SUSPENDED,
+            f"{name} is off or suspended; its fence device cannot tell which",
+            f"do not resume {name}: power it off in the hypervisor, which discards its memory, then boot it",
+        )
+    if name not in cluster.config.fenced:
+        # In strict mode a missing device can block writes, which status reports anyway, but never loses a commit.
+        if cluster.config.mode is not Mode.STRICT:
+            message = f"fencing of {name}: there is no device"
+            yield Finding(Code.NO_FENCE_DEVICE, message, "add pgha_fence_devices and run deploy.yml")
+    elif check.verdict is not Value.SAFE:
+        why = "; ".join(reason.message for reason in check.reasons if reason.verdict is not Value.SAFE)
+        message = f"fencing of {name} is {check.verdict.value}: {why}"
+        yield Finding(Code.FENCING_NOT_VERIFIED, message, cluster.config.play("fence_check"))
+
+
+def findings(cluster: ClusterState) -> Iterator[Finding]:
+    """Report fence devices that are missing or do not work, and fencing that is in progress."""
+    for node in cluster.nodes:
+        yield from _devices(cluster, node.name)
+    if cluster.config.accept_split_brain:
+        message = "pgha_accept_split_brain is true: after a lost connection two servers may take writes"
+        yield Finding(Code.SPLIT_BRAIN_ACCEPTED, message)
+    for name in cluster.manager.fencing_pending:
+        yield Finding(Code.FENCING_IN_PROGRESS, f"fencing of {name} is under way")
+    yield from cluster.stack_findings_on(Topic.FENCING)

@@ -1,0 +1,29 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about the cluster manager as a whole.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..model.cluster import ClusterState
+from ..model.codes import Code, Topic
+from ..model.findings import Finding
+
+
+def findings(cluster: ClusterState) -> Iterator[Finding]:
+    """Report maintenance mode, and what the adapter has found."""
+    if until := cluster.manager.maintenance_until:
+        yield Finding(
+            Code.SWITCHOVER_IN_PROGRESS,
+            f"a switchover is under way or was broken off: the cluster watches and moves nothing until {until}",
+            "look again after that",
+        )
+    elif cluster.manager.maintenance:
+        message = "the whole cluster is in maintenance: nothing is watched or moved"
+        yield Finding(Code.MAINTENANCE_MODE, message, cluster.advice.resume)
+    yield from cluster.stack_findings_on(Topic.MANAGER)

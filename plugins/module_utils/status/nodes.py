@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about single nodes: membership, reachability and the cluster manager.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..model.cluster import ClusterState, NodeState
+from ..model.codes import Code
+from ..model.findings import Finding
+from ..model.manager import Membership
+from . import replication, stopped_nodes
+
+
+def _membership_change(cluster: ClusterState, node: NodeState) -> Finding | None:
+    """Report a node that is not part of the cluster now. Any other advice would assume that it is."""
+    add = cluster.add_command(node.name)
+    if cluster.manager.quorum and node.member.leaving:
+        return Finding(
+            Code.REMOVAL_INCOMPLETE,
+            f"the removal of {node.name} was begun and has not ended",
+            f"{cluster.config.play('remove_standby', node.name)}, or to keep it: {add}",
+        )
+    if cluster.manager.running and node.reached and not node.manager_running and node.never_joined:
+        return Finding(Code.NODE_NOT_A_MEMBER, f"{node.name} is in the inventory and no member of the cluster", add)
+    return None
+
+
+def _manager(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
+    advice, state = cluster.advice, node.member.membership
+    if not node.manager_running:
+        start = (cluster.config.witness and advice.start_with_witness) or advice.start
+        yield Finding(
+            Code.MANAGER_NOT_RUNNING, f"{advice.manager} does not run on {node.name}", start.format(name=node.name)
+        )
+    elif node.member.out_of_service:
+        command = advice.return_to_service.get(state, "").format(name=node.name)
+        yield Finding(Code.NODE_OUT_OF_SERVICE, f"{node.name} is in {state}", command)
+    elif state in (Membership.OFFLINE, Membership.UNKNOWN, Membership.PENDING):
+        yield Finding(
+            Code.NODE_NOT_JOINED,
+            f"{node.name} answers, and the cluster counts it as {state}: it is cut off, or just joining",
+        )
+
+
+def findings(cluster: ClusterState) -> Iterator[Finding]:
+    """Report what is wrong with each node."""
+    for node in cluster.nodes:
+        if change := _membership_change(cluster, node):
+            yield change
+        elif not node.reached:
+            # An aborted run has not queried every node, so this does not prove that the node is down.
+            yield Finding(
+                Code.NODE_UNREACHABLE,
+                f"{node.name} gave no answer: it cannot be reached over SSH, or this run ended before it was asked",
+                f"run {cluster.config.play('status')} by itself; if {node.name} is silent then too: power, cables, "
+                "sshd",
+            )
+        else:
+            yield from _manager(cluster, node)
+            if node.is_primary or node.is_standby:
+                yield from replication.node_findings(cluster, node)
+            else:
+                yield from stopped_nodes.findings(cluster, node)

@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which node is the primary.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..model.cluster import ClusterState, NodeState
+from ..model.codes import Code
+from ..model.findings import Finding
+from ..model.manager import Commits
+
+
+def primary_of(cluster: ClusterState) -> NodeState | None:
+    """Return the primary, if there is exactly one.
+
+    An unreachable node counts if a cluster manager with quorum reports it as promoted: "no primary" would be wrong.
+    """
+    candidates = cluster.primaries
+    if not candidates and cluster.manager.quorum:
+        candidates = [
+            node for node in cluster.nodes if not node.reached and node.member.promoted and node.member.online
+        ]
+    return candidates[0] if len(candidates) == 1 else None
+
+
+def _last_resorts(cluster: ClusterState) -> str:
+    """Return the options when several nodes have quorum, but the only node with every commit is away."""
+    manager = cluster.manager
+    if not cluster.capabilities.scalable or not manager.quorum or not 1 < len(manager.connected) < len(manager.members):
+        return ""
+    if any(one.connected and one.commits is Commits.ALL for one in manager.members):
+        return ""
+    return "; ".join(cluster.config.last_resort(name) for name in manager.connected)
+
+
+def findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
+    """Report anything but a single, reachable primary."""
+    unreachable = [node.name for node in cluster.nodes if not node.reached]
+    if len(cluster.primaries) > 1:
+        names = " and ".join(node.name for node in cluster.primaries)
+        yield Finding(
+            Code.MULTIPLE_PRIMARIES,
+            f"TWO SERVERS TAKE WRITES: {names}. Stop one of them now, and keep its data.",
+            # The nodes are not queried at the same instant.
+            f"if the status says so twice, as a switchover may look so once: {cluster.advice.stop_primary}",
+        )
+    elif primary:
+        if not primary.reached:
+            yield Finding(
+                Code.PRIMARY_UNREACHABLE,
+                f"{primary.name} is primary by the word of the cluster only: it could not be asked whether it takes "
+                "writes and whether another server has the last commits",
+            )
+    elif len(unreachable) < len(cluster.nodes):
+        message = "no server takes writes"
+        if unreachable:
+            message = f"no server that answers takes writes; {' and '.join(unreachable)} could not be asked"
+        yield Finding(Code.NO_PRIMARY, message, _last_resorts(cluster))
+    else:
+        yield Finding(
+            Code.CLUSTER_UNREACHABLE,
+            "no server gave an answer: nobody can say whether writes are taken",
+            "see whether the servers or only your way to them is down: ping, the management network, your SSH key",
+        )

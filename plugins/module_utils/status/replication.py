@@ -1,0 +1,89 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about standbys, redundancy and blocked writes.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..model.advice import RECHECK
+from ..model.cluster import ClusterState, NodeState
+from ..model.codes import Code
+from ..model.config import Mode
+from ..model.findings import Finding
+from ..model.manager import Commits
+from ..model.replication import slot_name
+from .stopped_nodes import needs_manual_failover
+
+
+def _restore_streaming(cluster: ClusterState, node: NodeState) -> str:
+    if not cluster.primaries:
+        return cluster.config.last_resort(node.name) if needs_manual_failover(cluster, node) else ""
+    if not cluster.capabilities.streaming:
+        # A storage finding gives the cause.
+        return ""
+    rebuild = cluster.config.play("rebuild_standby", node.name)
+    slots = [slot for primary in cluster.primaries for slot in primary.replication.slots]
+    if any(slot.name == slot_name(node.name) and slot.lost for slot in slots):
+        # The primary has removed WAL that it needs, so it will never catch up.
+        return rebuild
+    return f"{RECHECK}; or, if it stays so, PostgreSQL's log on {node.name} tells why, and {rebuild} mends it"
+
+
+def node_findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
+    """Report a running node that does not stream yet, or no longer streams."""
+    if node.replaying and cluster.primaries:
+        yield Finding(
+            Code.STANDBY_REPLAYING,
+            f"{node.name} replays the log that it has, and receives from the primary when it is through",
+        )
+    elif node.is_standby and not node.replication.streaming:
+        message = f"{node.name} is a standby and does not receive from the primary"
+        yield Finding(Code.STANDBY_NOT_STREAMING, message, _restore_streaming(cluster, node))
+    elif cluster.replica(node.name).catching_up:
+        yield Finding(Code.STANDBY_CATCHING_UP, f"{node.name} catches up, and could not take over yet")
+
+
+def _protecting_standbys(cluster: ClusterState) -> list[NodeState]:
+    """Return the synchronous standbys, or in async mode all standbys."""
+    replicas = ((node, cluster.replica(node.name)) for node in cluster.nodes)
+    any_will_do = cluster.config.mode is Mode.ASYNC
+    return [node for node, replica in replicas if replica.synchronous or (any_will_do and replica.asynchronous)]
+
+
+def has_failover_candidate(cluster: ClusterState) -> bool:
+    """Return whether a standby could take over with all the commits that the replication mode promises.
+
+    PostgreSQL reports a standby as synchronous as soon as commits start to wait for it, when it may still be minutes
+    behind. The cluster manager records that only once it has caught up, and promotes by that record.
+    """
+    lacking = {Commits.BEHIND}
+    if cluster.config.mode is not Mode.ASYNC:
+        lacking |= {Commits.ASYNCHRONOUS, Commits.CANDIDATE}
+    return any(node.member.commits not in lacking for node in _protecting_standbys(cluster))
+
+
+def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
+    """Report lost redundancy, and writes that are blocked for lack of a standby."""
+    name, strict = primary.name, cluster.config.mode is Mode.STRICT
+    if primary.reached and not has_failover_candidate(cluster):
+        yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {name} is the only server with the last commits")
+    if _protecting_standbys(cluster):
+        return
+    if primary.member.hold_reason:
+        # The primary cannot know whether the lost standby has taken over.
+        message = f"writes on {name} wait: {primary.member.hold_reason}"
+        yield Finding(Code.WRITES_BLOCKED, message, cluster.config.last_resort(name))
+    elif primary.replication.synchronous and strict:
+        message = "writes wait, for pgha_replication_mode is strict: they go on when the standby is back"
+        yield Finding(Code.WRITES_BLOCKED, message)
+    elif primary.replication.synchronous:
+        message = f"writes on {name} wait for a standby: until it is back, or proven to be off"
+        yield Finding(Code.WRITES_BLOCKED, message)
+    elif primary.reached and strict:
+        message = "commits wait for nobody, as the mode was made strict without a standby: bring the standby back"
+        yield Finding(Code.STRICT_MODE_NOT_ENFORCED, message)
