@@ -69,8 +69,8 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     verdict = add_verdict(cluster, target)
     if verdict.blocks:
         raise PghaError(
-            f"Nothing was changed: {target or 'no server'} is not added. " + " ".join(verdict.objections),
-            expected="one primary, every other server a member in service, and a server that answers, to be added",
+            f"Nothing was changed: {target or 'no node'} was not added. " + " ".join(verdict.objections),
+            expected="one primary, every other node an online member, and a reachable node to add",
             next_step=NAME_TARGET,
         )
     needed = not joined(cluster, target)

@@ -63,8 +63,8 @@ from ..module_utils.operations.deploy import reasons_for_full_run
 from ..module_utils.stacks.registry import read_discovered
 
 NOTHING = (
-    "Nothing to do: neither what is asked for nor the servers have changed since the last deploy. To have everything "
-    "looked at all the same: -e pgha_thorough=true"
+    "Nothing to do: neither the inventory nor the nodes have changed since the last deploy. To run every task "
+    "anyway: -e pgha_thorough=true"
 )
 
 

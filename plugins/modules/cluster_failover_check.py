@@ -61,9 +61,9 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     if verdict.blocks:
         raise PghaError(
             "The failover is refused: " + " ".join(reason.message for reason in verdict.reasons),
-            expected="no other server that could take a write, and a target with every acknowledged commit",
-            next_step=f"{SEE_STATUS}. Only where the commits that are missing are lost for good, add: -e "
-            f"pgha_accept_loss={target or '<server>'}",
+            expected="no other node that could accept a write, and a target with every acknowledged commit",
+            next_step=f"{SEE_STATUS}. Only if the missing commits cannot be recovered, add: -e "
+            f"pgha_accept_loss={target or '<node>'}",
         )
     return {"changed": False, "lines": [*(reason.message for reason in verdict.reasons), f"{target} becomes primary."]}
 

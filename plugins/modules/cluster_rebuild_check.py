@@ -72,8 +72,8 @@ def _plan(node: NodeState, *, clone: bool) -> str:
     if differing and not clone:
         return f"{differing} bytes of the disk of {node.name} differ, and are replaced by the primary's."
     if clone or needed(node):
-        return f"{node.name} becomes a standby again; what only it has is kept."
-    return f"{node.name} follows the primary already."
+        return f"{node.name} becomes a standby again; data that only it has is kept aside."
+    return f"{node.name} is already streaming from the primary."
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
@@ -82,16 +82,18 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         raise PghaError(f"pgha_clone_max_rate: {params['max_rate']} {NO_RATE}.")
     cluster, clone = read_discovered(params["servers"]), params["how"] == "clone"
     if has_shared_disk(cluster):
-        line = "The servers share one disk: there is no copy of it, and nothing to rebuild."
+        line = "The nodes share one disk: there is no copy of it, and nothing to rebuild."
         return {"changed": False, "targets": [], "lines": [line]}
     targets = chosen(cluster, params["target"])
     reasons = dict.fromkeys(reason for target in targets for reason in rebuild_verdict(cluster, target).reasons)
-    nothing = safe("none_needed", "Every server that answers is the primary, follows it, or replays its log first.")
+    nothing = safe(
+        "none_needed", "Every reachable node is the primary, is streaming from it, or is still replaying WAL."
+    )
     verdict = judge(reasons or [nothing])
     if verdict.blocks:
         raise PghaError(
             "The rebuild is refused: " + " ".join(reason.message for reason in verdict.reasons),
-            expected="one server that takes writes, and another one that answers and is to be rebuilt",
+            expected="one primary, and another reachable node to rebuild",
             next_step=NAME_TARGET,
         )
     nodes = [node for node in cluster.nodes if node.name in targets]

@@ -70,15 +70,15 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     if verdict.blocks:
         raise PghaError(
             "The reload is refused: " + " ".join(verdict.objections),
-            expected="a running cluster whose servers all answer",
-            next_step=f"{SEE_STATUS}; deploy.yml makes a cluster and add_standby.yml adds a server to one",
+            expected="a running cluster whose nodes are all reachable",
+            next_step=f"{SEE_STATUS}; deploy.yml creates a cluster and add_standby.yml adds a node to one",
         )
     names = {node.name for node in cluster.nodes}
     refuse_lowered(cluster, names)
     refuse_too_few(cluster, names)
     pending = pending_restarts(cluster)
-    listed = [f"{name} waits for a restart on {', '.join(nodes)}" for name, nodes in pending.items()]
-    nothing = "No setting waits for a restart: all of them are in force."
+    listed = [f"{name} is pending a restart on {', '.join(nodes)}" for name, nodes in pending.items()]
+    nothing = "No setting is pending a restart: all of them are in effect."
     return {
         "changed": False,
         "waiting": pending,

@@ -78,8 +78,8 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     verdict = remove_verdict(cluster, target)
     if verdict.blocks:
         raise PghaError(
-            f"Nothing was changed: {target or 'no server'} is not removed. " + " ".join(verdict.objections),
-            expected="one primary, a standby that follows and stays, and another server that is to be removed",
+            f"Nothing was changed: {target or 'no node'} was not removed. " + " ".join(verdict.objections),
+            expected="one primary, a streaming standby that remains, and another node to remove",
             next_step=NAME_TARGET,
         )
     node = cluster.node(target)
@@ -90,7 +90,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         "primary": cluster.primary.name if cluster.primary else "",
         "lines": [
             *(reason.message for reason in verdict.reasons),
-            f"{target} leaves the cluster; its data stays on it, where it is.",
+            f"{target} leaves the cluster; its data directory is left in place.",
         ],
     }
 

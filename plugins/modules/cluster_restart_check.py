@@ -82,8 +82,8 @@ def _lines(order: Order) -> list[str]:
     lines = [f"{name} restarts as a standby." for name in order.standbys]
     if order.primary:
         lines += [
-            f"A standby takes over from {order.primary}; {order.target}, as it looks now.",
-            f"{order.primary} restarts as a standby then.",
+            f"A standby takes over from {order.primary} (currently {order.target}).",
+            f"{order.primary} then restarts as a standby.",
         ]
     return lines
 
@@ -92,8 +92,8 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     if params["target"]:
         raise PghaError(
-            f"pgha_target ({params['target']}) is not for this playbook: it restarts every server that has to, the "
-            "primary last, and chooses who takes over.",
+            f"pgha_target ({params['target']}) does not apply to this playbook: it restarts every node that needs it, "
+            "the primary last, and chooses the new primary itself.",
             next_step="run it without pgha_target",
         )
     cluster = read_discovered(params["servers"], ClusterConfig(mode=Mode(params["mode"])))

@@ -61,18 +61,18 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     cluster, victim = read_discovered(params["servers"]), params["victim"]
     if cluster.node(victim) and resolved(cluster):
-        line = "The disks are connected and of one history: there is nothing to resolve."
+        line = "The disks are connected and share one history: there is nothing to resolve."
         return {"changed": False, "needed": False, "victim": victim, "lines": [line]}
     verdict = victim_verdict(cluster, victim)
     if verdict.blocks:
         compared = compare(cluster)
         raise PghaError(
-            "Nothing is given up: " + " ".join(reason.message for reason in verdict.reasons),
+            "Nothing was discarded: " + " ".join(reason.message for reason in verdict.reasons),
             said=" ".join(compared.as_victim(one) for one in compared.copies).strip() or None,
-            expected="two disks that are up and have parted, and a victim that runs no service on its own",
-            next_step="run the status playbook, which says what is wrong; name the victim with -e pgha_victim=<server>",
+            expected="two disks that are up and have diverged, and a victim that does not run the service",
+            next_step="run the status playbook, which reports the problems; name the victim with -e pgha_victim=<node>",
         )
-    plan = f"{victim} takes the other server's data."
+    plan = f"{victim} is resynchronized from its peer."
     return {
         "changed": False,
         "needed": True,

@@ -68,7 +68,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     primary = cluster.primary.name if cluster.primary else ""
     target = params["target"] or choose(cluster)
     if target and target == primary and not cluster.manager.maintenance_until:
-        line = f"{target} is the primary already."
+        line = f"{target} is already the primary."
         return {"changed": False, "needed": False, "primary": primary, "target": target, "lines": [line]}
     if not target:
         # No node was named and none is eligible, so report what blocks each of them.

@@ -56,10 +56,10 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     if verdict.blocks:
         raise PghaError(
             "The verification is refused: " + " ".join(verdict.objections),
-            expected="one Primary and one Secondary disk, connected and UpToDate, between which nothing is copied",
+            expected="one Primary and one Secondary disk, connected and UpToDate, with no resync running",
             next_step=f"{SEE_STATUS}; then run this again",
         )
-    plan = f"Every block of {name} is compared with the other disk's. Meanwhile the status says how far it is."
+    plan = f"Every block of {name} is compared with the other disk's. Status shows the progress."
     return {"changed": False, "server": name, "lines": [*(reason.message for reason in verdict.reasons), plan]}
 
 

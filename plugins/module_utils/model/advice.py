@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 
 from .manager import Membership
 
-RECHECK = "look again in half a minute"
+RECHECK = "check again in 30 s"
 """How advice begins for a state that usually passes by itself."""
 
 

@@ -47,4 +47,4 @@ class ClusterConfig:
 
     def last_resort(self, name: str) -> str:
         """Return the advice for a node that is the only candidate for promotion, but may lack commits."""
-        return f"bring another one back; or, to be told what may be lost: {self.play('failover', name)}"
+        return f"bring another node back; or, to see which commits may be lost: {self.play('failover', name)}"

@@ -32,13 +32,13 @@ def _data(target: NodeState, others: Sequence[NodeState]) -> Iterator[Reason]:
     name, identifier = target.name, target.data.system_identifier
     own = {node.data.system_identifier for node in others if node.is_primary}
     if target.role is Role.UNKNOWN:
-        yield unknown("not_reached", f"{name} gives no answer.")
+        yield unknown("not_reached", f"{name} is unreachable.")
     elif target.is_primary:
-        yield unsafe("takes_writes", f"{name} takes writes itself.")
+        yield unsafe("takes_writes", f"{name} is itself a primary.")
     elif target.role is Role.NO_DATA:
         yield safe("no_data", f"{name} holds no data.")
     elif not identifier:
-        yield unknown("data_unreadable", f"{name} holds PostgreSQL data, and nobody can tell whose.")
+        yield unknown("data_unreadable", f"{name} holds PostgreSQL data whose system identifier cannot be read.")
     elif identifier in own:
         yield safe("own_data", f"{name} holds data of this cluster.")
     elif own:
@@ -55,15 +55,17 @@ def add_verdict(cluster: ClusterState, target: str) -> Verdict:
     if node is None:
         return judge([no_such_node(cluster, target)])
     if not cluster.capabilities.streaming:
-        why = f"Two servers have the disk, and no third. A new machine in the place of {target} joins by deploy.yml."
+        why = f"A cluster on one disk has exactly two nodes. To replace {target} with a new machine, run deploy.yml."
         return judge([unsafe("one_disk", why)])
     if joined(cluster, target):
-        return judge([safe("joined", f"{target} is a member and follows already: there is nothing to do.")])
+        return judge([safe("joined", f"{target} is already a member and streaming: there is nothing to do.")])
     reasons = [single_primary(others), *stable(cluster), *in_service(others), *_data(node, others)]
     state = node.member.membership
     if node.member.out_of_service or state is Membership.LOST:
-        reasons.append(unsafe("held_back", f"the cluster holds {target} for {state}; the status says how to end that."))
+        reasons.append(
+            unsafe("held_back", f"the cluster reports {target} as {state}; status shows how to resolve that.")
+        )
     reasons += no_even_split(cluster, cluster.nodes)
     if cluster.config.fenced and target not in cluster.config.fenced:
-        reasons.append(unsafe("not_fenced", f"{target} has no fence device, and the others have one."))
+        reasons.append(unsafe("not_fenced", f"{target} has no fence device, but the other nodes do."))
     return judge(reasons)

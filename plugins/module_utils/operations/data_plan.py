@@ -23,8 +23,8 @@ from ..postgres import auto_conf
 
 RECOVERY_TARGET = re.compile("recovery_target(_lsn|_name|_time|_xid)?")
 RESTART_NOTE = (
-    "; PostgreSQL restarts there, and takes its pg_hba.conf from the inventory. The settings of its own "
-    "postgresql.conf are on no other server: give them to all by pgha_postgresql_settings"
+    "; PostgreSQL restarts there, and takes its pg_hba.conf from the inventory. The settings in its postgresql.conf "
+    "are not copied to the other nodes: set them for all in pgha_postgresql_settings"
 )
 
 
@@ -108,7 +108,7 @@ def node_data(cluster: ClusterState, node: NodeState) -> NodeData:
         role=role,
         was_primary=not data.was_standby,
         position=data.position,
-        read_error=(node.service.problem or "nobody knows why") if unreadable else "",
+        read_error=(node.service.problem or "unknown error") if unreadable else "",
         port_taken_by=node.service.port_taken_by,
         on_disk=None if cluster.capabilities.streaming else node.disk is not None and node.disk.active,
         conflicts=_conflicts(cluster, node),
@@ -120,9 +120,9 @@ def _refuse_foreign_data(nodes: Sequence[NodeData]) -> None:
     if len(set(identifiers.values())) > 1:
         listing = ", ".join(f"{name}: {identifier}" for name, identifier in identifiers.items())
         raise PghaError(
-            f"These servers hold PostgreSQL data of different clusters ({listing}).",
-            expected="the same system identifier on every server that has data, or no data at all",
-            next_step="find out whose data each server holds; move the data directory of the wrong one aside by hand "
+            f"These nodes hold PostgreSQL data of different clusters ({listing}).",
+            expected="the same system identifier on every node that has data, or no data at all",
+            next_step="find out whose data each node holds; move the data directory of the wrong one aside by hand "
             "and run this again. Nothing was changed.",
         )
 
@@ -132,16 +132,16 @@ def _refuse_obstacles(nodes: Sequence[NodeData]) -> None:
         if node.read_error and not node.verified:
             raise PghaError(
                 f"{node.name} holds PostgreSQL data that cannot be read: {node.read_error}.",
-                expected="the programs of the version that the data belongs to, where postgresql_version says",
+                expected="the binaries of the data's major version, as set in postgresql_version",
                 next_step="install that version there, or correct postgresql_version, or move the data directory "
                 "aside by hand; then run this again. Nothing was changed.",
             )
         if node.port_taken_by:
             raise PghaError(
-                f"On {node.name} another PostgreSQL has the port, with its data in {node.port_taken_by}.",
-                expected="nobody, or the PostgreSQL that the cluster is to take over",
-                next_step=f"to take it over: postgresql_data_directory: {node.port_taken_by} (and postgresql_version, "
-                "if that is another one); to leave it alone: another postgresql_port. Nothing was changed.",
+                f"On {node.name} another PostgreSQL instance uses the port, with its data in {node.port_taken_by}.",
+                expected="a free port, or the instance that the cluster is to adopt",
+                next_step=f"to adopt it, set postgresql_data_directory: {node.port_taken_by} (and postgresql_version, "
+                "if it differs); to leave it alone, choose another postgresql_port. Nothing was changed.",
             )
 
 
@@ -152,8 +152,8 @@ def _refuse_to_hide(nodes: Sequence[NodeData]) -> None:
     for node in nodes:
         if node.system_identifier and not node.verified:
             raise PghaError(
-                f"{node.name} holds PostgreSQL data on a disk of its own, over which that of the cluster is mounted.",
-                expected="no data there: a new cluster makes its own, on the disk that it is given",
+                f"{node.name} holds PostgreSQL data on a local disk, and the cluster's disk would be mounted over it.",
+                expected="no data there: a new cluster creates its own data on pgha_disk",
                 next_step="stop PostgreSQL there, move its data directory aside by hand, deploy, and load a dump of "
                 "it into the new cluster. Nothing was changed.",
             )
@@ -163,8 +163,8 @@ def _refuse_missing_data(verified: Sequence[NodeData]) -> None:
     if all(node.empty for node in verified):
         names = " and ".join(node.name for node in verified)
         raise PghaError(
-            f"The cluster knows the data of {names}, and there is none any more.",
-            next_step="is the file system mounted there? If the data is lost, restore a backup: "
+            f"The cluster expects data on {names}, but there is none.",
+            next_step="check that the file system is mounted there. If the data is lost, restore a backup: "
             "docs/runbooks/restore.md. Nothing was changed.",
         )
 
@@ -179,20 +179,21 @@ def _refuse_another_primary(nodes: Sequence[NodeData], verified: Sequence[NodeDa
         last = not served and newest and node.position and node.position.timeline > newest
         if (last or node.role is Role.PRIMARY) and not node.verified and node.on_disk is None:
             raise PghaError(
-                f"{node.name} {'was primary last' if last else 'takes writes'}, and the cluster knows {names} only.",
-                next_step="find out whose data is right (docs/runbooks/deploy.md). If the cluster's: stop PostgreSQL "
-                f"on {node.name}, move newer data aside by hand, and run this again. Nothing was changed.",
+                f"{node.name} {'was the last primary' if last else 'accepts writes'}, but the cluster has verified "
+                f"the data of {names} only.",
+                next_step="find out whose data is right (docs/runbooks/deploy.md). If it is the cluster's: stop "
+                f"PostgreSQL on {node.name}, move newer data aside by hand, and run this again. Nothing was changed.",
             )
 
 
 def _why_ahead(one: NodeData, other: NodeData) -> str:
     """Return why the other node may hold commits that the first lacks; empty if it cannot."""
     if other.role is Role.NOT_ANSWERING:
-        return f"PostgreSQL on {other.name} runs and does not say what it is"
+        return f"PostgreSQL on {other.name} is running but does not report its role"
     if other.role is Role.PRIMARY:
-        return f"{other.name} takes writes" + (f", and {one.name} as well" if one.role is Role.PRIMARY else "")
+        return f"{other.name} accepts writes" + (f", and {one.name} as well" if one.role is Role.PRIMARY else "")
     if one.position is None or other.position is None:
-        return f"nobody knows how far the data of {other.name if one.position else one.name} goes"
+        return f"the WAL position of {other.name if one.position else one.name} is not known"
     mine, theirs = one.position, other.position
     if theirs.timeline > mine.timeline:
         return f"{other.name} is on timeline {theirs.timeline} and {one.name} on {mine.timeline}"
@@ -200,7 +201,7 @@ def _why_ahead(one: NodeData, other: NodeData) -> str:
         return ""
     stopped_as_primary = one.was_primary and one.role is Role.STOPPED
     if other.was_primary and other.role is Role.STOPPED:
-        return f"{other.name} was primary last" + (f", and {one.name} as well" if stopped_as_primary else "")
+        return f"{other.name} last ran as a primary" + (f", and {one.name} as well" if stopped_as_primary else "")
     if not stopped_as_primary and theirs.lsn > mine.lsn:
         return f"{other.name} is at {lsn_text(theirs.lsn)} and {one.name} at {lsn_text(mine.lsn)}"
     return ""
@@ -211,7 +212,7 @@ def _refuse_to_lose_commits(first: NodeData, others: Sequence[NodeData]) -> None
         if other.system_identifier and (why := _why_ahead(first, other)):
             raise PghaError(
                 f"pgha_primary is {first.name}, and {other.name} may have commits that it lacks: {why}.",
-                expected="the cluster to start from the server that has every commit",
+                expected="the cluster to start from the node that has every commit",
                 next_step=f"set pgha_primary: {other.name}, or find out whose data is right and move the other data "
                 "directory aside by hand. Nothing was changed.",
             )
@@ -221,9 +222,9 @@ def _refuse_conflicts(first: NodeData) -> None:
     if first.conflicts:
         reset = " ".join(f"ALTER SYSTEM RESET {name};" for name in first.conflicts)
         raise PghaError(
-            f"On {first.name} ALTER SYSTEM has set {', '.join(first.conflicts)}, which the cluster sets, too: it "
-            "would win, and on that server alone.",
-            next_step=f"run there, as postgres in psql: {reset} (or take a recovery_target out of postgresql.conf). "
+            f"On {first.name} ALTER SYSTEM has set {', '.join(first.conflicts)}, which the cluster sets too: it would "
+            "override the cluster's value on that node only.",
+            next_step=f"run there, as postgres in psql: {reset} (or remove a recovery_target from postgresql.conf). "
             "Put a value that you need into pgha_postgresql_settings. Nothing was changed.",
         )
 
@@ -233,39 +234,31 @@ def _first_step(nodes: Sequence[NodeData], primary: str) -> Step:
     by_name = {node.name: node for node in nodes}
     if primary not in by_name:
         raise PghaError(
-            f"pgha_primary is {primary}, which is no database server of this cluster.",
+            f"pgha_primary is {primary}, which is not a database node of this cluster.",
             expected="one of " + ", ".join(sorted(by_name)),
         )
     holders = [node.name for node in nodes if node.system_identifier]
     if not holders:
-        return Step(primary, Action.INITIALISE, "no server holds data; pgha_primary says to start here")
+        return Step(primary, Action.INITIALISE, "no node holds data, and this is pgha_primary")
     if primary not in holders:
         raise PghaError(
             f"pgha_primary is {primary}, which holds no data, but {', '.join(holders)} does.",
-            expected="the cluster to start from a server that holds the data",
+            expected="the cluster to start from a node that holds the data",
             next_step=f"set pgha_primary: {holders[0]}, or move that data directory aside by hand if it is not wanted",
         )
     first = by_name[primary]
     if first.on_disk is None:
         _refuse_to_lose_commits(first, [node for node in nodes if node is not first])
         _refuse_conflicts(first)
-    return Step(
-        primary,
-        Action.ADOPT,
-        "holds data, and pgha_primary says to start from it" + (RESTART_NOTE if first.running else ""),
-    )
+    return Step(primary, Action.ADOPT, "holds data, and is pgha_primary" + (RESTART_NOTE if first.running else ""))
 
 
 def _later_step(node: NodeData) -> Step:
     if not node.verified:
-        return Step(node.name, Action.CLONE, "the cluster does not know its data")
+        return Step(node.name, Action.CLONE, "the cluster has not verified its data")
     if node.empty:
-        return Step(
-            node.name,
-            Action.CLONE,
-            "the cluster knows its data, and they are gone: it is a new machine, or its disk is empty",
-        )
-    return Step(node.name, Action.KEEP, "the cluster knows its data")
+        return Step(node.name, Action.CLONE, "its data is gone: it is a new machine, or its disk is empty")
+    return Step(node.name, Action.KEEP, "the cluster has verified its data")
 
 
 def data_plan(nodes: Sequence[NodeData], primary: str) -> list[Step]:
@@ -283,5 +276,5 @@ def data_plan(nodes: Sequence[NodeData], primary: str) -> list[Step]:
         _refuse_another_primary(nodes, verified)
         return [_later_step(node) for node in nodes]
     first = _first_step(nodes, primary)
-    reason = f"gets its data from {first.node}"
+    reason = f"is cloned from {first.node}"
     return [first if node.name == first.node else Step(node.name, Action.CLONE, reason) for node in nodes]

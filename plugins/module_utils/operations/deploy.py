@@ -55,10 +55,10 @@ def _refuse_unlisted(cluster: ClusterState, leaving: str) -> None:
     """Refuse to evict a member that the inventory omits: the others would fence it, even if it is the primary."""
     if unlisted := [name for name in cluster.manager.unlisted if name != leaving]:
         raise PghaError(
-            f"The cluster has {' and '.join(unlisted)}, which the inventory does not name.",
-            expected="every server of the cluster, by the name that it came with",
-            next_step=f"write {unlisted[0]} into the inventory again. To remove it: remove_standby.yml -e "
-            f"pgha_target={unlisted[0]}, and then out of the inventory. Nothing was changed.",
+            f"The cluster has {' and '.join(unlisted)}, which the inventory does not list.",
+            expected="every node of the cluster, under the name that it joined with",
+            next_step=f"put {unlisted[0]} back into the inventory. To remove it: remove_standby.yml -e "
+            f"pgha_target={unlisted[0]}, and then delete it from the inventory. Nothing was changed.",
         )
 
 
@@ -68,19 +68,19 @@ def _refuse_other_versions(cluster: ClusterState) -> None:
     if len(set(versions.values())) > 1:
         listing = ", ".join(f"{version} on {name}" for name, version in versions.items())
         raise PghaError(
-            f"The servers would run different versions of PostgreSQL: {listing}.",
+            f"The nodes would run different versions of PostgreSQL: {listing}.",
             expected="the same on all of them: no other version can read the data",
-            next_step="install on the new server the release of Debian that the others have. Another one may sort "
-            "texts in another order, and indexes that one has written are wrong on the other. Nothing was changed.",
+            next_step="install on the new node the release of Debian that the others have. Another release may have "
+            "different collations, which corrupts text indexes after a failover. Nothing was changed.",
         )
     for node in cluster.nodes:
         data, wanted = node.data.version, node.package_version.partition(" ")[0]
         if data and wanted and str(data) != wanted:
             raise PghaError(
-                f"The data of {node.name} is of PostgreSQL {data}, and the programs would be those of {wanted}.",
-                expected="the version that has written the data; no other one starts with it",
-                next_step=f'set postgresql_version: "{data}". The way to another one: docs/guides/upgrade.md. Nothing '
-                "was changed.",
+                f"The data of {node.name} is from PostgreSQL {data}, but the binaries would be version {wanted}.",
+                expected="the major version that wrote the data; no other can start with it",
+                next_step=f'set postgresql_version: "{data}". For a major upgrade, see docs/guides/upgrade.md. '
+                "Nothing was changed.",
             )
 
 
@@ -92,7 +92,7 @@ def refuse_to_cover(node: NodeState) -> None:
         raise PghaError(
             f"On {node.name} the disk would be mounted on {parent}, over {', '.join(layout.siblings)}.",
             expected="a directory that holds nothing but the data",
-            next_step="move that elsewhere; or set postgresql_data_directory to a place that nobody uses, such as "
+            next_step="move that elsewhere; or set postgresql_data_directory to an unused location, such as "
             f"{parent.parent}/pgha/main. Nothing was changed.",
         )
 
@@ -104,17 +104,17 @@ def refuse_bad_layout(node: NodeState, *, kept: bool) -> None:
     """
     layout = node.data.layout
     data, parent = layout.path, PurePosixPath(layout.path).parent
-    move = "Data that is there has to be moved first: docs/runbooks/deploy.md. Nothing was changed."
+    move = "Move any existing data first: docs/runbooks/deploy.md. Nothing was changed."
     if layout.parent_shared:
         raise PghaError(
-            f"The data of PostgreSQL on {node.name} would be in {data}, and others have files in {parent}: copies are "
-            f"made beside the data, and {parent} would have to belong to postgres.",
-            next_step=f"`chown postgres {parent}`, if all that is there is PostgreSQL's; or set "
-            f"postgresql_data_directory to one that is further down, such as {data}/main. {move}",
+            f"The data directory on {node.name} would be {data}, but other users have files in {parent}: clones are "
+            f"created next to the data directory, so {parent} would have to belong to postgres.",
+            next_step=f"`chown postgres {parent}`, if everything in it is PostgreSQL's; or set "
+            f"postgresql_data_directory to a subdirectory, such as {data}/main. {move}",
         )
     if layout.mount_point and not kept:
         raise PghaError(
-            f"{data} on {node.name} is a mount point: a copy of the primary could never take its place.",
+            f"{data} on {node.name} is a mount point: a clone of the primary could not be renamed into its place.",
             next_step=f"set postgresql_data_directory to a directory in it, such as {data}/main. {move}",
         )
 
@@ -156,12 +156,12 @@ def reasons_for_full_run(
     :param changes: what has changed on each host since the last deploy; None if it has not reported.
     """
     if any(actions.get(node.name) != Action.KEEP.value for node in cluster.nodes):
-        yield "not every server has its data yet"
+        yield "not every node has its data yet"
     elif len(cluster.primaries) != 1:
         # The deploy waits for a primary, or explains why there is none.
-        yield "no server is primary, or more than one"
+        yield "there is no primary, or more than one"
     for node in cluster.nodes:
         if node.disk and node.disk.disconnected:
-            yield f"{node.name}: its disk has ended the connection to the other one"
+            yield f"{node.name}: its disk is disconnected from its peer (StandAlone)"
     for name, changed in changes.items():
-        yield from (f"{name}: {one}" for one in (["has not said what it is like"] if changed is None else changed))
+        yield from (f"{name}: {one}" for one in (["did not report its state"] if changed is None else changed))

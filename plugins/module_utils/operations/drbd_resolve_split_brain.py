@@ -32,19 +32,21 @@ def victim_verdict(cluster: ClusterState, victim: str) -> Verdict:
     if cluster.node(victim) is None:
         return judge([no_such_node(cluster, victim, "pgha_victim")])
     if any(node.disk and node.disk.shared for node in cluster.nodes):
-        return judge([unsafe("one_disk", "the servers share one disk: there is no second one that could part.")])
+        return judge([unsafe("one_disk", "the nodes share one disk: there is no second copy that could diverge.")])
     compared, disks, reasons = compare(cluster), _disks_up(cluster), []
     if down := [node.name for node in cluster.nodes if node.name not in disks]:
-        reasons.append(unknown("not_up", f"the disk of {' and '.join(down)} is not up, so that nobody can compare."))
+        reasons.append(
+            unknown("not_up", f"the disk of {' and '.join(down)} is not up, so the disks cannot be compared.")
+        )
     elif compared.relation is Relation.UNKNOWN:
-        reasons.append(unknown("unreadable", "the generations of the disks cannot be read."))
+        reasons.append(unknown("unreadable", "the data generations of the disks cannot be read."))
     elif compared.relation is not Relation.SPLIT:
-        reasons.append(unsafe("not_parted", f"the disks have not parted ({compared.relation.value})."))
+        reasons.append(unsafe("not_parted", f"the disks have not diverged ({compared.relation.value})."))
     else:
         reasons.append(safe("parted", compared.as_victim(disks[victim].copy)))
     if victim in disks and disks[victim].active:
         reasons.append(
-            unsafe("in_service", f"{victim} runs the service on its disk. Name the other server, or stop the service.")
+            unsafe("in_service", f"{victim} runs the service on its disk. Name the other node, or stop the service.")
         )
     return judge(reasons)
 

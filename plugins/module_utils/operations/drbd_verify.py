@@ -25,9 +25,9 @@ def verification_verdict(cluster: ClusterState) -> Verdict:
     """Decide whether the disks may be verified, with every reason."""
     disks = [node.disk for node in cluster.nodes if node.disk]
     if not disks:
-        return judge([unsafe("no_replicated_disk", "No disk is kept alike on two servers: nothing can be compared.")])
+        return judge([unsafe("no_replicated_disk", "This cluster has no DRBD device: there is nothing to verify.")])
     if any(disk.shared for disk in disks):
-        return judge([unsafe("one_disk", "The servers share one disk: there is no second one to compare it with.")])
+        return judge([unsafe("one_disk", "The nodes share one disk: there is no second copy to compare it with.")])
     reasons = []
     for node in cluster.nodes:
         own = (
@@ -39,5 +39,5 @@ def verification_verdict(cluster: ClusterState) -> Verdict:
     if name := source(cluster):
         reasons.append(safe("primary_known", f"{name} is Primary."))
     else:
-        reasons.append(unknown("no_primary", "No disk is Primary: nobody could say whose blocks are the right ones."))
+        reasons.append(unknown("no_primary", "No disk is Primary, so neither copy is authoritative."))
     return judge(reasons)

@@ -28,31 +28,30 @@ def _may_become_writable(cluster: ClusterState, node: NodeState) -> bool:
 
 
 def _hangs(name: str) -> str:
-    return f"PostgreSQL on {name} runs and does not say what it is; stop it first."
+    return f"PostgreSQL on {name} is running but does not report its role; stop it first."
 
 
 def _cannot_write(cluster: ClusterState, other: NodeState) -> Reason:
     name = other.name
     if other.is_primary:
-        return unsafe("primary_exists", f"{name} takes writes: there is nothing to fail over from.")
+        return unsafe("primary_exists", f"{name} accepts writes: there is nothing to fail over from.")
     if _may_become_writable(cluster, other):
         return unknown("still_runs", _hangs(name))
     if other.role is not Role.UNKNOWN:
-        return safe("takes_no_writes", f"{name} answers and takes no writes ({other.role}).")
+        return safe("takes_no_writes", f"{name} is reachable and accepts no writes ({other.role}).")
     if other.member.membership is Membership.OFFLINE:
-        return safe("proven_off", f"the cluster holds {name} for off: it was fenced or left in order.")
+        return safe("proven_off", f"the cluster reports {name} as offline: it was fenced or shut down cleanly.")
     if other.member.fenced_before_promotion:
         return safe(
             "to_be_proven",
-            f"{name} gives no answer; nothing is promoted before its fence device has said that it is off.",
+            f"{name} is unreachable; no node is promoted until its fence device confirms that it is off.",
         )
     advice = cluster.advice
-    condition = "" if advice.confirm_off else "where it has none, "
+    condition = "" if advice.confirm_off else "if it has none, "
     return unknown(
         "not_proven_off",
-        f"{name} gives no answer and nobody has proven that it is off; make its fence device answer, or "
-        f"{condition}see with your own eyes that it is off and run "
-        f"{advice.confirm_off_without_device.format(name=name)}",
+        f"{name} is unreachable and not confirmed to be off; repair its fence device, or {condition}verify yourself "
+        f"that it is off and run {advice.confirm_off_without_device.format(name=name)}",
     )
 
 
@@ -66,7 +65,7 @@ def _lost_seconds(target: NodeState, ahead: NodeState | None) -> str:
     )
     # Ages, not timestamps, because each is measured on its own node's clock.
     if ahead is not None and ahead.data.age_seconds is not None and ahead.data.age_seconds < age:
-        text += f", and {ahead.name} went on for at least {age - ahead.data.age_seconds:.0f} of them"
+        text += f", and {ahead.name} kept running for at least {age - ahead.data.age_seconds:.0f} of them"
     return text
 
 
@@ -87,9 +86,7 @@ def _by_wal(target: NodeState, mine: Copy, others: Sequence[NodeState], accepted
             advice = 'Decide whose commits to keep: docs/runbooks/failover.md, "The nodes have diverged".'
             return _loss(target, accepted, f"{may_lack}: {divergence(copies)}.", advice)
         missing = best.wal.end - divergence_point(mine, best)
-        message = (
-            f"{may_lack}: {positions(copies)}, so {target.name} has {missing} bytes less of the WAL of {best.name}."
-        )
+        message = f"{may_lack}: {positions(copies)}, so {target.name} lacks {missing} bytes of the WAL of {best.name}."
         among = " of those that could be read" if unread else ""
         return _loss(target, accepted, message, f"{best.name} has the newest data{among}: -e pgha_target={best.name}.")
     if mine.recorded or not theirs:
@@ -98,7 +95,7 @@ def _by_wal(target: NodeState, mine: Copy, others: Sequence[NodeState], accepted
         return safe("has_newest_data", f"{target.name} has the newest data: {positions(copies)}.")
     names = " and ".join(unread)
     message = f"{may_lack}: {positions(copies)}, and the WAL of {names} cannot be read{_lost_seconds(target, None)}."
-    return _loss(target, accepted, message, f"Rather bring back {names}, if its data still exists.")
+    return _loss(target, accepted, message, f"Bring back {names} instead, if its data still exists.")
 
 
 def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) -> Reason:
@@ -107,8 +104,8 @@ def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) ->
         return safe("has_every_commit", f"{name} has every acknowledged commit ({member.data_status}).")
     known = [(node.data.position, node) for node in others if node.data.position]
     theirs, ahead = max(known, key=lambda pair: pair[0], default=(None, None))
-    extent = "how many nobody can say, as no other server's data can be read"
-    advice = "Rather bring back the server that has them."
+    extent = "how many is not known, because no other node's data can be read"
+    advice = "Bring back the node that has them instead."
     if ahead and theirs and mine:
         # The control data of a crashed server shows only its last checkpoint.
         extent = f"{ahead.name} is at {lsn_text(theirs.lsn)} or later"
@@ -117,14 +114,14 @@ def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) ->
                 f" on timeline {theirs.timeline}, and {name} at {lsn_text(mine.lsn)} or later on timeline "
                 f"{mine.timeline}"
             )
-            advice = "Which server has the newest data is not known."
+            advice = "Which node has the newest data is not known."
         else:
-            extent += f" and {name} at {lsn_text(mine.lsn)}, at least {max(theirs.lsn - mine.lsn, 0)} bytes less"
+            extent += f" and {name} at {lsn_text(mine.lsn)}, at least {max(theirs.lsn - mine.lsn, 0)} bytes behind"
             if theirs.timeline != mine.timeline:
                 extent += f" and on timeline {mine.timeline} instead of {theirs.timeline}"
-    stale = "" if member.current else ", which may be from before: it has not met the other servers since it came back"
+    stale = "" if member.current else ", which may be stale: it has not rejoined its peers since its restart"
     message = (
-        f"{name} may lack acknowledged commits (its data is recorded as {member.data_status or 'nothing'}{stale}): "
+        f"{name} may lack acknowledged commits (its data is recorded as {member.data_status or 'unknown'}{stale}): "
         f"{extent}{_lost_seconds(target, ahead)}."
     )
     return _loss(target, accepted, message, advice)
@@ -133,10 +130,10 @@ def _by_record(target: NodeState, others: Sequence[NodeState], accepted: str) ->
 def _target(cluster: ClusterState, target: NodeState, accepted: str) -> Reason:
     name = target.name
     if target.is_primary and not target.member.hold_reason:
-        return unsafe("is_primary", f"{name} is the primary already.")
+        return unsafe("is_primary", f"{name} is already the primary.")
     if target.role is Role.UNKNOWN or not target.member.online:
         return unknown(
-            "not_ready", f"{name} gives no answer or is no member of the cluster ({target.member.membership})."
+            "not_ready", f"{name} is unreachable or not an online member of the cluster ({target.member.membership})."
         )
     if _may_become_writable(cluster, target):
         return unknown("not_ready", _hangs(name))
@@ -145,16 +142,15 @@ def _target(cluster: ClusterState, target: NodeState, accepted: str) -> Reason:
     if target.service.condition is Condition.REWIND_INTERRUPTED:
         return unsafe(
             "half_rewound",
-            f"The data of {name} is of no use: {target.service.problem}. Bring another server back, or restore a "
-            "backup.",
+            f"The data of {name} is unusable: {target.service.problem}. Bring another node back, or restore a backup.",
         )
     if target.role is Role.DISK_NOT_SEEN:
-        return unsafe("no_disk", f"{name} does not see the shared disk, and all data is on that.")
+        return unsafe("no_disk", f"{name} cannot access the shared disk, which holds all the data.")
     if target.role is Role.DISK_DOWN:
         return unknown(
             "disk_down",
-            f"The disk of {name} is down: the cluster starts it as soon as it holds every lost server for off. Run "
-            f"this again when the status says more of the disk of {name}.",
+            f"The disk of {name} is down: the cluster starts it once every lost node is confirmed to be off. Run this "
+            f"again when status shows the disk of {name} as up.",
         )
     others, copy = cluster.others(name), target.copy if cluster.capabilities.streaming else None
     return (_by_wal(target, copy, others, accepted) if copy else None) or _by_record(target, others, accepted)
@@ -170,5 +166,5 @@ def failover_verdict(cluster: ClusterState, target: str, accepted: str) -> Verdi
         return judge([no_such_node(cluster, target)])
     reasons = [*(_cannot_write(cluster, other) for other in cluster.others(target)), _target(cluster, node, accepted)]
     if not cluster.manager.quorum and cluster.capabilities.failover_needs_quorum:
-        reasons.append(unknown("no_quorum", "The servers that answer have no quorum: the cluster starts nothing."))
+        reasons.append(unknown("no_quorum", "The reachable nodes have no quorum: the cluster starts nothing."))
     return judge(reasons)

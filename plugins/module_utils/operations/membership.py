@@ -24,10 +24,10 @@ def single_primary(nodes: Sequence[NodeState]) -> Reason:
     """Check that exactly one of these nodes accepts writes."""
     primaries = [node.name for node in nodes if node.is_primary]
     if len(primaries) > 1:
-        return unsafe("two_primaries", f"{' and '.join(primaries)} both take writes.")
+        return unsafe("two_primaries", f"{' and '.join(primaries)} both accept writes.")
     if primaries:
         return safe("primary_known", f"{primaries[0]} is the primary.")
-    return unknown("no_primary", "None of the servers that answer takes writes.")
+    return unknown("no_primary", "No reachable node accepts writes.")
 
 
 def stable(cluster: ClusterState) -> Iterator[Reason]:
@@ -38,18 +38,20 @@ def stable(cluster: ClusterState) -> Iterator[Reason]:
     if not manager.quorum:
         yield NO_QUORUM
     elif cluster.config.witness and manager.votes and manager.votes.missing > absent:
-        yield unknown("vote_missing", "The vote host does not vote: with one server less there may be no majority.")
+        yield unknown("vote_missing", "The witness is not voting: with one node fewer there may be no majority.")
     if manager.maintenance_until:
-        yield unsafe("under_way", f"The cluster rests until {manager.maintenance_until} for another change.")
+        yield unsafe(
+            "under_way", f"The cluster is in maintenance mode until {manager.maintenance_until} for another change."
+        )
 
 
 def in_service(nodes: Sequence[NodeState]) -> Iterator[Reason]:
     """Check that each of these nodes is an online member that runs PostgreSQL."""
     for node in nodes:
         if node.role is Role.UNKNOWN:
-            yield unknown("server_down", f"{node.name} gives no answer, and would not learn of the change.")
+            yield unknown("server_down", f"{node.name} is unreachable and would not learn of the change.")
         elif not node.member.online:
-            yield unknown("not_a_member", f"{node.name} is no member in service ({node.member.membership}).")
+            yield unknown("not_a_member", f"{node.name} is not an online member ({node.member.membership}).")
         elif not (node.is_primary or node.is_standby):
             yield unknown("not_running", f"PostgreSQL on {node.name} is neither primary nor standby ({node.role}).")
 
@@ -62,9 +64,9 @@ def no_even_split(cluster: ClusterState, nodes: Sequence[NodeState]) -> Iterator
     unfenced = [node.name for node in nodes if node.name not in config.fenced]
     if len(nodes) > 2:
         yield unsafe(
-            "halves", f"{len(nodes)} servers without a vote host can split into halves; add a vote host or a server."
+            "halves", f"{len(nodes)} nodes without a witness can split into equal partitions; add a witness or a node."
         )
     elif unfenced and not config.accept_split_brain:
         yield unsafe(
-            "halves", f"two servers would be left without a vote host, and {', '.join(unfenced)} cannot be fenced."
+            "halves", f"two nodes would be left without a witness, and {', '.join(unfenced)} cannot be fenced."
         )

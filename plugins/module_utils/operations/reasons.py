@@ -11,15 +11,15 @@ from __future__ import annotations
 from ..common.verdict import Reason, unknown, unsafe
 from ..model.cluster import ClusterState
 
-SEE_STATUS = "run the status playbook, which says what is wrong and what to do"
-NAME_TARGET = f"{SEE_STATUS}; then name the server with -e pgha_target=<server>"
-NO_QUORUM = unknown("no_quorum", "The servers that answer have no quorum.")
+SEE_STATUS = "run the status playbook, which reports the problems and how to fix them"
+NAME_TARGET = f"{SEE_STATUS}; then name the node with -e pgha_target=<node>"
+NO_QUORUM = unknown("no_quorum", "The reachable nodes have no quorum.")
 
 
 def no_such_node(cluster: ClusterState, name: str, variable: str = "pgha_target") -> Reason:
     """Return the reason for a name that is not a database node of the inventory."""
     names = ", ".join(node.name for node in cluster.nodes)
-    return unsafe("no_such_server", f"{variable} names {name or 'nothing'}; the servers are {names}.")
+    return unsafe("no_such_server", f"{variable} names {name or 'nothing'}; the database nodes are {names}.")
 
 
 def no_postgresql(cluster: ClusterState) -> Reason:

@@ -29,19 +29,19 @@ def rebuild_verdict(cluster: ClusterState, target: str) -> Verdict:
         return judge([no_such_node(cluster, target)])
     if len(primaries) > 1:
         reasons = [
-            unsafe("two_primaries", f"{' and '.join(primaries)} both take writes; find out whose data is right.")
+            unsafe("two_primaries", f"{' and '.join(primaries)} both accept writes; find out whose data is right.")
         ]
     elif not primaries:
-        reasons = [unknown("no_primary", "No server takes writes, so there is nothing to copy from.")]
+        reasons = [unknown("no_primary", "No node accepts writes, so there is nothing to copy from.")]
     elif node.is_primary:
         reasons = [unsafe("is_primary", f"{target} is the primary.")]
     else:
         reasons = [safe("primary_known", f"{primaries[0]} is the primary.")]
     if not node.reached:
-        reasons.append(unknown("not_reached", f"{target} gave no answer; it must be up to be rebuilt."))
+        reasons.append(unknown("not_reached", f"{target} is unreachable; it must be up to be rebuilt."))
     if _never_deployed(node):
         reasons.append(
-            unsafe("never_deployed", f"{target} is no member of the cluster yet: add_standby.yml makes it one.")
+            unsafe("never_deployed", f"{target} is not a member of the cluster yet: add it with add_standby.yml.")
         )
     return judge(reasons)
 

@@ -19,14 +19,14 @@ from .reasons import no_postgresql
 def _node(node: NodeState) -> Reason:
     name = node.name
     if not node.reached:
-        return unknown("not_reached", f"{name} gave no answer; its settings would stay behind.")
+        return unknown("not_reached", f"{name} is unreachable; it would keep its old settings.")
     if node.role is Role.NO_DATA:
-        return unsafe("not_deployed", f"{name} holds no data: it is no server of the cluster yet.")
+        return unsafe("not_deployed", f"{name} holds no data: it is not a member of the cluster yet.")
     if node.role is Role.NOT_ANSWERING:
-        return unknown("not_answering", f"PostgreSQL on {name} runs and does not answer.")
+        return unknown("not_answering", f"PostgreSQL on {name} is running but does not respond.")
     if node.service.running:
-        return safe("reloads", f"{name} loads what has changed.")
-    return safe("reads_at_start", f"PostgreSQL does not run on {name}; it reads the files when it starts.")
+        return safe("reloads", f"{name} reloads its configuration.")
+    return safe("reads_at_start", f"PostgreSQL is not running on {name}; it reads the files when it starts.")
 
 
 def reload_verdict(cluster: ClusterState) -> Verdict:
@@ -35,7 +35,7 @@ def reload_verdict(cluster: ClusterState) -> Verdict:
         return judge([no_postgresql(cluster)])
     reasons = [_node(node) for node in cluster.nodes]
     if not any(node.member.has_record for node in cluster.nodes):
-        reasons.append(unknown("no_cluster", "The cluster manager runs on no server that answers."))
+        reasons.append(unknown("no_cluster", "The cluster manager is not running on any reachable node."))
     return judge(reasons)
 
 

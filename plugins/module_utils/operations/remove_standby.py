@@ -19,15 +19,15 @@ from .reasons import no_such_node
 def _target(node: NodeState) -> Reason:
     name, state = node.name, node.member.membership
     if state is Membership.LOST:
-        return unknown("not_proven_off", f"{name} is lost to the cluster, and nobody has proven that it is off.")
+        return unknown("not_proven_off", f"{name} is lost and not confirmed to be off.")
     if node.is_primary:
         return unsafe("is_primary", f"{name} is the primary: run switchover.yml first.")
     if node.role is not Role.UNKNOWN:
-        return safe("answers", f"{name} answers: PostgreSQL and the cluster manager are stopped there.")
+        return safe("answers", f"{name} is reachable: PostgreSQL and the cluster manager will be stopped there.")
     if state is Membership.OFFLINE:
-        return safe("proven_off", f"{name} gives no answer; the cluster holds it for off.")
+        return safe("proven_off", f"{name} is unreachable, and the cluster reports it as offline.")
     return unknown(
-        "not_proven_off", f"{name} gives no answer and nobody has proven that it is off ({state}); it may still run."
+        "not_proven_off", f"{name} is unreachable and not confirmed to be off ({state}); it may still be running."
     )
 
 
@@ -38,14 +38,14 @@ def remove_verdict(cluster: ClusterState, target: str) -> Verdict:
         return judge([no_such_node(cluster, target)])
     if cluster.manager.quorum and node.member.membership is Membership.UNKNOWN:
         return judge(
-            [unsafe("no_member", f"{target} is no member of the cluster: take it out of the inventory, that is all.")]
+            [unsafe("no_member", f"{target} is not a member of the cluster: just remove it from the inventory.")]
         )
     reasons = [single_primary(cluster.nodes), *stable(cluster), _target(node)]
     if len(remaining) < 2:
-        names = ", ".join(other.name for other in remaining) or "no server"
-        reasons.append(unsafe("too_few", f"only {names} would be left; a cluster needs two."))
+        names = ", ".join(other.name for other in remaining) or "no node"
+        reasons.append(unsafe("too_few", f"only {names} would be left; a cluster needs two nodes."))
     reasons += in_service(remaining)
     if not node.is_primary and not any(other.is_working_standby for other in remaining):
-        reasons.append(unsafe("last_standby", "no standby that follows would be left."))
+        reasons.append(unsafe("last_standby", "no streaming standby would be left."))
     reasons += no_even_split(cluster, remaining)
     return judge(reasons)

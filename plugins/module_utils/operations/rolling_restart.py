@@ -60,8 +60,8 @@ def _lowered(cluster: ClusterState) -> Iterator[Reason]:
         if node.settings.restart_lowers and cluster.capabilities.streaming:
             yield unsafe(
                 "setting_lowered",
-                f"{', '.join(node.settings.restart_lowers)} would be lower on {node.name} than what its log was "
-                "written with, and PostgreSQL would not start as a standby there.",
+                f"{', '.join(node.settings.restart_lowers)} would be lower on {node.name} than the value recorded in "
+                "its WAL, and PostgreSQL would not start as a standby there.",
             )
 
 
@@ -81,10 +81,10 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         # Restarting a unit in place takes one command, and moving it there and back takes two.
         return Order((), "", "", judge([no_postgresql(cluster)]))
     if scope is Scope.COROSYNC and not cluster.capabilities.corosync:
-        return Order((), "", "", judge([unsafe("no_corosync", "This cluster has no corosync.")]))
+        return Order((), "", "", judge([unsafe("no_corosync", "This cluster does not use Corosync.")]))
     primary = cluster.primary.name if cluster.primary else ""
     if primary and (broken := tuple(node.name for node in cluster.nodes if _broken_by_update(node))):
-        message = f"{', '.join(broken)} cannot receive since an update, and restarts first. Then run this again."
+        message = f"{', '.join(broken)} cannot stream since a package update, and restarts first. Then run this again."
         return Order(broken, "", "", judge([safe("cut_off_by_update", message)]))
     due = {node.name for node in cluster.nodes if _is_due(node, scope)}
     standbys = [node for node in cluster.others(primary) if node.name in due]
@@ -102,6 +102,6 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         reasons += switchover_verdict(cluster, candidate, accepted).reasons
     if not reasons:
         updates = " or an update of PostgreSQL's packages" if scope is Scope.UPDATES else ""
-        reasons = [safe("nothing_waits", f"No server has a setting that waits for a restart{updates}.")]
+        reasons = [safe("nothing_waits", f"No node has a setting that is pending a restart{updates}.")]
     names = tuple(node.name for node in standbys)
     return Order(names, primary if primary in due else "", target, judge(dict.fromkeys(reasons)))

@@ -33,7 +33,7 @@ def _number(value: object) -> float | None:
 def _highest_in_wal(cluster: ClusterState, kept: Collection[str], name: str) -> tuple[int, str] | None:
     """Return the highest value in the data that is kept, and where it is."""
     values = [
-        (node.settings.in_wal[name], f"the log of {node.name} was")
+        (node.settings.in_wal[name], f"the WAL of {node.name} was")
         for node in cluster.nodes
         if node.name in kept and name in node.settings.in_wal
     ]
@@ -70,11 +70,11 @@ def refuse_lowered(cluster: ClusterState, kept: Collection[str], *, new: bool = 
     """Refuse settings with which a node would not start again."""
     if sentences := lowered(cluster, kept, new=new):
         raise PghaError(
-            "Settings are refused with which PostgreSQL would not start as a standby: " + " ".join(sentences),
-            expected="on every server at least the value that the log was written with",
-            next_step="set it back in pgha_postgresql_settings, to that value or more; one that is not named there "
-            "has the role's default or PostgreSQL's own. Lowering it is not supported: PostgreSQL takes a lower "
-            "value only where the primary restarts as a primary, and the cluster starts every server as a standby. "
+            "PostgreSQL would not start as a standby with these settings: " + " ".join(sentences),
+            expected="on every node at least the value that the WAL was written with",
+            next_step="set it back in pgha_postgresql_settings, to that value or more; a setting that is not listed "
+            "there has the role's default or PostgreSQL's own. Lowering it is not supported: PostgreSQL accepts a "
+            "lower value only if the primary restarts as a primary, and the cluster starts every node as a standby. "
             "Nothing was changed.",
         )
 
@@ -87,10 +87,10 @@ def refuse_without_logical(first: NodeState) -> None:
     wanted = first.settings.wanted.get("wal_level")
     if first.settings.wal_level == "logical" and wanted and str(wanted).lower() != "logical":
         raise PghaError(
-            f"The database of {first.name} runs with wal_level = logical, and the cluster would set {wanted}: over a "
-            "logical replication slot PostgreSQL does not start then.",
-            next_step="write wal_level: logical into pgha_postgresql_settings, for all servers. Where nothing needs "
-            "it, it can be taken out again when the cluster runs. Nothing was changed.",
+            f"The database on {first.name} runs with wal_level = logical, but the cluster would set {wanted}: "
+            "PostgreSQL would not start if a logical replication slot exists.",
+            next_step="set wal_level: logical in pgha_postgresql_settings, for all nodes. If nothing needs it, "
+            "remove it again once the cluster is running. Nothing was changed.",
         )
 
 

@@ -31,14 +31,14 @@ def _lag(target: NodeState, primary: NodeState, behind: int | None) -> Reason:
     """Check the lag, which determines how long writes would be unavailable."""
     name, unreplayed = target.name, target.replication.replay_lag_bytes
     if behind is None:
-        return unknown("lag_unknown", f"nobody knows how far {name} is behind.")
+        return unknown("lag_unknown", f"the replication lag of {name} is not known.")
     if behind > MAX_FLUSH_LAG_BYTES:
         return unsafe("far_behind", f"{name} is {behind} bytes behind; wait until it has caught up.")
     if unreplayed > MAX_REPLAY_LAG_BYTES:
         return unsafe(
             "much_to_replay",
-            f"{name} has {unreplayed} bytes of its log still to replay, and nobody would take writes until then; "
-            "wait, or end what it reads for long.",
+            f"{name} has {unreplayed} bytes of WAL still to replay, and writes would be unavailable until then; wait, "
+            "or cancel its long-running queries.",
         )
     return safe("close_behind", f"{name} streams from {primary.name} and is {behind} bytes behind.")
 
@@ -46,9 +46,9 @@ def _lag(target: NodeState, primary: NodeState, behind: int | None) -> Reason:
 def _membership(cluster: ClusterState, target: NodeState) -> Iterator[Reason]:
     name, member = target.name, target.member
     if not member.online:
-        yield unsafe("not_online", f"the cluster holds {name} for {member.membership}.")
+        yield unsafe("not_online", f"the cluster reports {name} as {member.membership}.")
     if not member.verified:
-        yield unsafe("not_proven", f"the data of {name} is not proven; rebuild it first.")
+        yield unsafe("not_proven", f"the data of {name} is not verified; rebuild it first.")
     if not member.current:
         # The cluster manager demotes a node that it would not have promoted itself.
         yield unknown("not_current", cluster.advice.stale_record.format(name=name))
@@ -59,13 +59,13 @@ def _membership(cluster: ClusterState, target: NodeState) -> Iterator[Reason]:
 def _target(cluster: ClusterState, target: NodeState, primary: NodeState) -> Iterator[Reason]:
     name = target.name
     if not target.is_standby:
-        state = "gives no answer" if target.role is Role.UNKNOWN else target.role
-        yield unknown("not_a_standby", f"{name} is no running standby ({state}).")
+        state = "unreachable" if target.role is Role.UNKNOWN else target.role
+        yield unknown("not_a_standby", f"{name} is not a running standby ({state}).")
         return
     yield from _membership(cluster, target)
     replica = primary.replication.replica(name)
     if replica is None or not replica.streaming or not target.replication.streaming:
-        yield unsafe("not_streaming", f"{name} does not stream from {primary.name}.")
+        yield unsafe("not_streaming", f"{name} is not streaming from {primary.name}.")
         return
     if differing := target.replication.differing_bytes:
         yield unsafe("disks_differ", f"{differing} bytes of the disk of {name} differ; rebuild it first.")
@@ -78,21 +78,21 @@ def _target(cluster: ClusterState, target: NodeState, primary: NodeState) -> Ite
         current = next((one.name for one in primary.replication.replicas if one.sync_state == "sync"), "")
         command = cluster.advice.change_synchronous.format(current=current, name=name)
         hint = f" {current} is. To change that: {command}." if current and command else ""
-        yield unsafe("not_synchronous", f"{name} is no synchronous standby ({replica.sync_state}).{hint}")
+        yield unsafe("not_synchronous", f"{name} is not a synchronous standby ({replica.sync_state}).{hint}")
     yield _lag(target, primary, replica.lag_bytes)
 
 
 def interrupted_backup(node: NodeState) -> Iterator[Reason]:
     """A base backup fails when its server stops, and that of a standby also when it is promoted."""
     if node.service.base_backups:
-        yield unsafe("backup_running", f"a base backup of {node.name} is under way and would break off.")
+        yield unsafe("backup_running", f"a base backup of {node.name} is running and would be interrupted.")
 
 
 def _side_effects(cluster: ClusterState, primary: NodeState) -> Iterator[Reason]:
     name, service = primary.name, primary.service
     if service.longest_transaction_seconds > LONG_TRANSACTION_SECONDS:
         ran = f"{service.longest_transaction_seconds:.0f} seconds"
-        yield unsafe("long_transaction", f"a transaction on {name} has run for {ran} and would be cut.")
+        yield unsafe("long_transaction", f"a transaction on {name} has run for {ran} and would be aborted.")
     left = [slot.name for slot in primary.replication.slots if not slot.managed and not slot.temporary]
     if left and cluster.capabilities.streaming:
         yield unsafe(
@@ -102,8 +102,8 @@ def _side_effects(cluster: ClusterState, primary: NodeState) -> Iterator[Reason]
         # A standby treats the WAL that it receives as archived, and a shutdown waits for the archiver.
         yield unsafe(
             "not_archived",
-            f"the archive of {name} takes no WAL: {service.archive_backlog} files would be missing there for ever, "
-            "and the stop may hang.",
+            f"WAL archiving is failing on {name}: {service.archive_backlog} files would never be archived, and the "
+            "shutdown may hang.",
         )
 
 
@@ -117,18 +117,19 @@ def apply_acceptance(reason: Reason, accepted: Collection[str]) -> Reason:
 def _cluster(cluster: ClusterState) -> Iterator[Reason]:
     primaries, manager = [node.name for node in cluster.primaries], cluster.manager
     if len(primaries) > 1:
-        yield unsafe("two_primaries", f"{' and '.join(primaries)} both take writes.")
+        yield unsafe("two_primaries", f"{' and '.join(primaries)} both accept writes.")
     elif not primaries:
-        yield unknown("no_primary", "No server that answers takes writes: there is nothing to switch over from.")
+        yield unknown("no_primary", "No reachable node accepts writes: there is nothing to switch over from.")
     if not manager.quorum:
         yield NO_QUORUM
     if manager.maintenance_until:
         yield unsafe(
             "under_way",
-            f"A switchover is under way, or was broken off; the cluster rests until {manager.maintenance_until}.",
+            "A switchover is in progress or was interrupted; the cluster is in maintenance mode until "
+            f"{manager.maintenance_until}.",
         )
     elif manager.maintenance:
-        yield unsafe("maintenance", "The whole cluster is in maintenance and would not start the old primary again.")
+        yield unsafe("maintenance", "The cluster is in maintenance mode and would not restart the old primary.")
 
 
 def switchover_verdict(cluster: ClusterState, target: str, accepted: Collection[str]) -> Verdict:
@@ -143,7 +144,7 @@ def switchover_verdict(cluster: ClusterState, target: str, accepted: Collection[
     elif primary is not None and not reasons:
         reasons += _target(cluster, node, primary)
         if node.replication.owner_mismatch:
-            message = f"the user of the service has other numbers on {node.name} than on {primary.name}."
+            message = f"the service's user has a different UID or GID on {node.name} than on {primary.name}."
             reasons.append(unsafe("other_numbers", message))
         effects = (*_side_effects(cluster, primary), *interrupted_backup(primary), *interrupted_backup(node))
         reasons += [apply_acceptance(reason, accepted) for reason in effects]
@@ -169,6 +170,6 @@ def refusal(operation: str, reasons: Iterable[Reason]) -> PghaError:
     codes = sorted({reason.code for reason in blocking} & ACCEPTABLE)
     return PghaError(
         f"The {operation} is refused: " + " ".join(reason.message for reason in blocking),
-        expected="one primary, and a standby that streams from it, is a proven member and close behind",
+        expected="one primary, and a standby that streams from it, is a verified member and has little lag",
         next_step=f"wait until it is over, or accept it: -e pgha_accept={','.join(codes)}" if codes else SEE_STATUS,
     )

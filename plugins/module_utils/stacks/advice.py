@@ -14,42 +14,43 @@ from ..model.advice import Advice
 from ..model.manager import Membership
 
 PACEMAKER = Advice(
-    manager="the cluster manager",
+    manager="Pacemaker",
     start="on {name}: systemctl start corosync pacemaker",
     start_with_witness="on {name}: systemctl start corosync corosync-qdevice pacemaker",
-    logs="journalctl -u pacemaker -u pgha-agent",
+    logs="journalctl -u pacemaker",
     return_to_service={
         Membership.DRAINED: "on {name}: crm node online {name}",
         Membership.MAINTENANCE: "on {name}: crm node ready {name}",
     },
     resume="crm maintenance off",
-    confirm_off="on another server: stonith_admin --confirm {name}",
-    confirm_off_without_device="on another server: stonith_admin --confirm {name}",
-    stop_primary="on the server whose rows you can do without: crm node standby <its name>",
+    confirm_off="on another node: stonith_admin --confirm {name}",
+    confirm_off_without_device="on another node: stonith_admin --confirm {name}",
+    stop_primary="on the node whose commits you can afford to lose: crm node standby <its name>",
     clear_fence_failure="stonith_admin --history {name} --cleanup",
-    check_witness="systemctl status corosync-qnetd; and on each database server: systemctl start corosync-qdevice",
+    check_witness="systemctl status corosync-qnetd; and on each database node: systemctl start corosync-qdevice",
     restore_vip="crm resource cleanup {kind}-address",
     # The resource agent keeps its synchronous standby for as long as that one streams.
-    change_synchronous="'crm node standby {current}' until the status calls {name} sync, then 'crm node online "
+    change_synchronous="'crm node standby {current}' until status shows {name} as sync, then 'crm node online "
     "{current}'",
-    stale_record="pgha-guard does not vouch for {name}: see 'systemctl status pgha-guard' there.",
-    isolation_effect="the cluster prefers another server as primary",
+    stale_record="pgha-guard has not set pgha-current on {name}: run 'systemctl status pgha-guard' there.",
+    isolation_effect="Pacemaker prefers another node as primary",
 )
 AGENT = Advice(
-    manager="the failover agent",
+    manager="pgha-agent",
     start="on {name}: systemctl start pgha-agent",
-    logs="journalctl -u pacemaker -u pgha-agent",
+    logs="journalctl -u pgha-agent",
     return_to_service={Membership.MAINTENANCE: "on {name}: pgha-agent resume"},
-    resume="on each server: pgha-agent resume",
-    confirm_off_without_device="on the server that is to go on: pgha-agent failover",
+    resume="on each node: pgha-agent resume",
+    confirm_off_without_device="on the node to be promoted: pgha-agent failover",
     release_writes="on {primary}: pgha-agent failover --peer-is-off",
     # Unless it is paused, pgha-agent restarts PostgreSQL. Unless its state file is removed, it reclaims its term.
-    stop_primary="on the server whose rows you can do without: pgha-agent pause && systemctl stop 'postgresql@*' "
-    "pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent && pgha-agent resume",
+    stop_primary="on the node whose commits you can afford to lose: pgha-agent pause && systemctl stop "
+    "'postgresql@*' pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent && pgha-agent "
+    "resume",
     forget_term="systemctl stop pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent",
-    clear_fence_failure="make the device answer: the agent asks again by itself",
-    restore_vip="on {name}: systemctl restart pgha-agent; if it stays away: journalctl -u pgha-agent",
-    isolation_effect="it takes over from nobody",
+    clear_fence_failure="repair the fence device: pgha-agent retries automatically",
+    restore_vip="on {name}: systemctl restart pgha-agent; if the VIP is still missing: journalctl -u pgha-agent",
+    isolation_effect="pgha-agent will not promote it",
 )
 KEEPALIVED = replace(AGENT, restore_vip="on {name}: systemctl restart keepalived", witness="VRRP and the ping targets")
 VOTE = replace(AGENT, check_witness="systemctl status 'pgha-relay-*'")

@@ -30,14 +30,14 @@ def _shared_access(name: str, disk: SharedDisk) -> Iterator[Finding]:
     if not view.seen:
         yield Finding(
             Code.SHARED_DISK_INACCESSIBLE,
-            f"{name} does not see the shared disk: {view.problem}. The service cannot move there",
-            f"on {name}: mend its way to the storage (cables, zoning, multipath -ll, iscsiadm -m session)",
+            f"{name} cannot access the shared disk: {view.problem}. The service cannot move there",
+            f"on {name}: repair its paths to the storage (cables, zoning, multipath -ll, iscsiadm -m session)",
         )
     elif view.filesystem is None:
         yield Finding(
             Code.SHARED_DISK_WITHOUT_FILE_SYSTEM,
             f"{name} sees a shared disk without the cluster's file system ({view.device})",
-            "see whether pgha_disk leads to the right one (blkid); of a disk that is lost: docs/runbooks/disks.md",
+            "check with blkid that pgha_disk names the right device; if the disk is lost: docs/runbooks/disks.md",
         )
     elif not view.filesystem.protected:
         yield Finding(
@@ -55,18 +55,18 @@ def _shared(cluster: ClusterState) -> Iterator[Finding]:
     reasons = [reason.message for reason in differences(views)]
     if len(set(uuids.values())) > 1:
         listed = ", ".join(f"{name} {one}" for name, one in uuids.items())
-        reasons.append(f"the servers see different file systems ({listed}).")
+        reasons.append(f"the nodes see different file systems ({listed}).")
     if reasons:
         yield Finding(
             Code.SHARED_DISK_MISMATCH,
-            f"TWO DIFFERENT DISKS: {' '.join(reasons)} Nothing of what one server writes is there for the other one",
-            "keep the cluster from moving the service (crm maintenance on), then correct what the storage shows",
+            f"TWO DIFFERENT DISKS: {' '.join(reasons)} Neither node sees what the other writes",
+            "keep Pacemaker from moving the service (crm maintenance on), then correct the LUN mapping",
         )
     mounted = [name for name, view in views.items() if view.mounted]
     if len(mounted) > 1:
         yield Finding(
             Code.SHARED_DISK_MOUNTED_TWICE,
-            f"THE SHARED DISK IS MOUNTED ON {' AND '.join(mounted)}: each destroys what the other one writes",
+            f"THE SHARED DISK IS MOUNTED ON {' AND '.join(mounted)}: this corrupts the file system",
             cluster.advice.stop_primary,
         )
 
@@ -78,9 +78,9 @@ def _failed_starts(node: NodeState, cib: Cib) -> Iterator[Finding]:
             why = f" ({failure.reason})" if failure.reason else ""
             yield Finding(
                 Code.RESOURCE_START_FAILED,
-                f"{node.name} does not take over: {failure.resource} could not be started there{why}, and the cluster "
-                "waits for some minutes before it tries that again",
-                f"when the reason is gone, on {node.name}: crm_resource --cleanup --node {node.name}",
+                f"{node.name} cannot take over: {failure.resource} could not be started there{why}, and Pacemaker "
+                "retries only after the failure timeout",
+                f"fix the cause, then on {node.name}: crm_resource --cleanup --node {node.name}",
             )
 
 
@@ -92,11 +92,11 @@ def _owner_mismatch(active: NodeState, node: NodeState, service: str) -> Iterato
     steps = [f"on {node.name}: {command}"] if (command := reader.renumber_command(wanted)) else []
     if command := writer.renumber_command(wanted):
         stop, start = f"crm --wait resource stop {service}", f"crm resource start {service}"
-        steps.append(f"on {active.name}, which stops the service for that time: {stop} && {command}; {start}")
+        steps.append(f"on {active.name}, with the service stopped meanwhile: {stop} && {command}; {start}")
     yield Finding(
         Code.DISK_OWNER_MISMATCH,
-        f"{node.name} cannot take over: {reader.user.name} has another number there than on {active.name}, and the "
-        "disk knows its files by number",
+        f"{node.name} cannot take over: {reader.user.name} has a different UID or GID there than on {active.name}, "
+        "and the file system stores owners by ID",
         "; then ".join(steps),
     )
 
@@ -106,18 +106,17 @@ def _diverged(cluster: ClusterState, disks: Mapping[str, DrbdDisk]) -> Iterator[
     if compared.relation is split_brain.Relation.SPLIT:
         yield Finding(
             Code.DRBD_SPLIT_BRAIN,
-            "SPLIT BRAIN of the disks: each server has written what the other one never had, and they stay apart. "
+            "SPLIT BRAIN in DRBD: each node has writes that the other lacks, and the disks stay disconnected. "
             + " ".join([*(compared.as_victim(one) for one in compared.copies), compared.evidence()]),
-            f"choose whose writes to give up: {cluster.config.play('drbd_resolve_split_brain')} -e "
-            "pgha_victim=<server>",
+            f"choose whose writes to discard: {cluster.config.play('drbd_resolve_split_brain')} -e pgha_victim=<node>",
         )
     if compared.relation is split_brain.Relation.UNRELATED:
         # Only the operator knows which disk is the cluster's: DRBD may have promoted the foreign one.
         yield Finding(
             Code.DRBD_UNRELATED_DATA,
-            f"the disks of {' and '.join(disks)} hold the data of DIFFERENT CLUSTERS, and never become the same",
-            "look at what each of them holds, and keep a copy. Where it may go for good, on that server: crm node "
-            "standby <server> && crm_resource --wait && drbdadm create-md pgha && crm node online <server>",
+            f"the disks of {' and '.join(disks)} hold the data of DIFFERENT CLUSTERS, and DRBD refuses to connect them",
+            "inspect both disks and keep a copy. Then, on the node whose data can be destroyed: crm node standby "
+            "<node> && crm_resource --wait && drbdadm create-md pgha && crm node online <node>",
         )
 
 
@@ -129,11 +128,11 @@ def _out_of_sync(cluster: ClusterState, disks: Mapping[str, DrbdDisk]) -> Iterat
     standbys = [name for name, disk in disks.items() if disk.peer_active]
     yield Finding(
         Code.DRBD_OUT_OF_SYNC,
-        f"{differs // 1024} kB of the two disks differ, as a verification found; a server that takes over goes on "
-        "with what its own disk has there",
-        f"give the standby the primary's blocks: {cluster.config.play('rebuild_standby', standbys[0])}"
+        f"{differs // 1024} kB of the two disks differ, according to an online verification; a failover would expose "
+        "the standby's version of those blocks",
+        f"resynchronize the standby from the primary: {cluster.config.play('rebuild_standby', standbys[0])}"
         if standbys
-        else "when the service runs again: look at the status, which says which server takes the other one's blocks",
+        else "when the service is running again, status names the node to resynchronize",
     )
 
 
@@ -150,8 +149,8 @@ def _not_started(cluster: ClusterState, disks: Mapping[str, DrbdDisk], cib: Cib)
         why = f" ({failed[0].reason or failed[0].status})" if failed else ""
         yield Finding(
             Code.DRBD_NOT_STARTED,
-            f"the cluster does not run the disk of {name}{why}: {name} cannot take over",
-            f"when the reason is gone, on {name}: crm_resource --cleanup --node {name}" if failed else RECHECK,
+            f"Pacemaker has not started DRBD on {name}{why}: {name} cannot take over",
+            f"fix the cause, then on {name}: crm_resource --cleanup --node {name}" if failed else RECHECK,
         )
 
 
@@ -164,8 +163,9 @@ def _leftover_ban(disks: Mapping[str, DrbdDisk], cib: Cib) -> Iterator[Finding]:
         if name != ban.node:
             yield Finding(
                 Code.DRBD_LEFTOVER_BAN,
-                f"{name} is still barred from taking over, and its disk has every commit",
-                f"if the status says so again, on {name}: cibadmin --delete --xpath \"//rsc_location[@id='{ban.id}']\"",
+                f"{name} is still banned by DRBD's fencing constraint, although its disk has every commit",
+                f"if status reports this again, on {name}: "
+                f"cibadmin --delete --xpath \"//rsc_location[@id='{ban.id}']\"",
             )
 
 
@@ -188,13 +188,13 @@ def _replicated(cluster: ClusterState, cib: Cib) -> Iterator[Finding]:
         if disk.state in ("Diskless", "Failed"):
             yield Finding(
                 Code.DRBD_DISKLESS,
-                f"{name} works without its own disk ({disk.state}): it failed, or was taken off",
-                f"on {name}, when the disk is well again: drbdadm attach all",
+                f"{name} runs without its backing device ({disk.state}): the device failed or was detached",
+                f"on {name}, once the device is repaired: drbdadm attach all",
             )
         if disk.disconnected and not diverged:
             yield Finding(
                 Code.DRBD_STANDALONE,
-                f"the disk of {name} has ended its connection and does not try again",
+                f"DRBD on {name} is StandAlone and does not try to reconnect",
                 _reconnect_command(cluster, name),
             )
 

@@ -34,13 +34,13 @@ def _refuse_another_disk(cluster: ClusterState) -> None:
         own = view.filesystem is not None and view.filesystem.label == label
         # A passive node may just have lost its paths to the disk, which status reports.
         if (view.seen or node.is_primary) and not own:
-            foreign.append(f"{node.name} to {view.problem or view.device}")
+            foreign.append(f"on {node.name}: {view.problem or view.device}")
     if foreign:
         raise PghaError(
-            f"pgha_disk does not lead to the disk of this cluster: {', '.join(foreign)}.",
-            expected=f"the disk whose file system has the label {label} (`blkid`), by whichever name",
-            next_step="name that disk. The data does not move by itself: for another disk make a new cluster, and "
-            "restore the data there. Nothing was changed.",
+            f"pgha_disk is not the disk of this cluster ({'; '.join(foreign)}).",
+            expected=f"the disk whose file system has the label {label} (`blkid`), under any of its names",
+            next_step="set pgha_disk to that disk. To move to another disk, create a new cluster and restore the "
+            "data there. Nothing was changed.",
         )
 
 
@@ -53,24 +53,24 @@ def check_disks(cluster: ClusterState) -> None:
     without = [node.name for node in cluster.nodes if isinstance(node.disk, DrbdDisk) and node.disk.module_missing]
     if without:
         raise PghaError(
-            f"The kernel of {' and '.join(without)} has no module drbd.",
-            expected="a kernel that can replicate the disk",
+            f"The kernel of {' and '.join(without)} has no drbd module.",
+            expected="a kernel with DRBD support",
             next_step="install the distribution's full kernel and boot it (Debian: linux-image-amd64; its cloud "
-            "kernels have none). A container shares its host's kernel and cannot have one. Nothing was changed.",
+            "kernels lack DRBD). A container shares its host's kernel and cannot use DRBD. Nothing was changed.",
         )
     if _is_deployed(cluster):
         _refuse_another_disk(cluster)
         return
     inaccessible = [
-        f"{node.name} does not see the disk: {node.disk.view.problem}."
+        f"{node.name} cannot access the disk: {node.disk.view.problem}."
         for node in cluster.nodes
         if isinstance(node.disk, SharedDisk) and not node.disk.view.seen
     ]
     if inaccessible:
         raise PghaError(
             " ".join(inaccessible),
-            expected="one disk that both servers reach",
-            next_step="correct pgha_disk, or what the storage shows to that server. Nothing was changed.",
+            expected="one disk that both nodes can access",
+            next_step="correct pgha_disk, or the LUN mapping for that node. Nothing was changed.",
         )
 
 
@@ -89,8 +89,9 @@ def service_ids(cluster: ClusterState, first: str) -> dict[str, int]:
     steps = [f"on {name}: {command}" for name, owner in owners.items() if (command := owner.renumber_command(wanted))]
     if steps and not _is_deployed(cluster):
         raise PghaError(
-            f"{owners[first].user.name} has not the same number on {' and '.join(sorted(owners))}, or somebody else "
-            "has it there. The disk knows its files by number: the service would start on one server only.",
-            next_step="\n".join([*steps, "and run this again. Nothing was changed."]),
+            f"{owners[first].user.name} has a different UID or GID on {' and '.join(sorted(owners))}, or its ID "
+            "belongs to another account there. The file system stores owners by ID, so the service would start on "
+            "one node only.",
+            next_step="\n".join([*steps, "then run this again. Nothing was changed."]),
         )
     return wanted

@@ -101,9 +101,9 @@ def differing_bytes(disks: Iterable[DiskState | None]) -> int:
 
 def _last_verification(last: Mapping[str, Any] | None) -> str:
     if not last:
-        return "no comparison on record"
+        return "never verified"
     found = last["bytes_out_of_sync"]
-    return f"compared {format_time(last['at'])}" + (f" and {found // 1024} kB differed" if found else "")
+    return f"verified {format_time(last['at'])}" + (f" and {found // 1024} kB differed" if found else "")
 
 
 def _drbd_summary(disk: DrbdDisk, progress: Mapping[str, Any] | None, verified: Mapping[str, Any] | None) -> str:
@@ -113,9 +113,9 @@ def _drbd_summary(disk: DrbdDisk, progress: Mapping[str, Any] | None, verified: 
         words.append(progress["kind"] + (f" {share:.0f} %" if share is not None else ""))
         words += [f"{left} s left"] if left is not None else []
     elif disk.out_of_sync:
-        words.append(f"{disk.out_of_sync // 1024} kB differ")
+        words.append(f"{disk.out_of_sync // 1024} kB out of sync")
     if disk.suspended:
-        words.append("WRITES WAIT until the other server is fenced")
+        words.append("I/O SUSPENDED until the peer is fenced")
     if disk.replicating and not progress:
         words.append(_last_verification(verified))
     return ", ".join(words)
@@ -149,13 +149,11 @@ def _drbd(name: str, facts: Mapping[str, Any], owner: Owner | None) -> DrbdDisk:
 
 def _shared_summary(view: DiskView) -> str:
     if not view.seen:
-        return f"NOT SEEN ({view.problem})"
+        return f"NOT ACCESSIBLE ({view.problem})"
     if view.filesystem is None:
         return f"{view.device}, without the cluster's file system"
-    where = f"mounted on {' and '.join(view.mounted)}" if view.mounted else "seen, not mounted here"
-    return (
-        f"{where}; file system {view.filesystem.uuid}, by the disk itself held by {view.filesystem.holder or 'nobody'}"
-    )
+    where = f"mounted on {' and '.join(view.mounted)}" if view.mounted else "accessible, not mounted here"
+    return f"{where}; file system {view.filesystem.uuid}, MMP owner {view.filesystem.holder or 'none'}"
 
 
 def read_disk(name: str, facts: Mapping[str, Any]) -> DrbdDisk | SharedDisk | None:

@@ -33,14 +33,14 @@ def _promotion_guard(cluster: ClusterState) -> Iterator[Finding]:
         if 2 * len(connected) > len(cluster.nodes):
             yield Finding(
                 Code.PROMOTION_GUARD_PENDING,
-                f"{name} would not be promoted: nothing vouches for what is recorded of its data",
-                f"on {name}: systemctl status pgha-guard; right after a boot, look again",
+                f"{name} would not be promoted: pgha-guard has not set pgha-current on it",
+                f"on {name}: systemctl status pgha-guard; right after a boot, check again",
             )
         else:
             yield Finding(
                 Code.CIB_POSSIBLY_STALE,
-                f"{name} has not met the other servers since it came back, and they may have commits that it lacks: "
-                "the cluster does not promote it",
+                f"{name} has not rejoined its peers since its restart, so its CIB may be stale and it may lack "
+                "commits. Promotion is blocked (pgha-current is not set)",
                 cluster.config.last_resort(name),
             )
 

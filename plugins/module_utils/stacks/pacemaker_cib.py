@@ -113,11 +113,13 @@ def _resources(cluster: ClusterState, cib: Cib) -> Iterator[Finding]:
         if one.blocked:
             yield Finding(
                 Code.RESOURCE_BLOCKED,
-                f"{one.id}{where} is blocked: the cluster cannot stop it and does nothing more with it",
+                f"resource {one.id}{where} is blocked: Pacemaker could not stop it and takes no further action on it",
                 f"find out why it does not stop, then: crm resource cleanup {one.id}",
             )
         elif not (one.managed or manager.maintenance or manager.maintenance_until or paused.intersection(one.nodes)):
-            yield Finding(Code.RESOURCE_UNMANAGED, f"{one.id}{where} is not managed", f"crm resource manage {one.id}")
+            yield Finding(
+                Code.RESOURCE_UNMANAGED, f"resource {one.id}{where} is not managed", f"crm resource manage {one.id}"
+            )
 
 
 def _leftover_constraints(cib: Cib) -> Iterator[Finding]:
@@ -126,7 +128,7 @@ def _leftover_constraints(cib: Cib) -> Iterator[Finding]:
             resources = " ".join(one.resources)
             yield Finding(
                 Code.LEFTOVER_CONSTRAINT,
-                f"{one.id}, left by a move or ban command, still binds {resources}",
+                f"constraint {one.id}, left by a move or ban command, still applies to {resources}",
                 f"crm resource clear {resources}",
             )
 
@@ -142,8 +144,9 @@ def _failed_unfencing(cluster: ClusterState, cib: Cib) -> Iterator[Finding]:
         if name in cib.unfencing_failed:
             yield Finding(
                 Code.UNFENCING_FAILED,
-                f"{name} has no key on the disk, and could not put one there: nothing is started anywhere",
-                f"on another server: stonith_admin --reboot {name} && crm_resource --refresh --resource service",
+                f"unfencing of {name} failed: fence_scsi could not register its reservation key, so Pacemaker starts "
+                "no resource on any node",
+                f"on another node: stonith_admin --reboot {name} && crm_resource --refresh --resource service",
             )
 
 

@@ -24,22 +24,23 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     identifiers = {node.name: node.data.system_identifier for node in cluster.nodes if node.data.system_identifier}
     if len(set(identifiers.values())) > 1:
         listing = ", ".join(f"{name}: {value}" for name, value in identifiers.items())
-        message = f"the servers hold data of different clusters (system identifiers {listing})"
+        message = f"the nodes hold data of different clusters (system identifiers {listing})"
         yield Finding(Code.SYSTEM_IDENTIFIER_MISMATCH, message)
     for node in cluster.nodes:
         if backlog := node.service.archive_backlog:
             yield Finding(
                 Code.ARCHIVING_FAILING,
-                f"the archive of {node.name} takes no WAL: {backlog} files wait, and more until the disk is full",
-                f"on {node.name}: PostgreSQL's log says why (share not mounted, read-only or full?); mend that, and "
-                "within a minute it goes on by itself",
+                f"WAL archiving is failing on {node.name}: {backlog} files are waiting, and pg_wal will grow until "
+                "the disk is full",
+                f"on {node.name}: find the cause in the PostgreSQL server log (share not mounted, read-only or "
+                "full?); archiving resumes within a minute of the fix",
             )
     for node in cluster.nodes:
         for usage in node.data.file_systems:
             if usage.free_bytes < min(usage.total_bytes * LOW_SHARE, LOW_BYTES):
                 yield Finding(
                     Code.DISK_NEARLY_FULL,
-                    f"the disk of {usage.directory} on {node.name} is nearly full: {size(usage.free_bytes)} of "
-                    f"{size(usage.total_bytes)} are left, and PostgreSQL stops without room",
-                    'docs/runbooks/status.md, "A disk is full", names what may go',
+                    f"the file system of {usage.directory} on {node.name} is nearly full: {size(usage.free_bytes)} of "
+                    f"{size(usage.total_bytes)} are left, and PostgreSQL stops when it runs out of space",
+                    'docs/runbooks/status.md, "A disk is full", lists what can be deleted',
                 )

@@ -24,7 +24,7 @@ def check_of(cluster: ClusterState, target: str) -> FenceCheck:
     """Return the best check of a node's fence devices, unless any node has found that they control another machine."""
     checks = [node.fence_checks[target] for node in cluster.nodes if target in node.fence_checks]
     if not checks:
-        return FenceCheck(Value.UNKNOWN, (FenceReason("no other server could ask its device"),))
+        return FenceCheck(Value.UNKNOWN, (FenceReason("no other node could query its fence device"),))
     wrong = [check for check in checks if check.wrong_target]
     return wrong[0] if wrong else min(checks, key=lambda check: _BEST_FIRST.index(check.verdict))
 
@@ -33,16 +33,16 @@ def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -
     advice = cluster.advice
     if primary and cluster.config.mode is Mode.STRICT:
         # In strict mode the primary never continues without a standby, whatever is proven.
-        return "bring it back, or put a new machine in its place: docs/guides/standbys.md"
+        return "bring it back, or replace it with a new machine: docs/guides/standbys.md"
     if name in cluster.config.fenced:
-        action = f"make the fence device of {name} answer: the cluster tries again."
+        action = f"repair the fence device of {name}: the cluster retries automatically."
         confirm = advice.confirm_off or (advice.release_writes if primary else "")
     else:
         action, confirm = "bring it back.", advice.confirm_off_without_device
     if not confirm:
         return action
     command = confirm.format(name=name, primary=primary.name if primary else "")
-    return f"{action} Or, only after you have seen with your own eyes that {name} is off, {command}"
+    return f"{action} Or, only after you have verified yourself that {name} is off, {command}"
 
 
 def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
@@ -51,12 +51,12 @@ def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Fin
         # Fencing is not what the cluster manager is waiting for then.
         return
     manager = cluster.manager
-    effect = " No server is promoted before that." if not primary and manager.fencing_enabled else ""
+    effect = " No node is promoted until then." if not primary and manager.fencing_enabled else ""
     for name in (one.name for one in manager.members if one.membership is Membership.LOST):
         why = "it has no fence device"
         if name in cluster.config.fenced:
             why = f"its fencing {'failed' if name in manager.fencing_failed else 'has not succeeded yet'}"
-        message = f"{name} is lost and nobody has proven that it is off: {why}.{effect}"
+        message = f"{name} is lost and not confirmed to be off: {why}.{effect}"
         yield Finding(Code.NODE_LOST_UNFENCED, message, _resolve_lost(cluster, name, primary))
 
 
@@ -71,8 +71,10 @@ def _devices(cluster: ClusterState, name: str) -> Iterator[Finding]:
     if name not in cluster.config.fenced:
         # In strict mode a missing device can block writes, which status reports anyway, but never loses a commit.
         if cluster.config.mode is not Mode.STRICT:
-            message = f"fencing of {name}: there is no device"
-            yield Finding(Code.NO_FENCE_DEVICE, message, "add pgha_fence_devices and run deploy.yml")
+            message = f"{name} has no fence device"
+            yield Finding(
+                Code.NO_FENCE_DEVICE, message, f"add pgha_fence_devices and run {cluster.config.play('deploy')}"
+            )
     elif check.verdict is not Value.SAFE:
         why = "; ".join(reason.message for reason in check.reasons if reason.verdict is not Value.SAFE)
         message = f"fencing of {name} is {check.verdict.value}: {why}"
@@ -84,8 +86,8 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     for node in cluster.nodes:
         yield from _devices(cluster, node.name)
     if cluster.config.accept_split_brain:
-        message = "pgha_accept_split_brain is true: after a lost connection two servers may take writes"
+        message = "pgha_accept_split_brain is true: after a network partition two nodes may accept writes"
         yield Finding(Code.SPLIT_BRAIN_ACCEPTED, message)
     for name in cluster.manager.fencing_pending:
-        yield Finding(Code.FENCING_IN_PROGRESS, f"fencing of {name} is under way")
+        yield Finding(Code.FENCING_IN_PROGRESS, f"fencing of {name} is in progress")
     yield from cluster.stack_findings_on(Topic.FENCING)

@@ -20,10 +20,10 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     if until := cluster.manager.maintenance_until:
         yield Finding(
             Code.SWITCHOVER_IN_PROGRESS,
-            f"a switchover is under way or was broken off: the cluster watches and moves nothing until {until}",
-            "look again after that",
+            f"a switchover is in progress or was interrupted: the cluster is in maintenance mode until {until}",
+            "check again after that",
         )
     elif cluster.manager.maintenance:
-        message = "the whole cluster is in maintenance: nothing is watched or moved"
+        message = "the cluster is in maintenance mode: monitoring and automatic failover are off"
         yield Finding(Code.MAINTENANCE_MODE, message, cluster.advice.resume)
     yield from cluster.stack_findings_on(Topic.MANAGER)

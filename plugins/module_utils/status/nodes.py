@@ -23,11 +23,13 @@ def _membership_change(cluster: ClusterState, node: NodeState) -> Finding | None
     if cluster.manager.quorum and node.member.leaving:
         return Finding(
             Code.REMOVAL_INCOMPLETE,
-            f"the removal of {node.name} was begun and has not ended",
+            f"the removal of {node.name} was started but not completed",
             f"{cluster.config.play('remove_standby', node.name)}, or to keep it: {add}",
         )
     if cluster.manager.running and node.reached and not node.manager_running and node.never_joined:
-        return Finding(Code.NODE_NOT_A_MEMBER, f"{node.name} is in the inventory and no member of the cluster", add)
+        return Finding(
+            Code.NODE_NOT_A_MEMBER, f"{node.name} is in the inventory but is not a member of the cluster", add
+        )
     return None
 
 
@@ -36,15 +38,15 @@ def _manager(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     if not node.manager_running:
         start = (cluster.config.witness and advice.start_with_witness) or advice.start
         yield Finding(
-            Code.MANAGER_NOT_RUNNING, f"{advice.manager} does not run on {node.name}", start.format(name=node.name)
+            Code.MANAGER_NOT_RUNNING, f"{advice.manager} is not running on {node.name}", start.format(name=node.name)
         )
     elif node.member.out_of_service:
         command = advice.return_to_service.get(state, "").format(name=node.name)
-        yield Finding(Code.NODE_OUT_OF_SERVICE, f"{node.name} is in {state}", command)
+        yield Finding(Code.NODE_OUT_OF_SERVICE, f"{node.name} is in {state} mode", command)
     elif state in (Membership.OFFLINE, Membership.UNKNOWN, Membership.PENDING):
         yield Finding(
             Code.NODE_NOT_JOINED,
-            f"{node.name} answers, and the cluster counts it as {state}: it is cut off, or just joining",
+            f"{node.name} is reachable, but the cluster reports it as {state}: it is partitioned or still joining",
         )
 
 
@@ -57,9 +59,9 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             # An aborted run has not queried every node, so this does not prove that the node is down.
             yield Finding(
                 Code.NODE_UNREACHABLE,
-                f"{node.name} gave no answer: it cannot be reached over SSH, or this run ended before it was asked",
-                f"run {cluster.config.play('status')} by itself; if {node.name} is silent then too: power, cables, "
-                "sshd",
+                f"{node.name} did not respond: it is unreachable over SSH, or this run ended before it was queried",
+                f"run {cluster.config.play('status')} by itself; if {node.name} still does not respond, check power, "
+                "cables and sshd",
             )
         else:
             yield from _manager(cluster, node)

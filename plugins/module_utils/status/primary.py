@@ -46,25 +46,26 @@ def findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Findi
         names = " and ".join(node.name for node in cluster.primaries)
         yield Finding(
             Code.MULTIPLE_PRIMARIES,
-            f"TWO SERVERS TAKE WRITES: {names}. Stop one of them now, and keep its data.",
+            f"TWO PRIMARIES: {names} both accept writes. Stop one of them now, and keep its data.",
             # The nodes are not queried at the same instant.
-            f"if the status says so twice, as a switchover may look so once: {cluster.advice.stop_primary}",
+            f"if a second status run confirms it (a switchover can look like this once): {cluster.advice.stop_primary}",
         )
     elif primary:
         if not primary.reached:
             yield Finding(
                 Code.PRIMARY_UNREACHABLE,
-                f"{primary.name} is primary by the word of the cluster only: it could not be asked whether it takes "
-                "writes and whether another server has the last commits",
+                f"{cluster.advice.manager} reports {primary.name} as primary, but {primary.name} is unreachable over "
+                "SSH: writes and replication were not verified",
             )
     elif len(unreachable) < len(cluster.nodes):
-        message = "no server takes writes"
+        message = "no node accepts writes"
         if unreachable:
-            message = f"no server that answers takes writes; {' and '.join(unreachable)} could not be asked"
+            message = f"no reachable node accepts writes; {' and '.join(unreachable)} could not be queried"
         yield Finding(Code.NO_PRIMARY, message, _last_resorts(cluster))
     else:
         yield Finding(
             Code.CLUSTER_UNREACHABLE,
-            "no server gave an answer: nobody can say whether writes are taken",
-            "see whether the servers or only your way to them is down: ping, the management network, your SSH key",
+            "no node is reachable: it is not known whether the cluster accepts writes",
+            "check whether the nodes are down or only unreachable from here: ping, the management network, your SSH "
+            "key",
         )

@@ -24,8 +24,8 @@ def _votes(cluster: ClusterState) -> Iterator[Finding]:
         # A running primary continues, but the cluster cannot recover from the next fault.
         yield Finding(
             Code.NO_QUORUM,
-            "the servers that answer have no quorum: the cluster starts and promotes nothing",
-            f"bring back another server{'' if minority else ' or the vote host'}; or, if lost for good: "
+            "the reachable nodes have no quorum: the cluster starts and promotes nothing",
+            f"bring back another node{'' if minority else ' or the witness'}; or, if permanently lost: "
             "docs/runbooks/both_servers_lost.md",
         )
     votes = manager.votes
@@ -35,8 +35,8 @@ def _votes(cluster: ClusterState) -> Iterator[Finding]:
     # Each absent node accounts for one vote. Any further missing vote is the witness's.
     if witness and votes.missing > absent and not minority:
         command = cluster.advice.check_witness
-        action = f"see that {witness} is up" + (f", and on it: {command}" if command else "")
-        yield Finding(Code.WITNESS_NOT_VOTING, f"{message}: {witness} does not vote", action)
+        action = f"check that {witness} is up" + (f", and on it: {command}" if command else "")
+        yield Finding(Code.WITNESS_NOT_VOTING, f"{message}: the witness {witness} is not voting", action)
     else:
         yield Finding(Code.VOTES_MISSING, message)
 
@@ -49,7 +49,8 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     if isolated := [node.name for node in cluster.nodes if node.member.isolated]:
         yield Finding(
             Code.PING_TARGETS_UNREACHABLE,
-            f"none of pgha_ping_targets answers {' and '.join(isolated)}: clients may not reach it either, and "
-            f"{cluster.advice.isolation_effect}",
-            f"see that they answer a ping from there, or name others and run {cluster.config.play('deploy')}",
+            f"none of pgha_ping_targets is reachable from {' and '.join(isolated)}: clients may not reach it either, "
+            f"and {cluster.advice.isolation_effect}",
+            "check that they answer a ping from there, or choose other targets and run "
+            f"{cluster.config.play('deploy')}",
         )

@@ -99,7 +99,7 @@ def _name_stale(cluster: ClusterState, findings: list[Finding], copies: Sequence
             continue
         text = f"{node.name} runs as primary without the commits of {later[0]}, which was promoted after it"
         if node.member.promoted:
-            found = Finding(Code.STALE_PRIMARY, f"{text}: a rebuild of {later[0]} gives them up ({positions(copies)})")
+            found = Finding(Code.STALE_PRIMARY, f"{text}: a rebuild of {later[0]} discards them ({positions(copies)})")
         else:
             findings = _withdraw(cluster, findings, "rebuild_standby", later)
             found = Finding(
@@ -125,6 +125,6 @@ def revise(cluster: ClusterState, findings: list[Finding], *, has_primary: bool)
 def fallback_action(cluster: ClusterState) -> str:
     """Return the action for a cluster that is down, when no finding has one."""
     return (
-        f"run {cluster.config.play('status')} again in half a minute; or, if nothing has changed, read the server log "
-        f"of PostgreSQL and `{cluster.advice.logs}` on each node, and docs/runbooks/failover.md"
+        f"run {cluster.config.play('status')} again in 30 s; or, if nothing has changed, read the PostgreSQL server "
+        f"log and `{cluster.advice.logs}` on each node, and docs/runbooks/failover.md"
     )

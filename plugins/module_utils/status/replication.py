@@ -31,7 +31,7 @@ def _restore_streaming(cluster: ClusterState, node: NodeState) -> str:
     if any(slot.name == slot_name(node.name) and slot.lost for slot in slots):
         # The primary has removed WAL that it needs, so it will never catch up.
         return rebuild
-    return f"{RECHECK}; or, if it stays so, PostgreSQL's log on {node.name} tells why, and {rebuild} mends it"
+    return f"{RECHECK}; or, if it persists, the PostgreSQL server log on {node.name} shows why, and {rebuild} fixes it"
 
 
 def node_findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
@@ -39,13 +39,13 @@ def node_findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     if node.replaying and cluster.primaries:
         yield Finding(
             Code.STANDBY_REPLAYING,
-            f"{node.name} replays the log that it has, and receives from the primary when it is through",
+            f"{node.name} is replaying its local WAL and will stream from the primary when it has finished",
         )
     elif node.is_standby and not node.replication.streaming:
-        message = f"{node.name} is a standby and does not receive from the primary"
+        message = f"{node.name} is a standby but is not streaming from the primary"
         yield Finding(Code.STANDBY_NOT_STREAMING, message, _restore_streaming(cluster, node))
     elif cluster.replica(node.name).catching_up:
-        yield Finding(Code.STANDBY_CATCHING_UP, f"{node.name} catches up, and could not take over yet")
+        yield Finding(Code.STANDBY_CATCHING_UP, f"{node.name} is catching up and cannot take over yet")
 
 
 def _protecting_standbys(cluster: ClusterState) -> list[NodeState]:
@@ -71,19 +71,22 @@ def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
     """Report lost redundancy, and writes that are blocked for lack of a standby."""
     name, strict = primary.name, cluster.config.mode is Mode.STRICT
     if primary.reached and not has_failover_candidate(cluster):
-        yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {name} is the only server with the last commits")
+        yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {name} is the only node with the latest commits")
     if _protecting_standbys(cluster):
         return
     if primary.member.hold_reason:
         # The primary cannot know whether the lost standby has taken over.
-        message = f"writes on {name} wait: {primary.member.hold_reason}"
+        message = f"writes on {name} are blocked: {primary.member.hold_reason}"
         yield Finding(Code.WRITES_BLOCKED, message, cluster.config.last_resort(name))
     elif primary.replication.synchronous and strict:
-        message = "writes wait, for pgha_replication_mode is strict: they go on when the standby is back"
+        message = "writes are blocked because pgha_replication_mode is strict: they resume when the standby is back"
         yield Finding(Code.WRITES_BLOCKED, message)
     elif primary.replication.synchronous:
-        message = f"writes on {name} wait for a standby: until it is back, or proven to be off"
+        message = f"writes on {name} are blocked until the synchronous standby is back or proven to be off"
         yield Finding(Code.WRITES_BLOCKED, message)
     elif primary.reached and strict:
-        message = "commits wait for nobody, as the mode was made strict without a standby: bring the standby back"
+        message = (
+            "synchronous replication is off, because strict mode was enabled while there was no standby: bring the "
+            "standby back"
+        )
         yield Finding(Code.STRICT_MODE_NOT_ENFORCED, message)

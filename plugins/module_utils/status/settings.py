@@ -24,19 +24,22 @@ from ..postgres.setting_values import integer, word
 NOT_DURABLE = {
     ("synchronous_commit", "off"): "a failover or a power cut may lose the last commits",
     ("synchronous_commit", "local"): "no commit waits for the standby, and a failover may lose the last ones",
-    ("synchronous_commit", "remote_write"): "a standby that loses its power lacks the last commits, and may take over",
-    ("data_sync_retry", "on"): "what a disk failed to write counts as written",
-    ("fsync", "off"): "a power cut may destroy the data",
-    ("full_page_writes", "off"): "a power cut may destroy the data",
+    (
+        "synchronous_commit",
+        "remote_write",
+    ): "a standby that loses power lacks the last commits, but may still be promoted",
+    ("data_sync_retry", "on"): "data that a disk failed to write is treated as written",
+    ("fsync", "off"): "a power cut may corrupt the data",
+    ("full_page_writes", "off"): "a power cut may corrupt the data",
 }
 """Values with which a commit is acknowledged before it is safe. ``local`` is safe without a synchronous standby."""
 
 _ON, _OFF, _EMPTY = one_of("on"), one_of("off"), one_of("")
 _DAMAGE = "damaged data is accepted without an error"
 COSTLY: dict[str, tuple[Accepts, str]] = {
-    "default_transaction_read_only": (_OFF, "clients cannot write unless they ask to"),
+    "default_transaction_read_only": (_OFF, "clients cannot write unless they request a read-write transaction"),
     "superuser_reserved_connections": (within("", 3), "clients can lock the cluster manager's health check out"),
-    "log_hostname": (_OFF, "a slow DNS server delays every connection, also a standby's"),
+    "log_hostname": (_OFF, "a slow DNS server delays every connection, including a standby's"),
     "track_activities": (_ON, "a switchover cannot see the long transactions that it would abort"),
     "zero_damaged_pages": (_OFF, _DAMAGE),
     "ignore_checksum_failure": (_OFF, _DAMAGE),
@@ -89,7 +92,7 @@ def _undo(cluster: ClusterState, node: NodeState, one: Assignment) -> str:
     if one.origin is Origin.ALTER_SYSTEM:
         return f"on {node.name}: ALTER SYSTEM RESET {one.name}; SELECT pg_reload_conf();"
     where = f"{one.sources[0]} on {node.name}" if one.origin is Origin.FILE else "pgha_postgresql_settings"
-    return f"take {one.name} out of {where} and run {cluster.config.play('reload')}"
+    return f"remove {one.name} from {where} and run {cluster.config.play('reload')}"
 
 
 def _limit(node: NodeState, name: str) -> int:
@@ -103,8 +106,8 @@ def _below_primary(cluster: ClusterState) -> Iterator[Finding]:
             if lower := [name for name in HOT_STANDBY_LIMITS if _limit(node, name) < _limit(primary, name)]:
                 yield Finding(
                     Code.STANDBY_LIMIT_TOO_LOW,
-                    f"{' and '.join(lower)} of {node.name} is less than that of {primary.name}: it stops replaying, "
-                    "and could not take over",
+                    f"{' and '.join(lower)} is lower on {node.name} than on {primary.name}: {node.name} pauses "
+                    "recovery and cannot take over",
                     f"set it in pgha_postgresql_settings, run {cluster.config.play('deploy')}, then "
                     f"{cluster.config.play('rolling_restart')}",
                 )
@@ -139,7 +142,7 @@ def _unsupported(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
             message = f"{_describe(node, one)}, which the cluster does not support: {owned[one.name][1]}"
             yield Finding(Code.SETTING_UNSUPPORTED, message, _undo(cluster, node, one))
         if capabilities.streaming and one.name in NOT_LOWER and (integer(one.value) or 0) < _limit(node, one.name):
-            message = f"{_describe(node, one)}, less than it runs with: PostgreSQL may not start again"
+            message = f"{_describe(node, one)}, lower than the running value: PostgreSQL may not start again"
             yield Finding(Code.SETTING_LOWERED, message, _undo(cluster, node, one))
 
 
@@ -153,7 +156,7 @@ def _costly(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
             yield Finding(Code.SETTING_COSTLY, f"{_describe(node, one)}: {costly[one.name][1]}")
         elif one.origin is Origin.ALTER_SYSTEM and one.deployed and one.name not in _WRITTEN_BY_MANAGER:
             yield Finding(
-                Code.SETTING_OVERRIDDEN, f"{_describe(node, one)}, which outranks the value that the deploy sets"
+                Code.SETTING_OVERRIDDEN, f"{_describe(node, one)}, which overrides the value that the deploy sets"
             )
 
 

@@ -51,13 +51,13 @@ def _failover(cluster: ClusterState, node: NodeState) -> str:
 
 def _locked_out(cluster: ClusterState, node: NodeState, action: str) -> Finding:
     if node.member.lockout is Lockout.AHEAD_OF_PRIMARY:
-        message = f"the data of {node.name} may go further than the primary's: it is kept out until it is rebuilt"
+        message = f"the WAL of {node.name} may be ahead of the primary's: it is banned until it is rebuilt"
         return Finding(Code.NODE_AHEAD_OF_PRIMARY, message, action)
-    outcome = "it is kept out until its data is rebuilt"
+    outcome = "it will not start until it is rebuilt"
     if not cluster.primaries and node.member.has_all_commits:
         successor = _successor(cluster, node.name)
-        outcome = f"{successor} is about to take over" if successor else "nobody else has all of its commits"
-    message = f"{node.name} was primary and did not stop in order: {outcome}"
+        outcome = f"{successor} is about to take over" if successor else "no other node has all of its commits"
+    message = f"{node.name} was primary and did not shut down cleanly: {outcome}"
     return Finding(Code.FORMER_PRIMARY_LOCKED_OUT, message, action)
 
 
@@ -67,20 +67,20 @@ def _not_answering(node: NodeState, rebuild: str, failover: str) -> Finding:
         # A rebuild would only restart the replay. Without a primary it may wait for WAL that never comes.
         return Finding(
             Code.POSTGRES_IN_RECOVERY,
-            f"PostgreSQL on {node.name} replays its log, and answers when it is through",
-            failover and f"leave it alone; or, if its log only says any more that it waits: {failover}",
+            f"PostgreSQL on {node.name} is replaying WAL and will accept connections when it has finished",
+            failover and f"let it finish; or, if the server log shows that it is only waiting for WAL: {failover}",
         )
     if node.service.condition is Condition.STARTING_OR_STOPPING:
         return Finding(
             Code.POSTGRES_STARTING_OR_STOPPING,
-            f"PostgreSQL on {node.name} is about to start or to stop",
-            rebuild and f"{RECHECK}; or, if it stays so: {rebuild}",
+            f"PostgreSQL on {node.name} is starting up or shutting down",
+            rebuild and f"{RECHECK}; or, if it persists: {rebuild}",
         )
-    return Finding(Code.POSTGRES_NOT_RESPONDING, f"PostgreSQL on {node.name} runs and does not answer", rebuild)
+    return Finding(Code.POSTGRES_NOT_RESPONDING, f"PostgreSQL on {node.name} is running but does not respond", rebuild)
 
 
 def _stopped(cluster: ClusterState, node: NodeState, rebuild: str) -> Finding:
-    message = f"{node.service.unit or 'PostgreSQL'} does not run on {node.name} ({node.role})"
+    message = f"{node.service.unit or 'PostgreSQL'} is not running on {node.name} ({node.role})"
     if node.member.out_of_service:
         # Another finding tells how to return the node to service, which starts it.
         return Finding(Code.SERVICE_STOPPED, message)
@@ -89,7 +89,7 @@ def _stopped(cluster: ClusterState, node: NodeState, rebuild: str) -> Finding:
         return Finding(
             Code.SERVICE_STOPPED,
             f"{message}, and nothing keeps the cluster from starting it",
-            f"{RECHECK}; or, if it stays so, PostgreSQL's log on {node.name} tells why it ends",
+            f"{RECHECK}; or, if it persists, read the PostgreSQL server log on {node.name}",
         )
     return Finding(Code.SERVICE_STOPPED, message, rebuild)
 
@@ -99,7 +99,7 @@ def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
     if node.role is Role.NO_DATA and cluster.primaries and cluster.capabilities.streaming:
         # A rebuild is not enough: the directories and the replication password were lost with the old disk.
         return Finding(
-            Code.NODE_WITHOUT_DATA, f"{name} has no data", f"{config.play('deploy')} gives it a copy of the primary's"
+            Code.NODE_WITHOUT_DATA, f"{name} has no data", f"{config.play('deploy')} clones it from the primary"
         )
     rebuild = config.play("rebuild_standby", name) if cluster.primaries and node.role is not Role.DISK_DOWN else ""
     failover = _failover(cluster, node)
@@ -107,22 +107,22 @@ def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
         return _locked_out(cluster, node, failover or rebuild)
     if member.hold_reason:
         action = failover or ("" if cluster.primaries else config.last_resort(name))
-        return Finding(Code.START_WITHHELD, f"PostgreSQL does not run on {name}: {member.hold_reason}", action)
+        return Finding(Code.START_WITHHELD, f"PostgreSQL is not running on {name}: {member.hold_reason}", action)
     never_started = member.admission is Admission.NONE and not member.data_status and not member.leaving
     if len(cluster.manager.members) > 2 and cluster.primaries and never_started:
         # A rebuild could not complete, because the cluster still runs the service on two nodes only.
-        message = f"the addition of {name} was begun and has not ended"
+        message = f"the addition of {name} was started but not completed"
         return Finding(Code.ADDITION_INCOMPLETE, message, config.play("add_standby", name))
     if cluster.manager.running and not member.verified:
         # It may be the last node left.
         action = rebuild or (config.last_resort(name) if needs_manual_failover(cluster, node) else failover)
         return Finding(
-            Code.DATA_NOT_VERIFIED, f"the data of {name} is not proven: it is kept out until it is rebuilt", action
+            Code.DATA_NOT_VERIFIED, f"the data of {name} is not verified: it will not start until it is rebuilt", action
         )
     if node.role is Role.UNMANAGED:
         unit = node.service.unit
         return Finding(
-            Code.SERVICE_UNMANAGED, f"{unit} runs on {name} without its disk", f"on {name}: systemctl stop {unit}"
+            Code.SERVICE_UNMANAGED, f"{unit} is running on {name} without its disk", f"on {name}: systemctl stop {unit}"
         )
     if node.role is Role.NOT_ANSWERING:
         return _not_answering(node, rebuild, failover if cluster.capabilities.always_starts_as_standby else "")

@@ -19,14 +19,14 @@ from .report import Health, Status
 from .units import size
 from .vips import vips_of
 
-COLUMNS = ("server", "member", "PostgreSQL", "timeline", "LSN", "lag", "replication", "fencing")
+COLUMNS = ("node", "membership", "role", "timeline", "LSN", "lag", "sync state", "fencing")
 SUMMARIES = {
-    Health.OK: "everything is as it should be",
-    Health.DEGRADED: "writes are taken, but see the problems below",
-    Health.WAITING: "WRITES WAIT FOR A STANDBY",
-    Health.DOWN: "NO SERVER THAT ANSWERS TAKES WRITES",
-    Health.UNKNOWN: "NO SERVER GAVE AN ANSWER",
-    Health.DANGEROUS: "TWO SERVERS TAKE WRITES",
+    Health.OK: "healthy",
+    Health.DEGRADED: "accepting writes, but see the problems below",
+    Health.WAITING: "WRITES ARE BLOCKED",
+    Health.DOWN: "NO REACHABLE NODE ACCEPTS WRITES",
+    Health.UNKNOWN: "NO NODE IS REACHABLE",
+    Health.DANGEROUS: "TWO PRIMARIES ACCEPT WRITES",
 }
 
 
@@ -34,10 +34,10 @@ def _headline(status: Status) -> str:
     cluster, primary = status.cluster, status.primary
     summary, redundancy = SUMMARIES[status.health], "redundant" if status.redundant else "NOT REDUNDANT"
     if primary and status.health is Health.DOWN:
-        summary = f"{primary.name} is primary, and clients do not reach it"
+        summary = f"{primary.name} is primary, but clients cannot reach it"
     # What could not be queried is not reported as lost, because an operator who believes that may do harm.
     if primary and not primary.reached:
-        summary, redundancy = f"{primary.name} is primary but does not answer", "redundancy unknown"
+        summary, redundancy = f"{primary.name} is primary but unreachable", "redundancy unknown"
     elif status.health in (Health.DOWN, Health.UNKNOWN) and not all(node.reached for node in cluster.nodes):
         redundancy = "redundancy unknown"
     return (
@@ -50,13 +50,13 @@ def _row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
     replica, fencing = cluster.replica(node.name), check_of(cluster, node.name).verdict
     return (
         node.name,
-        node.member.membership.value + ("" if node.reached else ", no answer"),
+        node.member.membership.value + ("" if node.reached else ", unreachable"),
         node.role.value,
         str(node.data.timeline or "-"),
         node.data.lsn or "-",
         "-" if replica.lag_bytes is None else f"{size(replica.lag_bytes)}, {replica.lag_seconds or 0:.1f} s",
         replica.sync_state or "-",
-        "proven" if fencing is Value.SAFE else fencing.value,
+        "verified" if fencing is Value.SAFE else fencing.value,
     )
 
 
@@ -71,15 +71,15 @@ def disk_lines(cluster: ClusterState) -> list[str]:
 
 
 def _details(cluster: ClusterState) -> Iterator[str]:
-    nowhere = "NOWHERE" if all(node.reached for node in cluster.nodes) else "not seen"
+    nowhere = "NOT ASSIGNED" if all(node.reached for node in cluster.nodes) else "on no reachable node"
     for vip in vips_of(cluster):
-        yield f"{vip.kind} address {vip.address}: {' and '.join(vip.holders) or nowhere}"
+        yield f"{vip.kind} VIP {vip.address}: {' and '.join(vip.holders) or nowhere}"
     yield from disk_lines(cluster)
     votes, witness = cluster.manager.votes, cluster.config.witness or cluster.advice.witness
     counted = f"{votes.present} of {votes.expected} votes" if votes else "votes unknown"
-    yield f"quorum: {'yes' if cluster.manager.quorum else 'NO'}, {counted}; tie-breaker: {witness}"
+    yield f"quorum: {'yes' if cluster.manager.quorum else 'NO'}, {counted}; witness: {witness}"
     if cluster.config.mode is Mode.STRICT:
-        yield "strict: while the standby is away, writes wait; without a standby no commit is acknowledged"
+        yield "strict mode: writes are blocked while the standby is down; no commit is acknowledged without it"
 
 
 def _commands(status: Status) -> Iterator[str]:
@@ -92,8 +92,8 @@ def _commands(status: Status) -> Iterator[str]:
         yield play("rolling_restart")
     elif status.health is Health.OK and not cluster.units:
         yield (
-            f"{play('rolling_restart')} -e pgha_restart=updates  # PostgreSQL's security updates: nothing else "
-            "installs them"
+            f"{play('rolling_restart')} -e pgha_restart=updates  # installs PostgreSQL security updates, which "
+            "nothing else does"
         )
 
 
@@ -111,6 +111,6 @@ def lines(status: Status) -> list[str]:
     out += _section("Warnings", warnings(status.findings))
     for node in cluster.nodes:
         if pending := node.settings.restart_pending:
-            out += ["", f"In force on {node.name} only after a restart of PostgreSQL there: {', '.join(pending)}"]
-    out += _section("What the cluster remembers", cluster.manager.failures)
-    return [*out, "", "To try", *(f"  {command}" for command in _commands(status))]
+            out += ["", f"Pending restart on {node.name}: {', '.join(pending)}"]
+    out += _section("Failed resource actions", cluster.manager.failures)
+    return [*out, "", "Commands", *(f"  {command}" for command in _commands(status))]

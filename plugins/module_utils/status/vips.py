@@ -45,9 +45,9 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report VIPs that are on no node or on several, and those on which PostgreSQL does not listen."""
     config, primary = cluster.config, cluster.primary
     for vip in vips_of(cluster):
-        label = f"the {vip.kind} address {vip.address}"
+        label = f"the {vip.kind} VIP {vip.address}"
         if not vip.holders:
-            nowhere = "no server" if all(node.reached for node in cluster.nodes) else "no server that answers"
+            nowhere = "no node" if all(node.reached for node in cluster.nodes) else "no reachable node"
             action = cluster.advice.restore_vip.format(name=primary.name, kind=vip.kind) if primary else ""
             yield Finding(Code.VIP_MISSING, f"{label} is on {nowhere}", action)
         elif len(vip.holders) > 1:
@@ -56,8 +56,8 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             if vip.address in node.not_listening:
                 yield Finding(
                     Code.VIP_NOT_LISTENING,
-                    f"PostgreSQL on {node.name} does not listen on {label}: clients are refused there",
-                    f"SHOW listen_addresses on {node.name}; take it out of pgha_postgresql_settings and run "
+                    f"PostgreSQL on {node.name} does not listen on {label}: connections to it are refused",
+                    f"SHOW listen_addresses on {node.name}; remove it from pgha_postgresql_settings and run "
                     f"{config.play('deploy')}, or ALTER SYSTEM RESET it; then {config.play('rolling_restart')}",
                 )
     yield from cluster.stack_findings_on(Topic.VIPS)

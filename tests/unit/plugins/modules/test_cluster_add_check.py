@@ -33,11 +33,11 @@ def test_a_server_that_follows_is_left_alone() -> None:
     postgres = {"role": "standby", "streaming": True, "system_identifier": "73"}
     result = check("n3", postgres, "online")
     assert result["needed"] is False
-    assert result["lines"] == ["n3 is a member and follows already: there is nothing to do."]
+    assert result["lines"] == ["n3 is already a member and streaming: there is nothing to do."]
 
 
 def test_data_of_another_cluster_is_refused_with_the_next_step() -> None:
     result = check("n3", {"role": "stopped", "system_identifier": "74"}, "unknown")
     assert result["failed"] is True
-    assert "n3 is not added. n3 holds PostgreSQL data of another cluster (74)" in result["msg"]
+    assert "n3 was not added. n3 holds PostgreSQL data of another cluster (74)" in result["msg"]
     assert "-e pgha_target=" in result["msg"]

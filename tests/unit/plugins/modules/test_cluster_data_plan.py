@@ -57,7 +57,7 @@ def test_a_setting_below_what_the_data_was_written_with_is_refused(check_mode: b
         return run_module("cluster_data_plan", {"primary": "n1", "servers": servers}, check_mode=check_mode)
 
     assert planned("200")["actions"] == {"n1": "keep", "n2": "keep"}
-    assert "max_connections = 150 on n1 and n2, but the log of n1 was written with 200" in planned(150)["msg"]
+    assert "max_connections = 150 on n1 and n2, but the WAL of n1 was written with 200" in planned(150)["msg"]
     # The cluster starts a stopped server as a standby, too, and the primary of before with it.
     assert planned(150, "stopped")["failed"] is True
 
@@ -83,7 +83,7 @@ def test_programs_that_cannot_read_the_data_are_refused() -> None:
     ready = {"attributes": {"pgha-data": "ready"}, "version": "17 of Debian 13"}
     servers = [{"name": name, "postgres": {"system_identifier": "1", "version": 15}, **ready} for name in ("n1", "n2")]
     result = run_module("cluster_data_plan", {"primary": "n1", "servers": servers})
-    assert "The data of n1 is of PostgreSQL 15, and the programs would be those of 17" in result["msg"]
+    assert "The data of n1 is from PostgreSQL 15, but the binaries would be version 17" in result["msg"]
     assert 'postgresql_version: "15"' in result["msg"]
 
 
@@ -95,14 +95,14 @@ def test_a_server_of_the_cluster_that_the_inventory_does_not_name_is_refused(
 ) -> None:
     servers = [{"name": "n1", "stack": stack, "beside": ["n3"]}]
     result = run_module("cluster_data_plan", {"primary": "n1", "servers": servers, "leaving": leaving})
-    assert ("The cluster has n3, which the inventory does not name" in result.get("msg", "")) is refused
+    assert ("The cluster has n3, which the inventory does not list" in result.get("msg", "")) is refused
 
 
 def test_a_server_that_cannot_have_the_disk_is_refused_before_anything_is_installed() -> None:
     disk = {"module": {"loaded": "", "available": ""}, "resource": None}
     servers = [{"name": name, "stack": "drbd", "disk": disk} for name in ("n1", "n2")]
     result = run_module("cluster_data_plan", {"primary": "n1", "servers": servers}, check_mode=True)
-    assert "The kernel of n1 and n2 has no module drbd" in result["msg"]
+    assert "The kernel of n1 and n2 has no drbd module" in result["msg"]
 
 
 def test_the_user_of_the_service_gets_one_number_or_the_deploy_is_refused() -> None:

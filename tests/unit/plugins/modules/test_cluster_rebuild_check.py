@@ -23,14 +23,14 @@ def check(target: str, n1: dict[str, Any], **more: str) -> dict[str, Any]:
 def test_the_old_primary_is_rebuilt() -> None:
     result = check("n1", {"postgres": {"role": "none"}, "attributes": {"postgresql-status": "STOP"}})
     assert result["targets"] == ["n1"]
-    assert "n1 becomes a standby again; what only it has is kept." in result["lines"]
+    assert "n1 becomes a standby again; data that only it has is kept aside." in result["lines"]
 
 
 def test_a_standby_in_service_is_left_alone() -> None:
     """It is not even stopped: there may be no other one."""
     following = {"postgres": {"role": "standby"}, "attributes": IN_SERVICE}
     result = check("n1", following)
-    assert result["lines"][-1] == "n1 follows the primary already."
+    assert result["lines"][-1] == "n1 is already streaming from the primary."
     assert result["targets"] == []
     assert check("n1", following, how="clone")["targets"] == ["n1"]
 
@@ -59,7 +59,7 @@ def test_without_a_name_all_that_need_it_are_rebuilt() -> None:
     assert check("", {})["targets"] == []
     result = check("", following)
     assert result["targets"] == []
-    assert "Every server that answers is the primary, follows it, or replays its log first." in result["lines"]
+    assert "Every reachable node is the primary, is streaming from it, or is still replaying WAL." in result["lines"]
 
 
 def test_a_clone_is_made_when_it_is_asked_for_and_a_misspelt_one_is_refused() -> None:
@@ -96,4 +96,4 @@ def test_the_primary_is_refused_with_the_next_step() -> None:
 def test_a_standby_that_has_just_come_up_is_left_alone_before_the_cluster_knows_of_it() -> None:
     postgres = {"role": "standby", "streaming": True}
     result = check("n1", {"postgres": postgres, "attributes": {"pgha-data": "ready", "postgresql-status": "HS:alone"}})
-    assert result["lines"][-1] == "n1 follows the primary already."
+    assert result["lines"][-1] == "n1 is already streaming from the primary."

@@ -19,19 +19,19 @@ def check(*settings: str, **n2: Any) -> dict[str, Any]:
 def test_what_waits_for_a_restart_is_named_with_the_next_command() -> None:
     result = check("max_connections", postgres={"role": "standby", "running": True})
     assert result["waiting"] == {"max_connections": ["n1"]}
-    assert result["waiting_lines"] == ["max_connections waits for a restart on n1", "next: play/rolling_restart.yml"]
+    assert result["waiting_lines"] == ["max_connections is pending a restart on n1", "next: play/rolling_restart.yml"]
 
 
 def test_nothing_waits() -> None:
     result = check(postgres={"role": "standby", "running": True})
-    assert result["waiting_lines"] == ["No setting waits for a restart: all of them are in force."]
+    assert result["waiting_lines"] == ["No setting is pending a restart: all of them are in effect."]
 
 
 def test_a_silent_server_is_refused_with_the_next_step() -> None:
     result = check(postgres={})
     assert result["failed"] is True
-    assert "n2 gave no answer" in result["msg"]
-    assert "n1 loads" not in result["msg"]
+    assert "n2 is unreachable; it would keep" in result["msg"]
+    assert "n1 reloads" not in result["msg"]
     assert "status playbook" in result["msg"]
 
 

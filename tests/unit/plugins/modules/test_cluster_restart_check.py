@@ -33,14 +33,14 @@ def test_the_order_is_told() -> None:
     assert (result["standbys"], result["primary"], result["target"]) == (["n2"], "n1", "n2")
     assert result["lines"] == [
         "n2 restarts as a standby.",
-        "A standby takes over from n1; n2, as it looks now.",
-        "n1 restarts as a standby then.",
+        "A standby takes over from n1 (currently n2).",
+        "n1 then restarts as a standby.",
     ]
 
 
 def test_nothing_is_to_be_done_where_nothing_waits() -> None:
     result = check(waiting=False)
-    assert (result["needed"], result["lines"]) == (False, ["No server has a setting that waits for a restart."])
+    assert (result["needed"], result["lines"]) == (False, ["No node has a setting that is pending a restart."])
     assert check(waiting=False, which="all")["needed"] is True
 
 
@@ -54,5 +54,5 @@ def test_a_single_server_cannot_be_named() -> None:
 def test_a_refusal_says_why_and_what_to_do() -> None:
     refused = check(sync_state="async")
     assert refused["failed"] is True
-    assert "n2 is no synchronous standby" in refused["msg"]
+    assert "n2 is not a synchronous standby" in refused["msg"]
     assert "-e pgha_accept=long_transaction" in check(age=90.0)["msg"]

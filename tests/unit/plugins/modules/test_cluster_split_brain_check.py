@@ -31,7 +31,7 @@ def check(victim: str, other: str = "B0", connection: str = "StandAlone") -> dic
 def test_the_victim_is_told_what_it_loses() -> None:
     result = check("n2")
     assert result["needed"] is True
-    assert result["lines"][-1] == "n2 takes the other server's data."
+    assert result["lines"][-1] == "n2 is resynchronized from its peer."
     assert "n2 loses up to 8192 bytes" in result["lines"][0]
 
 

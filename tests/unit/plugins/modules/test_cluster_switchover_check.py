@@ -34,14 +34,14 @@ def test_the_standby_is_found() -> None:
 
 def test_nothing_is_to_be_done_for_the_primary() -> None:
     result = check("n1")
-    assert (result["needed"], result["lines"]) == (False, ["n1 is the primary already."])
+    assert (result["needed"], result["lines"]) == (False, ["n1 is already the primary."])
 
 
 def test_a_refusal_says_why_also_when_nobody_was_named() -> None:
     for target in ("", "n2"):
         refused = check(target, sync_state="async")
         assert refused["failed"] is True
-        assert "n2 is no synchronous standby (async)" in refused["msg"]
+        assert "n2 is not a synchronous standby (async)" in refused["msg"]
 
 
 def test_a_refusal_says_how_to_accept_what_may_be() -> None:

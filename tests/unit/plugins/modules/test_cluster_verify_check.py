@@ -35,10 +35,10 @@ def test_the_primary_is_named() -> None:
 def test_a_disk_that_is_catching_up_is_refused_by_name() -> None:
     result = check(server("n1", "Primary"), server("n2", "Secondary", "Inconsistent"))
     assert result["failed"] is True
-    assert "n2: not both disks are UpToDate" in result["msg"] and "n1 is Primary" not in result["msg"]
+    assert "n2: the disks are not both UpToDate" in result["msg"] and "n1 is Primary" not in result["msg"]
 
 
 def test_a_stack_without_such_a_disk_is_refused() -> None:
     result = check({"name": "n1", "disk": {}}, {"name": "n2", "disk": {}})
     assert result["failed"] is True
-    assert "nothing can be compared" in result["msg"]
+    assert "nothing to verify" in result["msg"]

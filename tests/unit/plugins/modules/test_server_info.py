@@ -120,7 +120,7 @@ def test_an_address_is_heard_where_something_listens_on_it_or_on_all(ends: list[
 
 def test_only_a_postgresql_that_runs_is_asked_where_it_listens(monkeypatch: pytest.MonkeyPatch) -> None:
     for running in (True, False):
-        monkeypatch.setattr(info, "look", lambda _given, running=running: {"running": running})
+        monkeypatch.setattr(info, "observe_params", lambda _given, running=running: {"running": running})
         place = {"port": 5432, "data_directory": "/pgdata", "owner": "postgres"}
         found = look(postgres=place)
         assert found.get("unheard") == (["10.0.0.11", "fe80::1"] if running else None)

@@ -103,28 +103,40 @@ def test_actions(situation: str, servers: list[NodeData], actions: list[str]) ->
         ([found("n1", A), found("n2", B)], "different clusters"),
         ([found("n1", A, True), found("n2", B)], "different clusters"),
         ([found("n1"), found("n2", A)], "set pgha_primary: n2"),
-        ([found("n3"), found("n2")], "no database server"),
-        ([holds("n1", "standby"), holds("n2", "primary")], "that it lacks: n2 takes writes."),
-        ([holds("n1", "primary"), holds("n2", "primary")], "n2 takes writes, and n1 as well"),
+        ([found("n3"), found("n2")], "not a database node"),
+        ([holds("n1", "standby"), holds("n2", "primary")], "that it lacks: n2 accepts writes."),
+        ([holds("n1", "primary"), holds("n2", "primary")], "n2 accepts writes, and n1 as well"),
         ([holds("n1", "stopped", 99, was_primary=True), holds("n2", "primary")], "set pgha_primary: n2"),
-        ([holds("n1", "primary"), holds("n2", "not answering")], "PostgreSQL on n2 runs and does not say what it is"),
+        (
+            [holds("n1", "primary"), holds("n2", "not answering")],
+            "PostgreSQL on n2 is running but does not report its role",
+        ),
         ([holds("n1", "primary"), holds("n2", "stopped", 1, timeline=2)], "n2 is on timeline 2 and n1 on 1"),
-        ([holds("n1", "stopped", 99), holds("n2", "stopped", 98, was_primary=True)], "n2 was primary last"),
-        ([holds("n1", "stopped", was_primary=True), holds("n2", "stopped", was_primary=True)], "last, and n1 as well"),
+        ([holds("n1", "stopped", 99), holds("n2", "stopped", 98, was_primary=True)], "n2 last ran as a primary"),
+        (
+            [holds("n1", "stopped", was_primary=True), holds("n2", "stopped", was_primary=True)],
+            "as a primary, and n1 as well",
+        ),
         ([holds("n1", "stopped"), holds("n2", "standby", 17)], "n2 is at 0/11 and n1 at 0/10"),
-        ([holds("n1", "stopped"), NodeData("n2", A, False, Role.STOPPED)], "nobody knows how far the data of n2 goes"),
-        ([found("n1", A, True), holds("n2", "primary")], "n2 takes writes, and the cluster knows n1 only"),
-        ([found("n1", A, True), holds("n2", "stopped", timeline=2)], "n2 was primary last, and the cluster"),
-        ([disk("n1", False), replace(found("n2"), on_disk=False)], "n1 holds PostgreSQL data on a disk of its own"),
+        ([holds("n1", "stopped"), NodeData("n2", A, False, Role.STOPPED)], "the WAL position of n2 is not known"),
+        (
+            [found("n1", A, True), holds("n2", "primary")],
+            "n2 accepts writes, but the cluster has verified the data of n1 only",
+        ),
+        ([found("n1", A, True), holds("n2", "stopped", timeline=2)], "n2 was the last primary, but the cluster"),
+        ([disk("n1", False), replace(found("n2"), on_disk=False)], "n1 holds PostgreSQL data on a local disk"),
         ([replace(holds("n1", "primary"), conflicts=("port",)), found("n2")], "ALTER SYSTEM RESET port;"),
         (
             [NodeData("n1", None, False, read_error="no tool"), found("n2")],
             "n1 holds PostgreSQL data that cannot be read",
         ),
         ([found("n1", A), NodeData("n2", None, False, port_taken_by="/pg")], "postgresql_data_directory: /pg"),
-        ([found("n1", None, True), found("n2", None, True)], "knows the data of n1 and n2, and there is none any more"),
-        ([found("n1", None, True), found("n2", A)], "knows the data of n1, and there is none any more"),
-        ([found("n1", A, True), NodeData("n2", A, True, port_taken_by="/pg")], "On n2 another PostgreSQL has the port"),
+        ([found("n1", None, True), found("n2", None, True)], "expects data on n1 and n2, but there is none"),
+        ([found("n1", None, True), found("n2", A)], "expects data on n1, but there is none"),
+        (
+            [found("n1", A, True), NodeData("n2", A, True, port_taken_by="/pg")],
+            "On n2 another PostgreSQL instance uses the port",
+        ),
     ],
 )
 def test_refusals(servers: list[NodeData], says: str) -> None:
@@ -203,7 +215,7 @@ def test_a_server_has_the_disk_or_not(said: dict[str, object], taken: bool) -> N
 def test_a_database_that_runs_is_taken_over_with_a_word_about_what_its_clients_will_see() -> None:
     (step, _clone) = data_plan([holds("n1", "primary"), found("n2")], "n1")
     assert "restarts there" in step.reason
-    assert "give them to all by pgha_postgresql_settings" in step.reason
+    assert "set them for all in pgha_postgresql_settings" in step.reason
     (step, _clone) = data_plan([holds("n1", "stopped"), found("n2")], "n1")
     assert "restarts" not in step.reason
 

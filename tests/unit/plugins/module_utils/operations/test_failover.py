@@ -98,7 +98,7 @@ def test_what_would_be_lost_is_said_in_bytes_and_timelines() -> None:
     (said,) = (
         reason.message for reason in judged(ahead, LEFT, target="n2").reasons if reason.code == "may_lose_commits"
     )
-    assert "n1 is at 0/5000248 or later and n2 at 0/5000148, at least 256 bytes less" in said
+    assert "n1 is at 0/5000248 or later and n2 at 0/5000148, at least 256 bytes behind" in said
     assert "on timeline 3 instead of 4" in said
 
 
@@ -106,7 +106,7 @@ def test_what_would_be_lost_is_said_in_seconds() -> None:
     ahead = found("n1", "LATEST", postgres={"role": "stopped", "timeline": 3, "lsn": "0/5000248", "age_seconds": 20.2})
     left = found("n2", "DISCONNECT", postgres={"role": "standby", "timeline": 3, "lsn": "0/5000148", "age_seconds": 83})
     said = judged(ahead, left, target="n2").reasons[-1].message
-    assert "is known to have is 83 seconds old by its own clock, and n1 went on for at least 63 of them." in said
+    assert "is known to have is 83 seconds old by its own clock, and n1 kept running for at least 63 of them." in said
 
 
 @pytest.mark.parametrize(
@@ -129,7 +129,7 @@ def test_without_another_server_nobody_can_say_what_is_lost() -> None:
     (said,) = (
         reason.message for reason in judged(gone, LEFT, target="n2").reasons if reason.code == "may_lose_commits"
     )
-    assert "nobody can say" in said
+    assert "how many is not known" in said
 
 
 SERVERS = st.builds(

@@ -69,7 +69,7 @@ ADD = [
     ("a bare server", now(N1, N2, BARE), Value.SAFE, []),
     ("data of this cluster", now(N1, N2, replace(BARE, role="stopped", identifier=OURS)), Value.SAFE, []),
     ("an interrupted run", now(N1, N2, replace(BARE, member="online")), Value.SAFE, []),
-    ("follows already", now(N1, N2, N3), Value.SAFE, []),
+    ("already streaming", now(N1, N2, N3), Value.SAFE, []),
     ("not in the inventory", now(N1, N2), Value.UNSAFE, ["no_such_server"]),
     ("silent", now(N1, N2, SILENT), Value.UNKNOWN, ["not_reached"]),
     (
@@ -86,7 +86,7 @@ ADD = [
     ),
     ("unreadable data", now(N1, N2, replace(BARE, role="stopped")), Value.UNKNOWN, ["data_unreadable"]),
     (
-        "takes writes itself",
+        "is itself",
         now(N1, N2, replace(BARE, role="primary", identifier=OURS)),
         Value.UNSAFE,
         ["takes_writes"],
@@ -103,7 +103,7 @@ ADD = [
     ("another one is no member", now(N1, replace(N2, member="offline"), BARE), Value.UNKNOWN, ["not_a_member"]),
     ("another one is down", now(N1, replace(N2, role="stopped"), BARE), Value.UNKNOWN, ["not_running"]),
     ("no quorum", now(N1, N2, BARE, quorum=False), Value.UNKNOWN, ["no_quorum"]),
-    ("the cluster rests", now(N1, N2, BARE, window="10:00"), Value.UNSAFE, ["under_way"]),
+    ("the cluster is in maintenance mode", now(N1, N2, BARE, window="10:00"), Value.UNSAFE, ["under_way"]),
     ("in standby", now(N1, N2, replace(BARE, member="standby")), Value.UNSAFE, ["held_back"]),
     ("to be fenced", now(N1, N2, replace(BARE, member="unclean")), Value.UNSAFE, ["held_back"]),
     ("four without a vote host", now(N1, N2, replace(N2, name="n4"), BARE, vote=False), Value.UNSAFE, ["halves"]),
@@ -129,7 +129,7 @@ REMOVE = [
     ("silent and not proven off", now(N1, N2, replace(SILENT, member="online")), Value.UNKNOWN, ["not_proven_off"]),
     ("lost and not fenced yet", now(N1, N2, replace(N3, member="unclean")), Value.UNKNOWN, ["not_proven_off"]),
     ("not in the inventory", now(N1, N2), Value.UNSAFE, ["no_such_server"]),
-    ("no member", now(N1, N2, BARE), Value.UNSAFE, ["no_member"]),
+    ("not a member", now(N1, N2, BARE), Value.UNSAFE, ["no_member"]),
     (
         "the primary",
         now(replace(N1, role="standby", streams=True), N2, replace(N3, role="primary", streams=False)),
@@ -141,7 +141,7 @@ REMOVE = [
     ("no quorum", now(N1, N2, DEAD, quorum=False), Value.UNKNOWN, ["no_quorum"]),
     ("the vote host is silent", now(N1, N2, N3, missing=1), Value.UNKNOWN, ["vote_missing"]),
     ("the dead one's vote is missing", now(N1, N2, DEAD, missing=1), Value.SAFE, []),
-    ("the cluster rests", now(N1, N2, N3, window="10:00"), Value.UNSAFE, ["under_way"]),
+    ("the cluster is in maintenance mode", now(N1, N2, N3, window="10:00"), Value.UNSAFE, ["under_way"]),
     ("the only one that follows", now(N1, replace(N2, streams=False), N3), Value.UNSAFE, ["last_standby"]),
     (
         "another one is silent",

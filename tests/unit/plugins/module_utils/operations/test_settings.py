@@ -72,17 +72,17 @@ def test_what_is_not_refused(situation: str, found: list[dict[str, Any]]) -> Non
         (
             "lowered",
             pair({"max_connections": 150}),
-            ["max_connections = 150 on n1 and n2, but the log of n1 was written with 200"],
+            ["max_connections = 150 on n1 and n2, but the WAL of n1 was written with 200"],
         ),
         (
             "as text",
             pair({"max_connections": " 150 "}),
-            ["max_connections = 150 on n1 and n2, but the log of n1 was written with 200"],
+            ["max_connections = 150 on n1 and n2, but the WAL of n1 was written with 200"],
         ),
         (
             "in capitals",
             pair({"MAX_CONNECTIONS": 150}),
-            ["max_connections = 150 on n1 and n2, but the log of n1 was written with 200"],
+            ["max_connections = 150 on n1 and n2, but the WAL of n1 was written with 200"],
         ),
         (
             "several",
@@ -92,7 +92,7 @@ def test_what_is_not_refused(situation: str, found: list[dict[str, Any]]) -> Non
         (
             "on one server only, which is a standby sooner or later",
             [server("n1", ROLE), server("n2", ROLE | {"max_connections": 150})],
-            ["max_connections = 150 on n2, but the log of n1 was written with 200"],
+            ["max_connections = 150 on n2, but the WAL of n1 was written with 200"],
         ),
         (
             "no longer in the inventory: PostgreSQL's own value",
@@ -105,12 +105,12 @@ def test_what_is_not_refused(situation: str, found: list[dict[str, Any]]) -> Non
                 server("n1", ROLE | {"max_connections": 150}, max_connections=150),
                 server("n2", ROLE | {"max_connections": 150}),
             ],
-            ["max_connections = 150 on n1 and n2, but the log of n2 was written with 200"],
+            ["max_connections = 150 on n1 and n2, but the WAL of n2 was written with 200"],
         ),
         (
             "a new server beside the data",
             [server("n1", ROLE), {"name": "n2", "settings": ROLE | {"max_connections": 150}, "postgres": {}}],
-            ["max_connections = 150 on n2, but the log of n1 was written with 200"],
+            ["max_connections = 150 on n2, but the WAL of n1 was written with 200"],
         ),
     ],
 )
@@ -159,7 +159,7 @@ def test_a_database_with_logical_replication_keeps_it() -> None:
     found[0]["postgres"]["control"]["wal_level"] = "logical"
     with pytest.raises(PghaError, match="logical replication slot") as refused:
         refuse_without_logical(discover(found).nodes[0])
-    assert "write wal_level: logical into pgha_postgresql_settings" in str(refused.value.as_result())
+    assert "set wal_level: logical in pgha_postgresql_settings" in str(refused.value.as_result())
     # In a deployed cluster the check of the existing slots applies instead.
     deployed = [{**one, "postgres": {**one["postgres"], "system_identifier": "7"}} for one in found]
     assert not plan(DEFAULT, discover(deployed, attributes={"pgha-data": "ready"}), "n1").first

@@ -87,7 +87,7 @@ TABLE = [
     ("not synchronous", [primary(replica("n2", sync_state="async")), standby()], {}, Value.UNSAFE, "not_synchronous"),
     ("asynchronous", [primary(replica("n2", sync_state="async")), standby()], {"mode": "async"}, Value.SAFE, ""),
     ("far behind", [primary(replica("n2", lag_bytes=2**24 + 1)), standby()], {}, Value.UNSAFE, "far_behind"),
-    ("nobody knows how far", [primary(replica("n2", lag_bytes=None)), standby()], {}, Value.UNKNOWN, "lag_unknown"),
+    ("its lag is unknown", [primary(replica("n2", lag_bytes=None)), standby()], {}, Value.UNKNOWN, "lag_unknown"),
     ("it has much to replay", [primary(), standby(lag_bytes=2**26 + 1)], {}, Value.UNSAFE, "much_to_replay"),
     ("a long transaction", [LONG, standby()], {}, Value.UNSAFE, "long_transaction"),
     ("that is accepted", [LONG, standby()], {"accepted": ["long_transaction"]}, Value.SAFE, "long_transaction"),

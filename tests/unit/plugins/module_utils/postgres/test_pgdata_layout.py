@@ -51,7 +51,8 @@ def test_a_disk_is_mounted_over_nothing_that_somebody_has(tmp_path: Path) -> Non
     refuse_to_cover(discover([found]).nodes[0])
     (tmp_path / "15" / "reports").mkdir()
     found = {"name": "n2", "postgres": {"ground": inspect(data, "postgres")}}
-    plan(STACKS["drbd"], discover([found], stack="drbd", resources=["filesystem"]), "n2")
+    owned = {"name": "n2", "postgres": {"ground": inspect(data, data.owner())}}
+    plan(STACKS["drbd"], discover([owned], stack="drbd", resources=["filesystem"]), "n2")
     with pytest.raises(PghaError, match=r"mounted on .*/15, over reports\.") as refused:
         plan(STACKS["drbd"], discover([found], stack="drbd"), "n2")
     assert f"{tmp_path}/pgha/main" in str(refused.value.as_result())

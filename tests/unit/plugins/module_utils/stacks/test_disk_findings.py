@@ -39,7 +39,7 @@ def test_a_disk_of_another_cluster_is_no_split_brain_and_has_its_own_way_out() -
     apart = [seen(name, disk(roles[name], connection="StandAlone", generations=own[name])) for name in own]
     report = on_topic(Topic.STORAGE, apart, EXPECTED)
     assert len(report.problems) == 1 and "DIFFERENT CLUSTERS" in report.problems[0]
-    assert "crm node standby <server>" in report.steps[0], "whose data is the right one, no state of the disks tells"
+    assert "crm node standby <node>" in report.steps[0], "whose data is the right one, no state of the disks tells"
 
 
 @pytest.mark.parametrize(
@@ -63,8 +63,8 @@ def test_a_split_brain_is_told_with_its_time_and_both_generations(times: tuple[f
 @pytest.mark.parametrize(
     ("one", "problem"),
     [
-        (disk("Primary", disk="Diskless"), "n1 works without its own disk (Diskless)"),
-        (disk("Secondary", connection="StandAlone"), "has ended its connection"),
+        (disk("Primary", disk="Diskless"), "n1 runs without its backing device (Diskless)"),
+        (disk("Secondary", connection="StandAlone"), "is StandAlone"),
     ],
 )
 def test_what_is_wrong_with_a_disk_is_said(one: dict[str, Any], problem: str) -> None:
@@ -139,7 +139,7 @@ BANNED = {"resource": "disk:1", "task": "start", "node": "n2", "status": "not in
             "(not installed)",
             "--cleanup --node n2",
         ),
-        ({"runs": ["n1"]}, {"resource": None}, "does not run the disk of n2", "look again"),
+        ({"runs": ["n1"]}, {"resource": None}, "has not started DRBD on n2", "check again"),
         ({"nodes": [NODES[0], NODES[1] | {"standby": True}], "runs": ["n1"]}, {"resource": None}, "", ""),
         ({"with_quorum": False, "runs": []}, {"resource": None}, "", ""),
     ],
@@ -175,5 +175,8 @@ def test_a_bar_that_nobody_has_taken_away_is_named(changed: dict[str, Any], *, t
     report = on_topic(
         Topic.STORAGE, [Answer(name, True, {}, crm, {}, (), one) for name, one in disks.items()], EXPECTED
     )
-    assert report.problems == ["n2 is still barred from taking over, and its disk has every commit"] * told
+    assert (
+        report.problems
+        == ["n2 is still banned by DRBD's fencing constraint, although its disk has every commit"] * told
+    )
     assert all(f"[@id='{left['id']}']" in step for step in report.steps)

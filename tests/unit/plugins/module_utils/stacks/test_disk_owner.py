@@ -69,7 +69,7 @@ def test_a_new_cluster_is_refused_with_what_mends_it(
     one: dict[str, Any], other: dict[str, Any], first: str, mended: str, change: tuple[int, int]
 ) -> None:
     old, new = change
-    with pytest.raises(PghaError, match="has not the same number on n1 and n2") as refused:
+    with pytest.raises(PghaError, match="has a different UID or GID on n1 and n2") as refused:
         service_ids(discover(pair(one, other)), first)
     assert (refused.value.next_step or "").splitlines()[:-1] == [
         f"on {mended}: usermod --uid {new} postgres && groupmod --gid {new} postgres && {FIND} "
@@ -100,9 +100,12 @@ def running(one: dict[str, Any], other: dict[str, Any]) -> list[dict[str, Any]]:
         (
             knows(107, 109),
             knows(109, 107),
-            ["on n2: usermod --uid 100 ", "the service for that time: crm --wait resource stop postgresql && usermod"],
+            [
+                "on n2: usermod --uid 100 ",
+                "the service stopped meanwhile: crm --wait resource stop postgresql && usermod",
+            ],
         ),
-        (knows(107), knows(109, 107), ["on n1, which stops the service for that time: "]),
+        (knows(107), knows(109, 107), ["on n1, with the service stopped meanwhile: "]),
     ],
 )
 def test_a_server_that_could_not_read_the_disk_is_named_and_gets_no_switchover(

@@ -37,19 +37,19 @@ def pair(one: dict[str, Any], other: dict[str, Any], *, known: bool = False) -> 
     [
         (pair({}, {}), ""),
         (pair(BARE, BARE), ""),
-        (pair(BARE, CLOUD), "The kernel of n2 has no module drbd"),
+        (pair(BARE, CLOUD), "The kernel of n2 has no drbd module"),
         # A new machine in the place of one that the cluster knew.
-        (pair(BARE, CLOUD, known=True), "The kernel of n2 has no module drbd"),
+        (pair(BARE, CLOUD, known=True), "The kernel of n2 has no drbd module"),
         (pair(SEEN, SEEN), ""),
-        (pair(SEEN, UNSEEN), "n2 does not see the disk: /dev/mapper/a does not exist"),
+        (pair(SEEN, UNSEEN), "n2 cannot access the disk: /dev/mapper/a does not exist"),
         # The status says so, and a deploy may be what mends it.
         (pair(OWN, UNSEEN, known=True), ""),
         # The cluster would mount whatever has the name.
-        (pair(OWN, SEEN, known=True), "does not lead to the disk of this cluster: n2 to /dev/mapper/a"),
-        (pair(OTHER, OWN, known=True), "does not lead to the disk of this cluster: n1"),
+        (pair(OWN, SEEN, known=True), "is not the disk of this cluster (on n2: /dev/mapper/a"),
+        (pair(OTHER, OWN, known=True), "is not the disk of this cluster (on n1"),
         (
             [{**one, "postgres": {"role": "primary"}} for one in pair(UNSEEN, OWN, known=True)],
-            "n1 to /dev/mapper/a does",
+            "n1: /dev/mapper/a does",
         ),
     ],
 )

@@ -81,7 +81,7 @@ HANGS = {"postgres": {"role": "not answering"}, "disk": disk("Primary")}
         ("", {}, APART, Value.SAFE, "n2 has every acknowledged commit"),
         # A bar that nobody has taken away: disks that are connected know by themselves whose data are newer.
         ("n1", {}, disk("Secondary"), Value.SAFE, "n2 has every acknowledged commit"),
-        ("", HANGS, disk("Secondary"), Value.UNKNOWN, "PostgreSQL on n1 runs and does not say what it is"),
+        ("", HANGS, disk("Secondary"), Value.UNKNOWN, "PostgreSQL on n1 is running but does not report its role"),
     ],
 )
 def test_a_failover_by_what_the_servers_and_the_cluster_say(
@@ -219,13 +219,13 @@ def test_the_line_of_a_disk_tells_how_far_it_is() -> None:
     one = disk("Secondary", disk="Inconsistent", progress=progress)
     compared = {"at": 1795418000.0, "seconds": 41, "bytes_out_of_sync": 0}
     whole = "disk of n1: Primary, UpToDate, Connected, "
-    assert line_of(seen("n1", disk("Primary"))) == f"{whole}no comparison on record"
-    assert line_of(seen("n1", disk("Primary") | {"verified": compared})) == f"{whole}compared 2026-11-23 07:13 UTC"
+    assert line_of(seen("n1", disk("Primary"))) == f"{whole}never verified"
+    assert line_of(seen("n1", disk("Primary") | {"verified": compared})) == f"{whole}verified 2026-11-23 07:13 UTC"
     found = disk("Primary") | {"verified": compared | {"bytes_out_of_sync": 65536}}
     assert line_of(seen("n1", found)).endswith("UTC and 64 kB differed")
     assert line_of(seen("n2", one)) == "disk of n2: Secondary, Inconsistent, Connected, resync 43 %, 12 s left"
-    assert "Connected, 8 kB differ, " in line_of(seen("n1", disk("Primary", out_of_sync=8192)))
-    assert "WRITES WAIT" in line_of(seen("n1", disk("Primary", suspended=True)))
+    assert "Connected, 8 kB out of sync, " in line_of(seen("n1", disk("Primary", out_of_sync=8192)))
+    assert "I/O SUSPENDED" in line_of(seen("n1", disk("Primary", suspended=True)))
     assert line_of(seen("n2", DOWN)) == "disk of n2: down"
     assert line_of(seen("n1", {})) == ""
 

@@ -24,11 +24,19 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.service import 
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.advice import AGENT, PACEMAKER
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.agent import KeepalivedStack, VoteStack
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.base import Stack
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.drbd import DrbdStack
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker import PacemakerStack
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS, stack_named
 from ansible_collections.pgha.cluster.plugins.module_utils.status.json_report import as_json
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
 from ansible_collections.pgha.cluster.plugins.module_utils.status.text import lines
+
+
+def test_each_adapter_is_registered_under_its_name() -> None:
+    adapters = {"pacemaker": PacemakerStack, "keepalived": KeepalivedStack, "vote": VoteStack, "drbd": DrbdStack}
+    assert {name: type(stack) for name, stack in STACKS.items()} == adapters
 
 
 def test_exactly_the_agent_stacks_advise_the_agent_s_commands() -> None:

@@ -127,8 +127,8 @@ def test_two_members_that_see_the_disk_are_redundant() -> None:
     told = observed(pair())
     assert (told["primary"], told["redundant"], told["problems"]) == ("n1", True, [])
     assert told["disks"] == [
-        "disk of n1: mounted on /var/lib/postgresql/15; file system b244f42f, by the disk itself held by n1",
-        "disk of n2: seen, not mounted here; file system b244f42f, by the disk itself held by n1",
+        "disk of n1: mounted on /var/lib/postgresql/15; file system b244f42f, MMP owner n1",
+        "disk of n2: accessible, not mounted here; file system b244f42f, MMP owner n1",
     ]
 
 
@@ -136,7 +136,7 @@ def test_a_server_that_is_no_member_or_does_not_see_the_disk_is_not() -> None:
     assert observed(pair(member="offline"))["redundant"] is False
     told = observed(pair(GONE))
     assert told["redundant"] is False
-    assert any("n2 does not see the shared disk: /dev/mapper/a does not exist" in one for one in told["problems"])
+    assert any("n2 cannot access the shared disk: /dev/mapper/a does not exist" in one for one in told["problems"])
     # There is no copy that could be made anew.
     assert not any("rebuild" in step for step in told["next"])
 
@@ -154,7 +154,7 @@ def test_two_disks_and_two_mounts_are_shouted_out() -> None:
 
 
 def test_a_line_says_what_a_server_sees() -> None:
-    assert disk_of(GONE).summary == "NOT SEEN (/dev/mapper/a does not exist)"
+    assert disk_of(GONE).summary == "NOT ACCESSIBLE (/dev/mapper/a does not exist)"
     assert "without the cluster's file system" in disk_of(replace(PASSIVE, filesystem=None)).summary
     nobody = replace(PASSIVE, filesystem=replace(FILES, holder=""))
-    assert disk_of(nobody).summary.endswith("held by nobody")
+    assert disk_of(nobody).summary.endswith("MMP owner none")

@@ -77,7 +77,7 @@ def test_one_on_which_somebody_else_has_started_it_may_not() -> None:
     servers = [Answer(one["name"], True, one["postgres"], {}, {}, ()) for one in told]
     report = status(servers, Expected("demo", "drbd", "sync", {}, "", frozenset(), False, "play "))
     found = [(one["message"], one["action"]) for one in report["findings"] if one["code"] == "service_unmanaged"]
-    assert found == [("nginx runs on n2 without its disk", "on n2: systemctl stop nginx")]
+    assert found == [("nginx is running on n2 without its disk", "on n2: systemctl stop nginx")]
 
 
 def test_what_is_postgresql_s_alone_is_refused() -> None:

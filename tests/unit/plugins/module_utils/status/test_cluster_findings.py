@@ -39,19 +39,19 @@ def resource(**changed: Any) -> dict[str, Any]:
 def test_a_primary_that_we_cannot_ask_is_not_reported_as_down() -> None:
     report = status([gone("n1"), standby("n2", crm(promoted=["n1"]))], EXPECTED)
     assert (report["state"], report["primary"], report["redundant"]) == ("degraded", "n1", False)
-    assert mentions(report, "n1 is primary by the word of the cluster only")
-    assert not mentions(report, "no server that answers takes writes")
+    assert mentions(report, "Pacemaker reports n1 as primary, but n1 is unreachable over SSH")
+    assert not mentions(report, "no reachable node accepts writes")
     assert not mentions(report, "NOT REDUNDANT")
-    assert mentions(report, "the write address 10.0.0.100 is on no server that answers")
+    assert mentions(report, "the write VIP 10.0.0.100 is on no reachable node")
     text = report.lines
-    assert text[0].endswith("DEGRADED: n1 is primary but does not answer; redundancy unknown")
-    assert "write address 10.0.0.100: not seen" in text
+    assert text[0].endswith("DEGRADED: n1 is primary but unreachable; redundancy unknown")
+    assert "write VIP 10.0.0.100: on no reachable node" in text
 
 
 def test_an_address_that_nobody_has_is_nowhere_only_when_all_were_asked() -> None:
     view = crm()
     asked = status([stopped("n1", view), stopped("n2", view)], EXPECTED).lines
-    assert "write address 10.0.0.100: NOWHERE" in asked
+    assert "write VIP 10.0.0.100: NOT ASSIGNED" in asked
     assert asked[0].endswith("NOT REDUNDANT")
 
 
@@ -68,7 +68,7 @@ def test_an_address_that_nobody_has_is_nowhere_only_when_all_were_asked() -> Non
 def test_the_word_of_a_cluster_that_cannot_know_is_not_taken(view: dict[str, Any]) -> None:
     report = status([gone("n1"), standby("n2", view)], EXPECTED)
     assert (report["state"], report["primary"]) == ("down", None)
-    assert mentions(report, "no server that answers takes writes; n1 could not be asked")
+    assert mentions(report, "no reachable node accepts writes; n1 could not be queried")
 
 
 @pytest.mark.parametrize(("word", "back"), [("standby", "crm node online n2"), ("maintenance", "crm node ready n2")])
@@ -78,7 +78,7 @@ def test_a_server_that_is_held_back_does_not_come_up_by_itself(word: str, back: 
     assert mentions(report, f"n2 is in {word}")
     assert mentions(report, back)
     assert not mentions(report, "nothing keeps the cluster from starting it")
-    assert not mentions(report, "look again")
+    assert not mentions(report, "check again")
     assert not mentions(report, "rebuild_standby")
 
 
@@ -86,7 +86,7 @@ def test_a_server_whose_data_is_not_proven_may_be_the_last_one() -> None:
     """Its PostgreSQL crashed and it gave its reign up; then the other server was lost for good."""
     view = crm(nodes=[node("n1"), node("n2", online=False)], decision={"reason": "out"}, node_attributes={"n1": {}})
     report = status([stopped("n1", view), gone("n2")], EXPECTED)
-    assert mentions(report, "the data of n1 is not proven")
+    assert mentions(report, "the data of n1 is not verified")
     assert mentions(report, "failover.yml -e pgha_target=n1")
 
 
@@ -103,7 +103,7 @@ def test_a_cluster_without_fencing_waits_for_nobody_and_still_has_no_proof() -> 
     view = crm(nodes=[node("n1", online=False, unclean=True), node("n2")], properties={"stonith-enabled": "false"})
     bare = replace(EXPECTED, fenced=frozenset(), accept_split_brain=True)
     report = status([gone("n1"), standby("n2", view)], bare)
-    assert "n1 is lost and nobody has proven that it is off: it has no fence device." in report["problems"]
+    assert "n1 is lost and not confirmed to be off: it has no fence device." in report["problems"]
     assert mentions(report, "stonith_admin --confirm n1")
 
 
@@ -111,15 +111,15 @@ def test_what_a_server_says_outweighs_the_word_of_the_cluster() -> None:
     view = crm(promoted=["n1"])
     report = status([stopped("n1", view), standby("n2", view)], EXPECTED)
     assert (report["state"], report["primary"]) == ("down", None)
-    assert mentions(report, "no server takes writes")
+    assert mentions(report, "no node accepts writes")
 
 
 @pytest.mark.parametrize(
     ("changed", "problem", "step"),
     [
-        ({"with_quorum": False}, "have no quorum", "bring back another server"),
-        ({"votes": {"expected": 3, "total": 2}}, "v1 does not vote", "see that v1 is up"),
-        ({"properties": {"maintenance-mode": "true"}}, "whole cluster is in maintenance", "crm maintenance off"),
+        ({"with_quorum": False}, "have no quorum", "bring back another node"),
+        ({"votes": {"expected": 3, "total": 2}}, "v1 is not voting", "check that v1 is up"),
+        ({"properties": {"maintenance-mode": "true"}}, " cluster is in maintenance", "crm maintenance off"),
         ({"resources": [resource(blocked=True)]}, "write-address on n1 is blocked", "cleanup write-address"),
         ({"resources": [resource(managed=False)]}, "write-address on n1 is not managed", "manage write-address"),
         (
@@ -129,7 +129,11 @@ def test_what_a_server_says_outweighs_the_word_of_the_cluster() -> None:
         ),
         ({"nodes": [node("n1"), node("n2", maintenance=True)]}, "n2 is in maintenance", "crm node ready n2"),
         ({"nodes": [node("n1"), node("n2", standby=True)]}, "n2 is in standby", "crm node online n2"),
-        ({"nodes": [node("n1"), node("n2", online=False)]}, "n2 answers, and the cluster counts it as offline", ""),
+        (
+            {"nodes": [node("n1"), node("n2", online=False)]},
+            "n2 is reachable, but the cluster reports it as offline",
+            "",
+        ),
     ],
 )
 def test_what_stands_in_the_way_is_named_with_its_next_step(changed: dict[str, Any], problem: str, step: str) -> None:
@@ -179,14 +183,14 @@ def test_data_of_another_cluster_is_named() -> None:
 
 def test_a_postgresql_that_hangs_is_not_called_stopped() -> None:
     report = status([stopped("n1", crm(), "not answering"), primary("n2", [])], EXPECTED)
-    assert mentions(report, "PostgreSQL on n1 runs and does not answer")
+    assert mentions(report, "PostgreSQL on n1 is running but does not respond")
 
 
 def test_a_standby_that_replays_is_left_alone() -> None:
     replays = stopped("n1", crm(), "not answering")
     replays = replace(replays, postgres={**replays.postgres, "problem": REPLAYS})
     report = status([replays, primary("n2", [])], EXPECTED)
-    assert mentions(report, "PostgreSQL on n1 replays its log")
+    assert mentions(report, "PostgreSQL on n1 is replaying WAL")
     assert "rebuild_standby" not in str(report["next"])
 
 
@@ -291,5 +295,5 @@ def test_an_archive_that_takes_nothing_is_told_before_the_disk_is_full() -> None
     one = replace(primary("n1"), postgres={**primary("n1").postgres, "archive_waits": 12})
     report = status([one, standby("n2")], EXPECTED)
     assert report["state"] == "degraded"
-    assert mentions(report, "the archive of n1 takes no WAL: 12 files wait")
-    assert mentions(report, "PostgreSQL's log says why")
+    assert mentions(report, "WAL archiving is failing on n1: 12 files are waiting")
+    assert mentions(report, "PostgreSQL server log")

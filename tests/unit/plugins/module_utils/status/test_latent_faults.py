@@ -32,7 +32,7 @@ def test_ping_targets_that_answer_nobody_are_told_before_they_are_needed() -> No
     """The cluster looks whole, and nobody would take over."""
     apart = [replace(N1, crm=view_of({**PRIMARY, "reach": False})), replace(N2, crm=view_of(STANDBY))]
     report = status(apart, AGENTS)
-    assert "none of pgha_ping_targets answers n1" in str(report["problems"])
+    assert "none of pgha_ping_targets is reachable from n1" in str(report["problems"])
     assert "pgha_ping_targets" not in str(status([N1, N2], AGENTS)["problems"])
 
 
@@ -43,12 +43,12 @@ def test_writes_that_wait_for_a_lost_standby_are_no_writes_that_are_taken() -> N
     alone = replace(alone, postgres={**alone.postgres, "synchronous_standby_names": '"n2"'})
     report = status([alone, gone("n2")], EXPECTED)
     assert (report["state"], report["redundant"]) == ("waiting", False)
-    assert mentions(report, "writes on n1 wait for a standby")
+    assert mentions(report, "writes on n1 are blocked")
 
 
 @pytest.mark.parametrize(
     ("slot", "advised"),
-    [("lost", "rebuild_standby.yml -e pgha_target=n2"), ("reserved", "look again in half a minute; or, ")],
+    [("lost", "rebuild_standby.yml -e pgha_target=n2"), ("reserved", "check again in 30 s; or, ")],
 )
 def test_a_standby_that_follows_nobody_has_a_way_back(slot: str, advised: str) -> None:
     ours = primary("n1", [])
@@ -63,4 +63,4 @@ def test_a_primary_may_go_on_without_a_standby_that_is_lost_with_its_device() ->
     silent = {"fresh": False, "silent_for": 9.0, "heard": None}
     lost = view_of({**PRIMARY, "follows": False, "fenced": "failed", "peer_state": silent})
     alone = status([replace(N1, crm=lost), gone("n2")], AGENTS)
-    assert "own eyes that n2 is off, on n1: pgha-agent failover --peer-is-off" in str(alone["next"])
+    assert "yourself that n2 is off, on n1: pgha-agent failover --peer-is-off" in str(alone["next"])

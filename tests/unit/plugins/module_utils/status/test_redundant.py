@@ -34,4 +34,4 @@ def test_a_standby_with_less_than_its_primary_could_not_take_over(own: str, said
     report = on_topic(
         Topic.SETTINGS, servers, Expected("demo", "pacemaker", "sync", {}, "", frozenset(), False, "play ")
     )
-    assert ("max_connections of n2 is less than that of n1" in str(report.problems)) is said
+    assert ("max_connections is lower on n2 than on n1" in str(report.problems)) is said

@@ -93,7 +93,7 @@ def test_a_whole_cluster_has_no_problem() -> None:
     assert report["findings"] == []
     text = "\n".join(report.lines)
     assert "OK" in text
-    assert "write address 10.0.0.100: n1" in text
+    assert "write VIP 10.0.0.100: n1" in text
     assert "0 B, 0.0 s" in text
 
 
@@ -102,30 +102,30 @@ def test_a_lost_standby_leaves_writes_and_no_redundancy() -> None:
     report = status([primary("n1", [], crm=view, addresses=("10.0.0.101",)), gone("n2")], EXPECTED)
     assert (report["state"], report["redundant"]) == ("degraded", False)
     assert mentions(report, "NOT REDUNDANT: n1")
-    assert mentions(report, "n2 gave no answer")
+    assert mentions(report, "n2 did not respond")
 
 
 def test_strict_says_what_it_costs_and_that_writes_wait_now() -> None:
     strict = replace(EXPECTED, stack="vote", mode="strict", fenced=frozenset(), virtual={"write": "10.0.0.100"})
     whole = status([primary("n1"), standby("n2")], strict)
     assert (whole["state"], whole["problems"]) == ("ok", [])
-    assert "strict: while the standby is away, writes wait" in "\n".join(whole.lines)
+    assert "strict mode: writes are blocked while the standby is down" in "\n".join(whole.lines)
     view = crm(nodes=[node("n1"), node("n2", online=False)])
     unwatched = status([primary("n1", [], crm=view), gone("n2")], strict)
     assert unwatched["state"] == "degraded"
-    assert mentions(unwatched, "commits wait for nobody")
+    assert mentions(unwatched, "synchronous replication is off")
     waiting = primary("n1", [], crm=view)
     waiting = replace(waiting, postgres={**waiting.postgres, "synchronous_standby_names": '"n2"'})
     alone = status([waiting, gone("n2")], strict)
     assert (alone["state"], alone["redundant"]) == ("waiting", False)
-    assert mentions(alone, "writes wait")
-    assert "writes are taken" not in "\n".join(alone.lines)
+    assert mentions(alone, "writes are blocked")
+    assert "accepting writes" not in "\n".join(alone.lines)
 
 
 def test_an_old_primary_waits_for_its_rebuild() -> None:
     view = crm(failures=[{"node": "n1", "resource": "postgresql", "reason": LOCK_FILE_ERROR + ". You have to remove"}])
     report = status([stopped("n1", view), primary("n2", [], crm=view, addresses=("10.0.0.101",))], EXPECTED)
-    assert mentions(report, "n1 was primary and did not stop in order")
+    assert mentions(report, "n1 was primary and did not shut down cleanly")
     assert "ansible-playbook -i hosts playbooks/rebuild_standby.yml -e pgha_target=n1" in report["next"]
 
 
@@ -143,7 +143,7 @@ def test_findings_carry_stable_codes() -> None:
 def test_unproven_data_is_named() -> None:
     view = crm(node_attributes={"n1": {"pgha-data": "ready", "pgha-current": "yes"}, "n2": {}})
     report = status([primary("n1", [], crm=view), stopped("n2", view)], EXPECTED)
-    assert mentions(report, "the data of n2 is not proven")
+    assert mentions(report, "the data of n2 is not verified")
     assert mentions(report, "rebuild_standby.yml -e pgha_target=n2")
 
 
@@ -154,7 +154,7 @@ def test_failed_fencing_blocks_the_promotion_and_says_so() -> None:
     waiting = Answer("n2", True, {"role": "standby", "streaming": False}, view, bad, ())
     report = status([gone("n1"), waiting], EXPECTED)
     assert (report["state"], report["primary"]) == ("down", None)
-    assert mentions(report, "its fencing failed. No server is promoted before that.")
+    assert mentions(report, "its fencing failed. No node is promoted until then.")
     assert mentions(report, "stonith_admin --confirm n1")
     assert mentions(report, "fencing of n1 is unsafe: does not answer")
 
@@ -170,16 +170,16 @@ def test_a_vm_that_may_be_suspended_is_not_to_be_resumed() -> None:
 def test_two_primaries_are_dangerous() -> None:
     report = status([primary("n1"), primary("n2")], EXPECTED)
     assert (report["state"], report["primary"]) == ("dangerous", None)
-    assert mentions(report, "TWO SERVERS TAKE WRITES: n1 and n2")
+    assert mentions(report, "TWO PRIMARIES: n1 and n2")
 
 
 def test_when_no_server_answers_nobody_knows_whether_writes_are_taken() -> None:
     report = status([gone("n1"), gone("n2")], EXPECTED)
     assert (report["state"], report["primary"]) == ("unknown", None)
-    assert mentions(report, "no server gave an answer")
-    assert not mentions(report, "takes writes")
+    assert mentions(report, "no node is reachable")
+    assert not mentions(report, "node accepts writes")
     # An aborted run asks nobody: that no answer came does not mean that a server is down.
-    assert not mentions(report, "does not answer over SSH")
+    assert not mentions(report, "does not respond over SSH")
     assert mentions(report, "status.yml by itself")
 
 
@@ -189,8 +189,8 @@ def test_when_no_server_answers_nobody_knows_whether_writes_are_taken() -> None:
         (crm(votes={"expected": 3, "total": 2}), "2 of 3 votes are present"),
         (crm(nodes=[node("n1"), node("n2", standby=True)]), "n2 is in standby"),
         (crm(nodes=[node("n1"), node("n2", maintenance=True)]), "n2 is in maintenance"),
-        (crm(fencing=[{"target": "n2", "status": "pending"}]), "fencing of n2 is under way"),
-        (crm(unfencing=[UNFENCED]), "n2 has no key on the disk"),
+        (crm(fencing=[{"target": "n2", "status": "pending"}]), "fencing of n2 is in progress"),
+        (crm(unfencing=[UNFENCED]), "unfencing of n2 failed: fence_scsi"),
         (crm(nodes=[node("n1"), node("n2", unclean=True)], unfencing=[UNFENCED]), "its fencing has not succeeded yet"),
     ],
 )
@@ -213,7 +213,7 @@ def test_accepted_split_brain_is_repeated_for_ever() -> None:
 
 def test_a_stopped_cluster_manager_is_named() -> None:
     alone = Answer("n2", True, {"role": "standby", "streaming": True}, {"cluster_running": False}, {}, ("10.0.0.101",))
-    assert mentions(status([primary("n1"), alone], EXPECTED), "the cluster manager does not run on n2")
+    assert mentions(status([primary("n1"), alone], EXPECTED), "Pacemaker is not running on n2")
 
 
 @pytest.mark.parametrize(
@@ -245,13 +245,13 @@ def test_a_setting_that_waits_for_a_restart_is_named_and_no_problem() -> None:
     one = replace(one, postgres={**one.postgres, "restart_pending": ["max_connections"]})
     report = status([one, standby("n2")], EXPECTED)
     assert (report["state"], report["restart_pending"]) == ("ok", {"n1": ["max_connections"]})
-    assert "In force on n1 only after a restart of PostgreSQL there: max_connections" in report.lines
+    assert "Pending restart on n1: max_connections" in report.lines
 
 
 def test_a_standby_that_is_about_to_come_up_is_not_to_be_rebuilt() -> None:
     report = status([primary("n1", []), stopped("n2", crm())], EXPECTED)
     assert mentions(report, "nothing keeps the cluster from starting it")
-    assert mentions(report, "if it stays so, PostgreSQL's log on n2 tells why"), "its disk may be full"
+    assert mentions(report, "if it persists, read the PostgreSQL server log on n2"), "its disk may be full"
     assert not mentions(report, "rebuild_standby")
 
 
@@ -280,7 +280,7 @@ def test_the_last_primary_that_was_alone_is_to_go_on(record: str) -> None:
     ("second", "said"),
     [
         (node("n2"), "systemctl status pgha-guard"),
-        (node("n2", online=False), "n1 has not met the other servers since it came back"),
+        (node("n2", online=False), "n1 has not rejoined its peers since its restart, so its CIB may be stale"),
     ],
     ids=["beside another one", "alone"],
 )
@@ -302,7 +302,7 @@ def test_a_removal_that_was_interrupted_is_named_and_no_rebuild_advised() -> Non
     view = crm(nodes=nodes, node_attributes=attributes)
     servers = [primary("n1", crm=view), standby("n2", view), stopped("n3", {"cluster_running": False})]
     report = status(servers, EXPECTED)
-    assert mentions(report, "the removal of n3 was begun and has not ended")
+    assert mentions(report, "the removal of n3 was started but not completed")
     assert "remove_standby.yml -e pgha_target=n3" in str(report["next"])
     assert "rebuild_standby" not in str(report["next"])
     assert "systemctl start" not in str(report["next"])
@@ -311,6 +311,6 @@ def test_a_removal_that_was_interrupted_is_named_and_no_rebuild_advised() -> Non
 def test_a_server_that_was_only_added_to_the_inventory_is_to_be_added() -> None:
     servers = [primary("n1"), standby("n2"), stopped("n3", {"cluster_running": False}, role="none")]
     report = status(servers, EXPECTED)
-    assert mentions(report, "n3 is in the inventory and no member of the cluster")
+    assert mentions(report, "n3 is in the inventory but is not a member of the cluster")
     assert any(step.endswith("add_standby.yml -e pgha_target=n3") for step in report["next"])
     assert "systemctl start" not in str(report["next"])

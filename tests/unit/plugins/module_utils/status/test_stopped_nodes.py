@@ -33,7 +33,7 @@ def test_a_new_machine_on_the_stack_drbd_is_told_from_a_stopped_one(files: dict[
     ]
     report = status(servers, EXPECTED)
     assert step in report["next"]
-    assert ("n2 is in the inventory and no member of the cluster" in report["problems"]) is not bool(files)
+    assert ("n2 is in the inventory but is not a member of the cluster" in report["problems"]) is not bool(files)
     assert "rebuild_standby" not in str(report["next"])
 
 
@@ -45,7 +45,7 @@ def test_a_new_disk_needs_more_than_a_copy() -> None:
     servers = [Answer(name, True, {"role": role}, view, {}, ()) for name, role in (("n1", "primary"), ("n2", "none"))]
     report = status(servers, expected)
     assert "n2 has no data" in report["problems"]
-    assert "play deploy.yml gives it a copy of the primary's" in report["next"]
+    assert "play deploy.yml clones it from the primary" in report["next"]
     assert "rebuild_standby" not in str(report["next"])
 
 
@@ -97,7 +97,7 @@ def test_an_old_primary_is_not_to_go_on_while_another_server_takes_over(
     report = status(servers, replace(EXPECTED, stack="pacemaker", mode=mode))
     assert ("play failover.yml -e pgha_target=n1" in report["next"]) is not takes_over
     assert ("n2 is about to take over" in str(report["problems"])) is takes_over
-    assert ("nobody else has all of its commits" in str(report["problems"])) is not takes_over
+    assert ("no other node has all of its commits" in str(report["problems"])) is not takes_over
 
 
 def test_a_server_that_is_about_to_stop_is_not_to_be_rebuilt_yet() -> None:
@@ -109,7 +109,7 @@ def test_a_server_that_is_about_to_stop_is_not_to_be_rebuilt_yet() -> None:
         servers = [Answer("n1", True, {"role": "primary"}, view, {}, ()), Answer("n2", True, silent, view, {}, ())]
         steps = status(servers, replace(EXPECTED, stack="pacemaker"))["next"]
         assert ("play rebuild_standby.yml -e pgha_target=n2" in steps) is not wait
-        assert ("if it stays so: play rebuild_standby.yml -e pgha_target=n2" in str(steps)) is wait
+        assert ("if it persists: play rebuild_standby.yml -e pgha_target=n2" in str(steps)) is wait
 
 
 def test_one_of_two_servers_is_told_its_way_out() -> None:
@@ -133,7 +133,7 @@ def test_an_address_that_nobody_has_is_told_how_it_comes_back(stack: str, step: 
     expected = replace(EXPECTED, stack=stack, virtual={"write": "10.0.0.100"})
     report = status([Answer("n1", True, {"role": "primary"}, view, {}, ())], expected)
     assert (report["state"], step in report["next"]) == ("down", True)
-    assert "n1 is primary, and clients do not reach it" in report.lines[0]
+    assert "n1 is primary, but clients cannot reach it" in report.lines[0]
 
 
 def test_a_standby_that_replays_what_a_copy_has_brought_is_left_alone() -> None:
@@ -144,7 +144,7 @@ def test_a_standby_that_replays_what_a_copy_has_brought_is_left_alone() -> None:
         behind = {"role": "standby", "streaming": False, "problem": problem}
         servers = [Answer("n1", True, {"role": "primary"}, view, {}, ()), Answer("n2", True, behind, view, {}, ())]
         report = status(servers, replace(EXPECTED, stack="pacemaker"))
-        assert ("n2 replays the log that it has" in str(report["problems"])) is not advised
+        assert ("n2 is replaying its local WAL" in str(report["problems"])) is not advised
         assert ("rebuild_standby" in str(report["next"])) is advised
 
 
@@ -163,9 +163,9 @@ def test_a_disk_that_is_nearly_full_is_told_before_postgresql_stops(free: int, s
 @pytest.mark.parametrize(
     ("attribute", "value", "effect"),
     [
-        ("connectivity", "0", "the cluster prefers another server as primary"),
+        ("connectivity", "0", "Pacemaker prefers another node as primary"),
         ("connectivity", "1", ""),
-        ("pgha-unreached", "yes", "it takes over from nobody"),
+        ("pgha-unreached", "yes", "pgha-agent will not promote it"),
     ],
 )
 def test_a_server_that_no_ping_target_answers_is_named(attribute: str, value: str, effect: str) -> None:
@@ -173,5 +173,5 @@ def test_a_server_that_no_ping_target_answers_is_named(attribute: str, value: st
     view["node_attributes"] = {"n1": {attribute: value}}
     expected = replace(EXPECTED, stack="vote") if attribute == "pgha-unreached" else EXPECTED
     told = str(status([Answer("n1", True, {"role": "primary"}, view, {}, ())], expected)["problems"])
-    assert ("none of pgha_ping_targets answers n1" in told) is bool(effect)
+    assert ("none of pgha_ping_targets is reachable from n1" in told) is bool(effect)
     assert effect in told

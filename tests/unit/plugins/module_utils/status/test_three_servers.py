@@ -62,7 +62,7 @@ def test_one_of_three_has_no_vote_host_to_blame() -> None:
     view = three("n2", "n3", with_quorum=False, votes={"expected": 4, "total": 1})
     report = status([primary("n1", [], crm=view), gone("n2"), gone("n3")], EXPECTED)
     assert not mentions(report, "v1")
-    assert not mentions(report, "or the vote host")
+    assert not mentions(report, "or the witness")
     assert mentions(report, "both_servers_lost.md")
 
 
@@ -89,4 +89,4 @@ def test_a_standby_that_catches_up_is_no_standby_yet() -> None:
         {"name": "n3", "state": "catchup", "sync_state": "async", "lag_bytes": 9 << 30, "lag_seconds": 4000.0},
     ]
     report = status([primary("n1", replicas, crm=view), standby("n2", view), standby("n3", view)], EXPECTED)
-    assert mentions(report, "n3 catches up")
+    assert mentions(report, "n3 is catching up")

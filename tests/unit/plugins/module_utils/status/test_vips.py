@@ -23,7 +23,7 @@ from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.tes
 
 def test_an_address_on_two_servers_is_named() -> None:
     both = Answer("n2", True, {"role": "standby", "streaming": True}, crm(), {"n1": SAFE}, ("10.0.0.100", "10.0.0.101"))
-    assert mentions(status([primary("n1"), both], EXPECTED), "write address 10.0.0.100 is on n1 and n2")
+    assert mentions(status([primary("n1"), both], EXPECTED), "write VIP 10.0.0.100 is on n1 and n2")
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def test_an_address_on_two_servers_is_named() -> None:
 def test_an_address_at_which_postgresql_does_not_listen_is_named(address: str, kind: str, state: str) -> None:
     report = status([primary("n1", unheard=(address,)), standby("n2")], EXPECTED)
     assert (report["state"], report["primary"]) == (state, "n1")
-    assert mentions(report, f"PostgreSQL on n1 does not listen on the {kind} address {address}") == bool(kind)
+    assert mentions(report, f"PostgreSQL on n1 does not listen on the {kind} VIP {address}") == bool(kind)
 
 
 def test_nobody_writes_where_no_server_has_the_write_address() -> None:

@@ -134,7 +134,8 @@ def test_why_a_server_is_held_is_told() -> None:
 
 
 @pytest.mark.parametrize(
-    ("fenced", "status"), [("not asked", []), ("under way", ["pending"]), ("failed", ["failed"]), ("off", ["success"])]
+    ("fenced", "status"),
+    [("not asked", []), ("under way", ["pending"]), ("failed", ["failed"]), ("off", ["success"])],
 )
 def test_fencing_is_told(fenced: str, status: list[str]) -> None:
     events = view_of({**PRIMARY, "fenced": fenced})["fencing"]
@@ -199,21 +200,21 @@ N2 = Answer(
 def test_the_status_of_a_whole_cluster_is_ok() -> None:
     report = status([N1, N2], EXPECTED)
     assert (report["state"], report["problems"], report["quorum"]) == ("ok", [], True)
-    assert "tie-breaker: VRRP and the ping targets" in str(report.lines)
+    assert "witness: VRRP and the ping targets" in str(report.lines)
 
 
 def test_a_cluster_without_devices_is_whole_in_strict_mode() -> None:
     report = status([N1, N2], replace(EXPECTED, mode="strict", fenced=frozenset()))
     assert (report["state"], report["problems"]) == ("ok", [])
     report = status([N1, N2], replace(EXPECTED, fenced=frozenset()))
-    assert "fencing of n1: there is no device" in report["problems"]
+    assert "n1 has no fence device" in report["problems"]
 
 
 @pytest.mark.parametrize(
     ("view", "problem", "step"),
     [
-        ({"cluster_running": False}, "the failover agent does not run on n2", "on n2: systemctl start pgha-agent"),
-        (view_of({**STANDBY, "paused": True}), "n2 is in maintenance", "on n2: pgha-agent resume"),
+        ({"cluster_running": False}, "pgha-agent is not running on n2", "on n2: systemctl start pgha-agent"),
+        (view_of({**STANDBY, "paused": True}), "n2 is in maintenance mode", "on n2: pgha-agent resume"),
     ],
 )
 def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str) -> None:
@@ -230,13 +231,13 @@ def test_a_lost_primary_is_confirmed_by_this_stack_s_own_command() -> None:
     lost = view_of({**STANDBY, "follows": False, "fenced": "failed", "peer_state": SILENT})
     servers = [Answer("n1", False, {}, {}, {}, ()), Answer(**{**vars(N2), "crm": lost})]
     report = status(servers, EXPECTED)
-    assert "n1 is lost and nobody has proven that it is off: its fencing failed" in str(report["problems"])
-    assert "make the fence device of n1 answer" in str(report["next"])
+    assert "n1 is lost and not confirmed to be off: its fencing failed" in str(report["problems"])
+    assert "repair the fence device of n1" in str(report["next"])
     # With a device only its word counts; a person's would make n2 primary, whatever it lacks.
-    assert "own eyes" not in str(report["next"])
+    assert "yourself" not in str(report["next"])
     bare = status(servers, replace(EXPECTED, fenced=frozenset(), mode="strict"))
     assert "it has no fence device" in str(bare["problems"])
-    assert "own eyes that n1 is off, on the server that is to go on: pgha-agent failover" in str(bare["next"])
+    assert "yourself that n1 is off, on the node to be promoted: pgha-agent failover" in str(bare["next"])
     assert "stonith" not in str([report, bare])
 
 
@@ -245,8 +246,11 @@ def test_a_returned_primary_says_what_it_waits_for() -> None:
     view = view_of({**PRIMARY, "postgres": "stopped", "waits": False, "decision": decision, "peer_state": SILENT})
     server = Answer("n1", True, {"role": "stopped"}, view, {}, ())
     report = status([server, Answer("n2", False, {}, {}, {}, ())], EXPECTED)
-    assert "PostgreSQL does not run on n1: only the other one can say what came after" in report["problems"]
-    assert "bring another one back; or, to be told what may be lost: failover.yml -e pgha_target=n1" in report["next"]
+    assert "PostgreSQL is not running on n1: only the other one can say what came after" in report["problems"]
+    assert (
+        "bring another node back; or, to see which commits may be lost: failover.yml -e pgha_target=n1"
+        in report["next"]
+    )
 
 
 def test_a_switchover_finds_its_standby_in_strict_mode_too() -> None:
@@ -266,9 +270,9 @@ def test_writes_that_wait_for_a_person_are_told_and_can_be_released() -> None:
     server = Answer(**{**vars(N1), "crm": view, "postgres": {**N1.postgres, "replicas": []}})
     report = status([server, Answer("n2", False, {}, {}, {}, ())], EXPECTED)
     assert report["state"] == "waiting"
-    assert "writes on n1 wait: the standby may have taken over" in report["problems"]
+    assert "writes on n1 are blocked: the standby may have taken over" in report["problems"]
     assert "failover.yml -e pgha_target=n1" in str(report["next"])
-    assert "the cluster tries again" not in str(report["next"])
+    assert "the cluster retries automatically" not in str(report["next"])
     found = discovered_of(hostvars(view, {}), ["n1", "n2"], "keepalived")
     found[0]["postgres"] = server.postgres
     servers = discover(found, quorum=True)
@@ -296,4 +300,4 @@ def test_a_failover_names_this_stack_s_command() -> None:
 def test_a_person_may_decide_without_an_arbiter_where_the_agent_can_have_the_other_server_powered_off() -> None:
     verdict = failover_verdict(discover(lost_primary(fencing=True), quorum=False), "n2", "")
     assert not verdict.blocks
-    assert "fence device has said that it is off" in " ".join(reason.message for reason in verdict.reasons)
+    assert "fence device confirms that it is off" in " ".join(reason.message for reason in verdict.reasons)
