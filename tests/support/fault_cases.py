@@ -127,7 +127,7 @@ def must_switch_in_a_row(
             run.primary_is(after)
             writes, reads = run.traffic.outages(moment)
             healthy()
-            if ": OK: everything is as it should be" not in result.output:
+            if ": OK: healthy" not in result.output:
                 # On a busy machine a fence device or a heartbeat may be late. Status reports that until it recovers.
                 warnings.warn(f"switchover {number}: {result.output.partition('Problems')[2][:1000]}", stacklevel=2)
                 wait_until_ok(clients, 120)

@@ -60,7 +60,7 @@ def test_strict_without_a_fence_device(clients: Cluster, fault_log: FaultLog) ->
                 nothing_is_acknowledged(run)
                 report = clients.status()
                 assert report["primary"] == run.primary.name, report
-                assert "writes wait" in str(report["problems"]), report
+                assert "writes are blocked" in str(report["problems"]), report
             run.writes_return(60)
             run.primary_is(run.primary)
         with fault_log.run(clients, "strict, primary's power cut") as run:

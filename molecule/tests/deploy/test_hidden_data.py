@@ -26,6 +26,6 @@ def test_data_under_the_mount_point_is_refused(cluster: Cluster) -> None:
     first.must(INSTALL, timeout=900)
     refused = cluster.playbooks.run("deploy")
     assert refused.rc != 0
-    assert f"{first.name} holds PostgreSQL data on a disk of its own" in refused.output, refused.output[-3000:]
+    assert f"{first.name} holds PostgreSQL data on a local disk" in refused.output, refused.output[-3000:]
     # Follow the advice in the refusal, so that later deploys find no data there.
     first.must(f"systemctl stop postgresql && mv {data_directory(first)} /root/moved-aside", timeout=120)

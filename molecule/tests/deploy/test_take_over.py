@@ -65,7 +65,7 @@ def refused(cluster: Cluster, *messages: str, **variables: str) -> None:
 @once
 def test_naming_the_standby_as_pgha_primary_is_refused(pair: Cluster) -> None:
     first, second = pair.servers()
-    refused(pair, f"{first.name} takes writes", f"set pgha_primary: {first.name}", pgha_primary=second.name)
+    refused(pair, f"{first.name} accepts writes", f"set pgha_primary: {first.name}", pgha_primary=second.name)
 
 
 @once
@@ -82,7 +82,7 @@ def test_a_conflicting_alter_system_setting_is_refused(pair: Cluster) -> None:
 def test_a_postgresql_with_another_data_directory_is_refused(pair: Cluster) -> None:
     refused(
         pair,
-        f"another PostgreSQL has the port, with its data in {data_directory(pair.servers()[0])}",
+        f"another PostgreSQL instance uses the port, with its data in {data_directory(pair.servers()[0])}",
         postgresql_data_directory="/var/lib/postgresql/cluster",
     )
 

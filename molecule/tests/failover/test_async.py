@@ -75,7 +75,7 @@ def test_an_old_primary_that_returns_alone_is_not_promoted(asynchronous: Cluster
             boot_and_confirm(asynchronous, old, new, 120)
             refused = asynchronous.playbooks.run("failover", pgha_target=old.name)
             assert refused.rc != 0
-            assert "which may be from before" in refused.output, refused.output[-3000:]
+            assert "which may be stale" in refused.output, refused.output[-3000:]
     old.must(f"stonith_admin --history {new.name} --cleanup")
     asynchronous.recover()
     assert [asynchronous.must_sql(server, row, DATABASE) for server in asynchronous.servers()] == ["t", "t"]

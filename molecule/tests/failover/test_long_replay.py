@@ -47,7 +47,7 @@ def test_a_long_replay_on_the_standby_does_not_block_the_cluster(clients: Cluste
             primary.must(f"set -- $({held}) && ip address del $4 dev $2")
             wait_until(lambda: primary.must(held) != "", 30, "it is brought back")
             assert standby.ssh("pgrep -f '^postgres:.*startup'").rc == 0, "it has been left alone"
-            assert "PostgreSQL on " + standby.name + " replays its log" in str(clients.status()["problems"])
+            assert "PostgreSQL on " + standby.name + " is replaying WAL" in str(clients.status()["problems"])
 
 
 @full_only

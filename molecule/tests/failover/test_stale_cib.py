@@ -28,7 +28,7 @@ def test_a_standby_that_returns_alone_is_not_promoted(clients: Cluster) -> None:
         assert f"failover.yml -e pgha_target={new.name}" in str(clients.status()["next"])
         refused = clients.playbooks.run("failover", pgha_target=new.name)
         assert refused.rc != 0
-        assert "which may be from before" in refused.output, refused.output[-3000:]
+        assert "which may be stale" in refused.output, refused.output[-3000:]
         # An operator who experiments here raises the epoch of this CIB above that of the other node.
         new.must(f"for i in $(seq 60); do crm_attribute --type nodes --node {new.name} --name tried --update $i; done")
     # With both nodes back the advice changes, and no earlier promotion score may survive.

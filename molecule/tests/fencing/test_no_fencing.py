@@ -30,7 +30,7 @@ def test_running_without_fencing_must_be_accepted_and_is_reported(clients: Clust
             with faults.power_cut(run.primary):
                 run.writes_return(60)
                 run.primary_is(run.standby)
-                lost = f"{run.primary.name} is lost and nobody has proven that it is off"
+                lost = f"{run.primary.name} is lost and not confirmed to be off"
                 assert lost in str(clients.status()["problems"])
                 run.standby.must(f"stonith_admin --confirm {run.primary.name}")
                 wait_until(lambda: lost not in str(clients.status()["problems"]), 30, "the confirmation counts")

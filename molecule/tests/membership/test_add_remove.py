@@ -181,7 +181,7 @@ def test_a_node_is_removed_under_load_even_after_an_interruption(
         run.mark_fault()
         assert three.interrupted("remove_standby", "Stop and disable the cluster services", pgha_target="n3")
         report = three.status()
-        assert "the removal of n3 was begun" in str(report["problems"]), report
+        assert "the removal of n3 was started" in str(report["problems"]), report
         assert "remove_standby.yml -e pgha_target=n3" in str(report["next"]), report
         result = three.must("remove_standby", pgha_target="n3")
         assert "remove n3 from the inventory" in result.output

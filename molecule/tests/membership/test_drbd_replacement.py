@@ -27,7 +27,7 @@ def test_a_replaced_standby_can_take_over(clients: Cluster, fault_log: FaultLog)
         assert standby.ssh("test -e /etc/drbd.d/pgha.res").rc == 1, "it is the old machine"
         assert any(step.endswith("deploy.yml") for step in clients.status()["next"])
         refused = clients.playbooks.run("add_standby", pgha_target=standby.name)
-        assert refused.rc != 0 and "joins by deploy.yml" in refused.output, refused.output[-3000:]
+        assert refused.rc != 0 and "new machine, run deploy.yml" in refused.output, refused.output[-3000:]
         clients.playbooks.must("deploy")
         clients.wait_healthy(240)
         run.primary_is(primary)

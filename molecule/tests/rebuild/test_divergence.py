@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import slot_name
+from ansible_collections.pgha.cluster.plugins.module_utils.model.replication import slot_name
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory, full_only, lose_the_primary

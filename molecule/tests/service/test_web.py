@@ -80,7 +80,7 @@ def test_a_switchover_moves_the_service_with_its_content(web: Cluster) -> None:
     old = holder(web)
     name, content = written(old)
     result = web.playbooks.must("switchover")
-    assert ": OK: everything is as it should be" in result.output, result.output[-3000:]
+    assert ": OK: healthy" in result.output, result.output[-3000:]
     assert holder(web).name == web.other(old).name
     assert served(web, name) == content
 

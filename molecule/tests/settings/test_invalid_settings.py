@@ -76,7 +76,7 @@ def test_a_failing_archive_is_reported_and_blocks_a_switchover(clients: Cluster)
     fill = "SELECT pg_create_restore_point('archive'); SELECT pg_switch_wal()"
 
     def reported() -> bool:
-        return f"the archive of {primary.name} takes no WAL" in str(clients.status()["problems"])
+        return f"WAL archiving is failing on {primary.name}" in str(clients.status()["problems"])
 
     primary.must(f"chmod u-w {ARCHIVE}")
     try:

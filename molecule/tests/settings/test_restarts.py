@@ -109,8 +109,8 @@ def test_reload_applies_settings_and_names_those_that_need_a_restart(clients: Cl
     before = int(clients.must_sql(clients.primary(), "SHOW max_files_per_process"))
     output = load(before + 1).output
     assert [clients.sql(server, "SHOW work_mem") for server in clients.servers()] == ["6MB", "6MB"]
-    assert "max_files_per_process waits for a restart on n1, n2" in output
+    assert "max_files_per_process is pending a restart on n1, n2" in output
     assert "rolling_restart.yml" in output
-    assert "No setting waits for a restart" in load(before).output
+    assert "No setting is pending a restart" in load(before).output
     again = load(before)
     assert not again.changed, again.changes

@@ -57,7 +57,7 @@ def test_a_disk_with_io_errors_is_detached_and_the_service_moves(clients: Cluste
             run.primary_is(run.standby, 180)
             report = clients.status()
             assert not report["redundant"]
-            assert f"{run.primary.name} works without its own disk" in str(report["problems"]), report
+            assert f"{run.primary.name} runs without its backing device" in str(report["problems"]), report
             repaired.close()
 
 
@@ -75,7 +75,7 @@ def catching_up(cluster: Cluster) -> Iterator[None]:
 
 
 def test_a_resyncing_disk_does_not_take_over(clients: Cluster) -> None:
-    must_refuse_switchover(clients, catching_up, "", ["does not stream"])
+    must_refuse_switchover(clients, catching_up, "", ["is not streaming"])
     with catching_up(clients):
         primary, standby = clients.primary(), clients.other(clients.primary())
         # The playbook's check is one safeguard and DRBD another: Pacemaker ignores a manual move, too.

@@ -27,7 +27,7 @@ def test_detaching_the_disk_of_the_primary_moves_the_service(clients: Cluster, f
         run.primary_is(run.standby, 180)
         report = clients.status()
         assert not report["redundant"]
-        assert f"{primary.name} works without its own disk" in str(report["problems"]), report
+        assert f"{primary.name} runs without its backing device" in str(report["problems"]), report
         primary.must("drbdadm attach pgha")
 
 
@@ -51,7 +51,7 @@ def test_the_timer_verifies_on_the_primary_and_both_nodes_report_it(clients: Clu
     wait_until(lambda: primary.must("drbdadm cstate pgha") == "Connected", 240, "every block is compared")
     report = clients.status()
     assert report["redundant"], report
-    assert len(report["disks"]) == 2 and all("compared 20" in line for line in report["disks"]), report["disks"]
+    assert len(report["disks"]) == 2 and all("verified 20" in line for line in report["disks"]), report["disks"]
 
 
 def corrupt(cluster: Cluster, standby: Server) -> None:

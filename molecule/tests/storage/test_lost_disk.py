@@ -48,7 +48,7 @@ def test_a_standalone_primary_is_reconnected_by_the_deploy_that_status_advises(c
     primary = clients.primary()
     primary.must("drbdadm disconnect pgha")
     report = clients.status()
-    assert f"the disk of {primary.name} has ended its connection" in str(report["problems"]), report
+    assert f"DRBD on {primary.name} is StandAlone" in str(report["problems"]), report
     assert "deploy.yml" in str(report["next"]), report
     clients.playbooks.must("deploy")
     clients.wait_healthy()

@@ -27,7 +27,7 @@ def test_both_nodes_report_which_one_has_the_disk_mounted(clients: Cluster) -> N
     report = clients.status()
     assert report["redundant"], report
     assert len(report["disks"]) == 2
-    assert all(line.endswith(f"held by {primary.name}") for line in report["disks"]), report["disks"]
+    assert all(line.endswith(f"MMP owner {primary.name}") for line in report["disks"]), report["disks"]
 
 
 def test_a_fence_test_of_the_active_node_is_refused(clients: Cluster) -> None:
@@ -65,7 +65,7 @@ def test_nothing_is_mounted_before_the_lost_node_is_proven_off(clients: Cluster,
             run.assert_no_writes()
             report = clients.status()
             assert report["primary"] is None
-            assert f"{primary.name} is lost and nobody has proven that it is off" in str(report["problems"]), report
+            assert f"{primary.name} is lost and not confirmed to be off" in str(report["problems"]), report
             standby.must(f"stonith_admin --confirm {primary.name}")
             run.primary_is(standby, 240)
             assert has_mounted(standby)

@@ -41,9 +41,9 @@ def asynchronous_standby(cluster: Cluster) -> Iterator[None]:
 
 
 REFUSALS: dict[str, tuple[State, str, list[str]]] = {
-    "the standby is out of service": (standby_mode, "", ["is no running standby"]),
-    "the standby is in maintenance": (in_maintenance, "", ["for maintenance"]),
-    "the standby is asynchronous": (asynchronous_standby, "", ["is no synchronous standby (async)"]),
+    "the standby is out of service": (standby_mode, "", ["is not a running standby"]),
+    "the standby is in maintenance": (in_maintenance, "", ["as maintenance"]),
+    "the standby is asynchronous": (asynchronous_standby, "", ["is not a synchronous standby (async)"]),
 }
 
 

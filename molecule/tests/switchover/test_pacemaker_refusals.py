@@ -129,13 +129,13 @@ def two_primaries(cluster: Cluster) -> Iterator[None]:
 
 
 REFUSALS: dict[str, tuple[State, str]] = {
-    "the standby is not proven": (unproven_standby, "is not proven; rebuild it first"),
-    "the standby may be stale": (unguarded_standby, "pgha-guard does not vouch for"),
+    "the standby is not proven": (unproven_standby, "is not verified; rebuild it first"),
+    "the standby may be stale": (unguarded_standby, "pgha-guard has not set pgha-current on"),
     "the standby has failed": (failed_standby, "operations have failed on"),
     "the standby is far behind": (late_standby, "bytes behind; wait until it has caught up"),
-    "another one is under way": (interrupted_switchover, "is under way, or was broken off; the cluster rests until"),
+    "another one is under way": (interrupted_switchover, "is in progress or was interrupted"),
     "there is no quorum": (no_quorum, "have no quorum"),
-    "there are two primaries": (two_primaries, "both take writes"),
+    "there are two primaries": (two_primaries, "both accept writes"),
 }
 
 
@@ -165,7 +165,7 @@ def test_a_switchover_without_a_primary_is_refused(clients: Cluster) -> None:
         wait_until(lambda: "primary" not in clients.roles().values(), 60, "there is no primary")
         refused = clients.playbooks.run("switchover")
         assert refused.rc != 0
-        assert "No server that answers takes writes" in refused.output, refused.output[-3000:]
+        assert "No reachable node accepts writes" in refused.output, refused.output[-3000:]
     finally:
         server.must("crm_resource --resource postgresql-clone --meta --delete-parameter target-role")
         clients.recover()

@@ -88,7 +88,7 @@ REFUSALS: dict[str, tuple[State, str, list[str]]] = {
         "",
         ["the replication slots warehouse", "a transaction on ", "a base backup of ", "-e pgha_accept="],
     ),
-    "the standby does not stream": (frozen_wal_receiver, "", ["does not stream"]),
+    "the standby does not stream": (frozen_wal_receiver, "", ["is not streaming"]),
 }
 
 

@@ -75,7 +75,7 @@ def test_status_reports_a_missing_witness_before_it_is_needed(clients: Cluster) 
     clients.wait_healthy()
     with faults.power_cut(clients.lab["v1"]):
         wait_until(
-            lambda: "v1 does not vote" in str(clients.status()["problems"]), 90, "the status misses the vote host"
+            lambda: "v1 is not voting" in str(clients.status()["problems"]), 90, "the status misses the vote host"
         )
     wait_until(lambda: "vote" not in str(clients.status()["problems"]), 60, "the status has its voice again")
 
