@@ -191,7 +191,7 @@ def finding_codes() -> Iterator[str]:
         "[runbooks](../runbooks/README.md)."
     )
     for topic in dict.fromkeys(code.topic for code in Code):
-        yield f"## {topic.value[0].upper()}{topic.value[1:]}"
+        yield f"## {topic.value.capitalize().replace('Vips', 'VIPs')}"
         rows = ((f"`{code.code}`", code.severity.value, code.meaning) for code in Code if code.topic is topic)
         yield table(("Code", "Severity", "Meaning"), rows)
 
