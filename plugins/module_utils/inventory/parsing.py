@@ -11,10 +11,6 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ..common.ip import comparable as same
-
-__all__ = ["NO_RATE", "clone_rate", "same"]
-
 RATES = range(32, 1024 * 1024 + 1)
 """The range of ``pg_basebackup --max-rate``, in kB/s."""
 NO_RATE = f"is not a valid rate; use kilobytes per second from {RATES[0]} to {RATES[-1]}, or 0 for no limit"

@@ -13,9 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ..model.inventory import Host, Problem, mapping
-from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT, Accepts, one_of, within
-
-__all__ = ["OWNED", "OWNED_BY_AGENT", "Accepts", "one_of", "settings", "within"]
+from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT
 
 
 def settings(servers: Sequence[Host], agent: bool) -> Iterator[Problem]:
