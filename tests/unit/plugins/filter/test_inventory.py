@@ -48,14 +48,16 @@ def test_attributes_come_from_a_node_on_which_the_cluster_runs() -> None:
     answering |= {"cluster_running": True, "with_quorum": True, "votes": {"expected": 4, "total": 3}}
     said: dict[str, Any] = {"postgres": {"role": "primary"}, "settings": {"max_connections": 200}, "version": "15"}
     hostvars: dict[str, Any] = {
-        "n1": {"stack_x_discovered": {**said, "crm": {"cluster_running": False, "configured_resources": ["disk"]}}},
-        "n2": {"stack_x_discovered": {"crm": answering}},
+        "n1": {
+            "stack_pacemaker_discovered": {**said, "crm": {"cluster_running": False, "configured_resources": ["disk"]}}
+        },
+        "n2": {"stack_pacemaker_discovered": {"crm": answering}},
         "n3": {},
     }
-    found = FILTERS["discovered"](hostvars, ["n1", "n2", "n3"], "x")
+    found = FILTERS["discovered"](hostvars, ["n1", "n2", "n3"], "pacemaker")
     assert found[0] == {
         "name": "n1",
-        "stack": "x",
+        "stack": "pacemaker",
         **said,
         "version": "15",
         "disk": {},
@@ -71,15 +73,15 @@ def test_attributes_come_from_a_node_on_which_the_cluster_runs() -> None:
         "resources": ["disk"],
     }
     assert found[1]["failures"] == []
-    assert FILTERS["discovered"](hostvars, ["n1", "n2"], "x")[0]["beside"] == ["n3"]
+    assert FILTERS["discovered"](hostvars, ["n1", "n2"], "pacemaker")[0]["beside"] == ["n3"]
     assert found[2]["member"] == "unclean"
     assert (found[2]["postgres"], found[2]["attributes"]) == ({}, {})
 
 
 def test_a_node_without_a_result_is_unreachable() -> None:
     seen = {"server": {"addresses": ["10.0.0.11"]}}
-    hostvars = {"n1": {"stack_x_observed": seen}, "n2": {"stack_x_observed": {"unreachable": True}}}
-    found = FILTERS["observed"](hostvars, ["n1", "n2"], "x")
+    hostvars = {"n1": {"stack_pacemaker_observed": seen}, "n2": {"stack_pacemaker_observed": {"unreachable": True}}}
+    found = FILTERS["observed"](hostvars, ["n1", "n2"], "pacemaker")
     assert [(one["name"], one["reached"], one["addresses"]) for one in found] == [
         ("n1", True, ["10.0.0.11"]),
         ("n2", False, []),

@@ -281,7 +281,7 @@ def test_fence_scsi_may_be_the_second_level_or_the_only_device() -> None:
         ),
         (lambda s, v: add_fence_scsi(s, "n1", "n2", options={}), "fences the node from None"),
         (lambda s, v: add_fence_scsi(s, "n1", "n2", level=1), "fence_scsi needs a level of its own"),
-        (lambda s, v: add_fence_scsi(s, "n1", "n2", options={"devices": s[0]["disk"], "key": "1"}), "leave it out"),
+        (lambda s, v: add_fence_scsi(s, "n1", "n2", options={"devices": s[0]["disk"], "key": "1"}), "has key: omit it"),
     ],
 )
 def test_each_mistake_with_fence_scsi_is_reported(change: Change, said: str) -> None:
