@@ -239,6 +239,3 @@ def join(views: Sequence[Verdict]) -> Verdict:
         if any(reason.code in WRONG_TARGET_CODES for reason in view.reasons):
             return view
     return min(views, key=lambda one: _ORDER.index(one.value))
-
-
-Asked, View, OF_ANOTHER = DeviceStatus, DeviceVerdict, WRONG_TARGET_CODES  # old name

@@ -32,7 +32,7 @@ IPMI_PASSWORD_BYTES = 20
 # These run ipmitool. The fencing role has the same list; a test compares them.
 IPMITOOL_AGENTS = frozenset({"fence_ipmilan", "fence_idrac", "fence_ilo3", "fence_ilo4", "fence_ilo5", "fence_imm"})
 # Fences a node from its disk with a SCSI persistent reservation.
-RESERVING = "fence_scsi"
+SCSI_AGENT = "fence_scsi"
 # Secrets that fence agents can read from a script, through a parameter that ends in "_script". There are no others.
 _FROM_SCRIPT = frozenset({"password", "snmp_priv_passwd"})
 # Options that identify the node. If set by hand, two nodes could get the same key, and each would fence itself.
@@ -102,7 +102,7 @@ def device_of(raw: Mapping[str, Any]) -> Device:
 def _off_seconds(agent: str, given: Any) -> int:
     """Return whole seconds, rounded up; 0 if the value is not a duration."""
     if given in (None, ""):
-        return FAST_OFF_SECONDS if agent in IPMITOOL_AGENTS | {RESERVING} else SLOW_OFF_SECONDS
+        return FAST_OFF_SECONDS if agent in IPMITOOL_AGENTS | {SCSI_AGENT} else SLOW_OFF_SECONDS
     found = re.fullmatch(r"([0-9]{1,9}(?:\.[0-9]+)?) ?s?", str(given).strip())
     return math.ceil(float(found[1])) if found else 0
 
@@ -124,7 +124,7 @@ def _problems(agent: str, options: Mapping[str, str], secrets: Mapping[str, str]
         yield f"has more than one line in the option {key}"
     if "plug" in options and options.get("port", options["plug"]) != options["plug"]:
         yield "has different values for plug and port, which are two names of one option; the TCP port is ipport"
-    if agent == RESERVING and _NODE_OPTIONS & set(options):
+    if agent == SCSI_AGENT and _NODE_OPTIONS & set(options):
         yield f"has {', '.join(sorted(_NODE_OPTIONS & set(options)))}: omit it, it is derived from the node name"
 
 
@@ -165,7 +165,7 @@ def uses_ipmitool(device: Device, ipmitool_agents: Sequence[str]) -> bool:
 def _pacemaker_defaults(device: Device) -> dict[str, str]:
     """Return the Pacemaker parameters that a device needs and the inventory does not set."""
     params = {}
-    if device.agent != RESERVING and not off_means_no_power(device.agent):
+    if device.agent != SCSI_AGENT and not off_means_no_power(device.agent):
         # A reboot skips the power-off of a VM that is reported as off. Its power-on would resume a suspended primary.
         params["pcmk_reboot_action"] = "off"
     key = next((key for key in ("plug", "port") if device.options.get(key)), "")
@@ -187,7 +187,7 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
         # The fence agent sleeps this long after each of the six commands of a reboot: 12 seconds of write outage at its
         # default of 2. It verifies the power state after each switch anyway.
         params.setdefault("power_wait", "0")
-    if device.agent == RESERVING:
+    if device.agent == SCSI_AGENT:
         # fence_scsi can fence and unfence a node, but not reboot it.
         params |= {"key": reservation_key(device.server), "pcmk_reboot_action": "off"}
     for key in device.secrets:
@@ -201,7 +201,7 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
         "agent": device.agent,
         "level": device.level,
         "params": params,
-        "unfences": device.agent == RESERVING,
+        "unfences": device.agent == SCSI_AGENT,
         "off_means_no_power": off_means_no_power(device.agent),
         "off_seconds": device.off_seconds,
         "defaulted": sorted(defaults),

@@ -20,7 +20,7 @@ from ..common.errors import PghaError
 from ..common.runner import Completed, Runner
 from ..common.wait import wait_until
 from .check import DeviceStatus, addressed, stays_off
-from .device import RESERVING, off_means_no_power
+from .device import SCSI_AGENT, off_means_no_power
 
 QUERY_SECONDS = 20.0
 SWITCH_SECONDS = 60.0
@@ -108,7 +108,7 @@ def query_status(agent: str, params: Mapping[str, str], runner: Runner) -> Devic
     state = _POWER.get(done.rc, "")
     if not state:
         return DeviceStatus("", _last(done.stderr or done.stdout), seconds, "")
-    if agent == RESERVING:
+    if agent == SCSI_AGENT:
         return DeviceStatus(state, "", seconds, "", disk=True)
     identity = guid(agent, params, runner)
     return DeviceStatus(state, "", seconds, identity, frozenset() if identity else names(agent, params, runner))
@@ -174,7 +174,7 @@ def power_on_after_test(devices: Sequence[Mapping[str, Any]], runner: Runner) ->
     for device in devices:
         params = _addressed(device)
         if (
-            device["agent"] != RESERVING
+            device["agent"] != SCSI_AGENT
             and stays_off(params)
             and query_status(device["agent"], params, runner).power == "off"
         ):
@@ -210,6 +210,3 @@ def power_cycle_directly(devices: Sequence[Mapping[str, Any]], runner: Runner) -
         else:
             return
     raise PghaError("No fencing level could switch the power.", said="; ".join(failures))
-
-
-ask = query_status  # old name

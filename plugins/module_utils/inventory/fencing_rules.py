@@ -16,7 +16,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.ip import address, comparable
 from ..fencing.check import addressed
-from ..fencing.device import IPMI_PASSWORD_BYTES, IPMITOOL_AGENTS, RESERVING, device_of
+from ..fencing.device import IPMI_PASSWORD_BYTES, IPMITOOL_AGENTS, SCSI_AGENT, device_of
 from ..model.inventory import Problem
 from .variables import with_key_defaults
 
@@ -108,7 +108,7 @@ def _reserving(server: Mapping[str, Any]) -> tuple[list[Mapping[str, Any]], list
         for one in (listed if isinstance(listed, list) else ())
         if isinstance(one, Mapping)
     ]
-    reserving = [one for one in devices if one.get("agent") == RESERVING]
+    reserving = [one for one in devices if one.get("agent") == SCSI_AGENT]
     return reserving, [one for one in devices if one not in reserving]
 
 
@@ -117,12 +117,12 @@ def _reservation(server: Mapping[str, Any], device: Mapping[str, Any]) -> Iterat
     named = options.get("devices") if isinstance(options, Mapping) else None
     if named != disk:
         yield (
-            f"{RESERVING} fences the node from {named!r}, so it could keep writing to {disk!r}; set options.devices "
+            f"{SCSI_AGENT} fences the node from {named!r}, so it could keep writing to {disk!r}; set options.devices "
             "to exactly pgha_disk"
         )
     if any(one["level"] == device["level"] for one in _reserving(server)[1]):
         yield (
-            f"{RESERVING} needs a level of its own: all devices of a level must succeed, so an unreachable "
+            f"{SCSI_AGENT} needs a level of its own: all devices of a level must succeed, so an unreachable "
             "disk would make the other device useless"
         )
 
@@ -134,7 +134,7 @@ def reservations(servers: Sequence[Mapping[str, Any]], shared: bool) -> Iterator
     for server in having:
         where = f"{server.get('name')}: pgha_fence_devices"
         if not shared:
-            yield Problem(where, f"{RESERVING} is for pgha_storage: shared; here each node has its own disk")
+            yield Problem(where, f"{SCSI_AGENT} is for pgha_storage: shared; here each node has its own disk")
             continue
         for device in _reserving(server)[0]:
             for what in _reservation(server, device):
@@ -143,5 +143,5 @@ def reservations(servers: Sequence[Mapping[str, Any]], shared: bool) -> Iterator
     for server in without if having and shared else ():
         yield Problem(
             f"{server.get('name')}: pgha_fence_devices",
-            f"has no {RESERVING}, but {having[0].get('name')} has one, which would lock this node out; add it",
+            f"has no {SCSI_AGENT}, but {having[0].get('name')} has one, which would lock this node out; add it",
         )

@@ -151,6 +151,3 @@ def problems(agent: Path = AGENT, *, replication: bool = True) -> list[str]:
         f"the resource agent ocf:heartbeat:pgsql no longer {hook.what}; that is needed by {hook.needed_by}"
         for hook in missing(text, replication=replication)
     ]
-
-
-complaints = problems  # old name

@@ -128,6 +128,3 @@ def as_result(observed: Observed | None) -> dict[str, Any]:
         "configured_nodes": configured_nodes(),
         "configured_resources": resources_of(root),
     }
-
-
-look, described = read_state, as_result  # old name

@@ -206,6 +206,3 @@ class Generations:
             "peer_outdated": self.peer_outdated,
             "crashed_primary": self.crashed_primary,
         }
-
-
-moment = format_time  # old name

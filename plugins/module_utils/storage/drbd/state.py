@@ -44,6 +44,3 @@ def read(gateway: Gateway, installed: bool) -> dict[str, Any]:
 def read_state(run: Runner, resource: str) -> dict[str, Any]:
     """Return the state of a resource, also on a node where DRBD is not installed."""
     return read(Gateway(run, resource), which("drbdadm") is not None)
-
-
-look = read_state  # old name

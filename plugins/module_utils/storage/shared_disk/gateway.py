@@ -91,5 +91,3 @@ class SharedDisk(Block):
         if found is None or not found.mark:
             return None if found is None else found.filesystem
         return replace(found.filesystem, holder=holder(self.read_direct(found.mark * found.block, found.block)))
-
-    look = probe  # old name

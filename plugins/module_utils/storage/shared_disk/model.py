@@ -75,6 +75,3 @@ class DiskView:
             filesystem=None if found is None else FileSystem(**found),
             mounted=tuple(data.get("mounted") or ()),
         )
-
-
-Look = DiskView  # old name
