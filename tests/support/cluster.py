@@ -302,6 +302,10 @@ class Cluster:
         text = self.must_sql(self.primary(), "SELECT writer, count(*) FROM written GROUP BY writer", DATABASE)
         return {writer: int(count) for writer, _bar, count in (line.rpartition("|") for line in text.splitlines())}
 
+    def finding_codes(self) -> set[str]:
+        """Return the codes of the findings that status reports."""
+        return {finding["code"] for finding in self.status()["findings"]}
+
     def status(self) -> dict[str, Any]:
         """Return the JSON report of the status playbook."""
         return self.playbooks.status()

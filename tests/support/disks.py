@@ -89,7 +89,7 @@ def cause_split_brain(cluster: Cluster, *, interrupted: bool = False) -> tuple[S
                 interrupt_failover(cluster, new)
             cluster.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
             new_has = written(cluster, new)
-    assert wait_until(lambda: "SPLIT BRAIN" in str(cluster.status()["problems"]), 240, "status reports the split brain")
+    assert wait_until(lambda: "drbd_split_brain" in cluster.finding_codes(), 240, "status reports the split brain")
     # The operator's choice must hold, although the old primary's CIB bans the other node and has a higher epoch.
     cluster.stack.settle([new])
     assert cluster.roles()[new.name] == "primary", cluster.stack.show(new)

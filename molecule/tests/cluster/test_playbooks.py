@@ -92,7 +92,7 @@ def test_deploy_refuses_bad_input_before_it_touches_a_node(
     result = clients.playbooks.run("deploy", **wrong)
     assert result.rc != 0
     assert message in result.output
-    assert "hosts: n1" not in result.output
+    assert "TASK [Gather" not in result.output
     assert not result.changed
 
 

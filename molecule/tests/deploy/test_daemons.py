@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.stacks import Agents, Keepalived
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
+DAEMON_TASK = re.compile(r": (Run|Start and enable) (pgha-guard|pgha-agent|keepalived)\b")
 
 
 def unit_state(server: Server, unit: str) -> tuple[str, str]:
@@ -41,6 +44,6 @@ def test_the_next_deploy_restarts_or_reloads_the_daemon(clients: Cluster) -> Non
             (pid, moved), (old_pid, old_moved) = unit_state(server, unit), before[server.name, unit]
             assert (pid, moved != old_moved) == (old_pid, True), f"{unit} on {server.name} was not reloaded"
     # An earlier test may have left settings that the deploy also reverts.
-    taken = [change for change in result.changes if "now and at boot" in change]
+    taken = [change for change in result.changes if DAEMON_TASK.search(change)]
     assert len(taken) == len(restarted | reloaded) * len(clients.servers()), result.changes
     clients.wait_healthy()

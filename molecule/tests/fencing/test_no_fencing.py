@@ -13,7 +13,6 @@ from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed"), full_only]
-ACCEPTED = "pgha_accept_split_brain is true"
 
 
 def test_running_without_fencing_must_be_accepted_and_is_reported(clients: Cluster, fault_log: FaultLog) -> None:
@@ -22,16 +21,14 @@ def test_running_without_fencing_must_be_accepted_and_is_reported(clients: Clust
     assert refused.rc != 0
     assert "pgha_accept_split_brain" in refused.output, refused.output[-3000:]
     with clients.deployed(**bare, pgha_accept_split_brain=True):
-        report = clients.status()
-        assert ACCEPTED in str(report["problems"]), report
+        assert "split_brain_accepted" in clients.finding_codes()
         # The old primary really is off. Without a fence device that is unproven, and quorum decides.
         with fault_log.run(clients, "power cut, no fencing") as run:
             run.mark_fault()
             with faults.power_cut(run.primary):
                 run.writes_return(60)
                 run.primary_is(run.standby)
-                lost = f"{run.primary.name} is lost and not confirmed to be off"
-                assert lost in str(clients.status()["problems"])
+                assert "node_lost_unfenced" in clients.finding_codes()
                 run.standby.must(f"stonith_admin --confirm {run.primary.name}")
-                wait_until(lambda: lost not in str(clients.status()["problems"]), 30, "the confirmation counts")
-    assert ACCEPTED not in str(clients.status()["problems"])
+                wait_until(lambda: "node_lost_unfenced" not in clients.finding_codes(), 30, "the confirmation counts")
+    assert "split_brain_accepted" not in clients.finding_codes()

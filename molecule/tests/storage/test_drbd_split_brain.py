@@ -31,7 +31,7 @@ def test_a_banned_standby_is_promoted_when_the_loss_is_accepted(clients: Cluster
         with lost_with_its_bmc(clients, old, 180):
             clients.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
             new_has = written(clients, new)
-    wait_until(lambda: "SPLIT BRAIN" in str(clients.status()["problems"]), 240, "status reports the split brain")
+    wait_until(lambda: "drbd_split_brain" in clients.finding_codes(), 240, "status reports the split brain")
     clients.playbooks.must("drbd_resolve_split_brain", pgha_victim=old.name)
     clients.wait_healthy()
     assert on_the_primary(clients, old_has, new_has) == ["f", "t"]

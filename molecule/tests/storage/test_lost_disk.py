@@ -38,7 +38,7 @@ def test_a_rebuild_does_not_wait_for_a_failed_disk(clients: Cluster) -> None:
     try:
         refused = clients.playbooks.run("rebuild_standby", pgha_target=standby.name)
         assert refused.rc != 0
-        assert "this server's disk is Diskless" in refused.output, refused.output[-3000:]
+        assert "this node's disk is Diskless" in refused.output, refused.output[-3000:]
     finally:
         standby.must("drbdadm attach pgha")
 

@@ -74,10 +74,10 @@ def test_writes_continue_after_a_partition_if_the_witness_is_reachable(
 def test_status_reports_a_missing_witness_before_it_is_needed(clients: Cluster) -> None:
     clients.wait_healthy()
     with faults.power_cut(clients.lab["v1"]):
-        wait_until(
-            lambda: "v1 is not voting" in str(clients.status()["problems"]), 90, "the status misses the vote host"
-        )
-    wait_until(lambda: "vote" not in str(clients.status()["problems"]), 60, "the status has its voice again")
+        wait_until(lambda: "witness_not_voting" in clients.finding_codes(), 90, "status reports the witness")
+    wait_until(
+        lambda: clients.finding_codes().isdisjoint({"witness_not_voting", "votes_missing"}), 60, "all votes are present"
+    )
 
 
 @pytest.mark.parametrize("silence", SILENT)
