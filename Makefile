@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# pgha.cluster: everything a person does here. `make help` lists it.
+# pgha.cluster. `make help` lists the targets.
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
@@ -17,13 +17,12 @@ READY := .venv/.ready
 export PATH := $(VENV)/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(COLLECTIONS)
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
-# A fresh machine has no other locale that is UTF-8, and Ansible refuses to start without one. What is started from .venv by
-# hand finds that in tools/site.
+# Ansible needs a UTF-8 locale, and a fresh machine has only this one. tools/site sets it for programs run from .venv by hand.
 export LC_ALL := C.UTF-8
 unexport PYTHONPATH
-# Each of Ansible's worker processes would compile our filters anew.
+# Otherwise each of Ansible's worker processes compiles our filters again.
 unexport PYTHONDONTWRITEBYTECODE
-# Not out of the environment, where other programs have one.
+# Ignore a PREFIX in the environment, which is meant for other programs.
 PREFIX =
 WHERE = $(INVENTORY)$(if $(PREFIX), -e lab_prefix=$(PREFIX))
 PLAY = ansible-playbook -i $(WHERE) -e lab_release=$(RELEASE)
@@ -36,7 +35,7 @@ help: ## Show this list
 venv: $(READY) ## Install what the controller needs into .venv
 	@cp --update tools/site/* .venv/lib/python3*/site-packages/
 
-# Debian packages that the controller itself needs; the lab's own come with the role lab.
+# tools/prerequisites installs the controller's Debian packages. The role lab installs its own.
 $(READY): requirements.txt
 	@tools/prerequisites
 	@$(PYTHON) -m venv --clear .venv
@@ -47,19 +46,19 @@ $(READY): requirements.txt
 	@touch $@
 
 .PHONY: demo
-demo: venv ## Make a lab on this machine, deploy a cluster on it, show it (STACK=pacemaker|keepalived|vote|drbd RELEASE=bookworm|trixie PREFIX=172.28)
+demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd RELEASE=bookworm|trixie PREFIX=172.28)
 	$(PLAY) playbooks/lab.yml
 	$(PLAY) playbooks/deploy.yml
 	@echo
-	@echo 'Look again:  .venv/bin/ansible-playbook -i $(WHERE) playbooks/status.yml'
+	@echo 'Status:      .venv/bin/ansible-playbook -i $(WHERE) playbooks/status.yml'
 	@echo 'Switch over: .venv/bin/ansible-playbook -i $(WHERE) playbooks/switchover.yml'
 	@echo 'Power cut:   /var/lib/pgha-lab/$(LAB)/server n1 off      (and: on)'
 	@echo 'Clean up:    make demo-down STACK=$(STACK)$(if $(filter file,$(origin INVENTORY)),, INVENTORY=$(INVENTORY))'
 
 .PHONY: demo-down
-demo-down: venv ## Take the demo's lab away, with its data
+demo-down: venv ## Remove the demo's lab and its data
 	$(PLAY) playbooks/lab.yml -e lab_state=absent
-	@echo 'What its servers were made of stays for the next lab. To remove that, too: make clean'
+	@echo 'The images stay cached for the next lab. To remove them too: make clean'
 
 .PHONY: test
 test: venv programs ## The checks, the core server tests and one slice of the others, in about an hour (SLICE=number)
@@ -139,7 +138,7 @@ molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|t
 	molecule destroy -s $* && molecule test -s $*
 
 .PHONY: bench
-bench: venv ## Measure deploys, write outages and the agent's own cost, of disks resyncs and commits; medians (STACK= RELEASE=)
+bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench
 
 .PHONY: bench-outages
@@ -147,7 +146,7 @@ bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pac
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench outages
 
 .PHONY: bench-rebuild
-bench-rebuild: venv ## Measure rewinds and clones over sizes of the database (half an hour); table, and plot in build/bench
+bench-rebuild: venv ## Measure rewind and clone time by database size (half an hour); the plot is in build/bench
 	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.rebuild
 
 .PHONY: build
@@ -159,6 +158,6 @@ galaxy: venv ## Check the archive as Galaxy does on import
 	tools/galaxy-import
 
 .PHONY: clean
-clean: ## Remove what the targets above made here, the images of labs too (not a lab: see demo-down)
+clean: ## Remove everything that these targets created, lab images included (for a running lab, see demo-down)
 	tools/clean-images
 	rm -rf .venv .collections .cache build .mypy_cache .ruff_cache .pytest_cache .hypothesis .ansible tests/output

@@ -9,19 +9,12 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
+from ansible.template import accept_args_markers
 from jinja2 import Environment, Undefined, pass_environment
 
 from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory import variables
 from ..module_utils.inventory.schema import VARIABLES
-
-try:
-    from ansible.template import accept_args_markers
-except ImportError:
-    # Before ansible-core 2.19, every filter is called with undefined values.
-    def accept_args_markers(plugin: Any) -> Any:
-        """Return the plugin unchanged."""
-        return plugin
 
 
 def normalise(value: Any, name: str) -> Any:
