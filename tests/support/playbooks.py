@@ -25,11 +25,17 @@ from .lab import patient
 PROJECT = Path(__file__).resolve().parents[2]
 RECAP = re.compile(r"^(?P<host>\S+)\s+: ok=\d+\s+changed=(?P<changed>\d+)\s+unreachable=\d+\s+failed=\d+", re.MULTILINE)
 DECISION = re.compile(r"msg:\s+(?:- )?['\"]?(?P<decision>keep|prepare|rewind|finish|clone): ")
+FOLDED = re.compile(r"^ {4}(?:- |\w+: )[^|\n].*(?:\n {8}\S.*)+", re.MULTILINE)
 PLAY_SECONDS = 900.0
 SUCCEEDED: list[str] = []
 """The playbooks that succeeded outside check mode, for the runner's check that the core tier covers all of them."""
 PID_NAMESPACE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
 """Killing this process kills all its descendants, including Ansible's workers, which have their own sessions."""
+
+
+def unfolded(output: str) -> str:
+    """Rejoin the messages that the YAML result format folds at 80 columns, so that tests can search for a phrase."""
+    return FOLDED.sub(lambda found: re.sub(r"\n +", " ", found[0]), output)
 
 
 @dataclass(frozen=True)
@@ -117,7 +123,7 @@ class Playbooks:
         )
         if done.returncode == 0 and "--check" not in options:
             SUCCEEDED.append(playbook)
-        return PlaybookResult(done.returncode, done.stdout, time.monotonic() - began)
+        return PlaybookResult(done.returncode, unfolded(done.stdout), time.monotonic() - began)
 
     def must(self, playbook: str, *options: str, **variables: Any) -> PlaybookResult:
         """Run a playbook that must succeed."""
