@@ -96,7 +96,8 @@ def _conflicts(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
 
 def node_data(cluster: ClusterState, node: NodeState) -> NodeData:
     """Extract what the plan needs."""
-    data, role = node.data, Role.NO_DATA if node.role is Role.UNKNOWN else node.role
+    data = node.data
+    role: Role = Role.NO_DATA if node.role is Role.UNKNOWN else node.role
     if role is Role.NOT_ANSWERING:
         # Before the first deploy the node has no driver to query PostgreSQL with.
         role = data.running_as or role

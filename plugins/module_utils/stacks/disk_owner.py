@@ -72,7 +72,8 @@ def ids_differ(one: Owner | None, other: Owner | None) -> bool:
 
 def _common_id(accounts: Sequence[Account]) -> int:
     existing = [one.id for one in accounts if one.id is not None]
-    return next(number for number in (*existing, *SYSTEM_IDS) if all(one.can_have(number) for one in accounts))
+    candidates: list[int] = [*existing, *SYSTEM_IDS]
+    return next(number for number in candidates if all(one.can_have(number) for one in accounts))
 
 
 def common_ids(owners: Sequence[Owner]) -> dict[str, int]:

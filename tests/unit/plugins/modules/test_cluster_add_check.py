@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the verdict on a server that comes."""
+"""The module cluster_add_check."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ def check(target: str, n3: dict[str, Any], member: str) -> dict[str, Any]:
     return run_module("cluster_add_check", arguments)
 
 
-def test_a_bare_server_is_added() -> None:
+def test_a_new_node_is_added() -> None:
     result = check("n3", {"role": "none"}, "unknown")
     assert result["needed"] is True
     assert result["lines"][-1] == "n3 becomes a member and a standby."
 
 
-def test_a_server_that_follows_is_left_alone() -> None:
+def test_a_streaming_member_is_left_alone() -> None:
     postgres = {"role": "standby", "streaming": True, "system_identifier": "73"}
     result = check("n3", postgres, "online")
     assert result["needed"] is False

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the decision: arguments in, actions out, a refusal with what to do next."""
+"""The module cluster_data_plan: its actions, and its refusals with the next step."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def test_a_new_cluster_starts_on_the_named_primary() -> None:
 
 
 @pytest.mark.parametrize("primary", ["n1", "n2"])
-def test_proven_data_wins_over_the_inventory(primary: str) -> None:
+def test_verified_data_overrides_the_inventory(primary: str) -> None:
     ready = {"pgha-data": "ready"}
     servers = [{"name": "n1"}, {"name": "n2", "postgres": {"system_identifier": "1"}, "attributes": ready}]
     result = run_module("cluster_data_plan", {"primary": primary, "servers": servers})
@@ -27,8 +27,8 @@ def test_proven_data_wins_over_the_inventory(primary: str) -> None:
     assert result["first"] == ""
 
 
-def test_a_stopped_cluster_is_none_to_begin_anew() -> None:
-    """One server's manager is stopped, the other server is new; and both are stopped."""
+def test_a_stopped_cluster_is_not_initialised_again() -> None:
+    """Pacemaker is stopped on one node and the other is new, or it is stopped on both."""
     runs = {"resources": ["disk", "filesystem"]}
     for other in ({}, runs):
         servers = [{"name": "n1", "stack": "drbd", **other}, {"name": "n2", "stack": "drbd", **runs}]
@@ -58,12 +58,12 @@ def test_a_setting_below_what_the_data_was_written_with_is_refused(check_mode: b
 
     assert planned("200")["actions"] == {"n1": "keep", "n2": "keep"}
     assert "max_connections = 150 on n1 and n2, but the WAL of n1 was written with 200" in planned(150)["msg"]
-    # The cluster starts a stopped server as a standby, too, and the primary of before with it.
+    # The cluster starts every stopped node as a standby, even the former primary.
     assert planned(150, "stopped")["failed"] is True
 
 
-def test_a_server_with_another_version_of_postgresql_is_refused() -> None:
-    """A new machine with a newer release of Debian, in the place of one that died."""
+def test_a_node_with_another_version_of_postgresql_is_refused() -> None:
+    """A replacement machine with a newer release of Debian."""
     known = {"postgres": {"system_identifier": "1"}, "attributes": {"pgha-data": "ready"}}
 
     def planned(*versions: str) -> dict[str, Any]:
@@ -78,8 +78,8 @@ def test_a_server_with_another_version_of_postgresql_is_refused() -> None:
     assert "release of Debian that the others have" in refused["msg"]
 
 
-def test_programs_that_cannot_read_the_data_are_refused() -> None:
-    """Seen: with a data directory of its own, a newer release's programs were placed over the old data."""
+def test_binaries_that_cannot_read_the_data_are_refused() -> None:
+    """With a custom data directory, a newer release's binaries would be pointed at the old data."""
     ready = {"attributes": {"pgha-data": "ready"}, "version": "17 of Debian 13"}
     servers = [{"name": name, "postgres": {"system_identifier": "1", "version": 15}, **ready} for name in ("n1", "n2")]
     result = run_module("cluster_data_plan", {"primary": "n1", "servers": servers})
@@ -90,7 +90,7 @@ def test_programs_that_cannot_read_the_data_are_refused() -> None:
 @pytest.mark.parametrize(
     ("stack", "leaving", "refused"), [("pacemaker", "", True), ("pacemaker", "n3", False), ("vote", "", False)]
 )
-def test_a_server_of_the_cluster_that_the_inventory_does_not_name_is_refused(
+def test_a_member_that_the_inventory_omits_is_refused(
     stack: str, leaving: str, refused: bool
 ) -> None:
     servers = [{"name": "n1", "stack": stack, "beside": ["n3"]}]
@@ -98,14 +98,14 @@ def test_a_server_of_the_cluster_that_the_inventory_does_not_name_is_refused(
     assert ("The cluster has n3, which the inventory does not list" in result.get("msg", "")) is refused
 
 
-def test_a_server_that_cannot_have_the_disk_is_refused_before_anything_is_installed() -> None:
+def test_a_node_that_cannot_use_the_disk_is_refused_before_anything_is_installed() -> None:
     disk = {"module": {"loaded": "", "available": ""}, "resource": None}
     servers = [{"name": name, "stack": "drbd", "disk": disk} for name in ("n1", "n2")]
     result = run_module("cluster_data_plan", {"primary": "n1", "servers": servers}, check_mode=True)
     assert "The kernel of n1 and n2 has no drbd module" in result["msg"]
 
 
-def test_the_user_of_the_service_gets_one_number_or_the_deploy_is_refused() -> None:
+def test_the_service_user_gets_common_ids_or_the_deploy_is_refused() -> None:
     def planned(**users: int) -> dict[str, Any]:
         owner = {"user": "postgres", "group": "postgres", "groups": {}}
         owners = {"n1": {**owner, "users": {"postgres": 107}}, "n2": {**owner, "users": users}}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A deploy has nothing to do only where everything is known to be as it should."""
+"""A deploy has nothing to do only if everything is known to be unchanged."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ SAME: dict[str, Any] = {"n1": [], "n2": [], "v1": []}
         ([PRIMARY, STANDBY], {"thorough": True}, ""),
     ],
 )
-def test_anything_else_is_a_reason_to_look_at_everything(
+def test_anything_else_needs_a_full_run(
     found: list[dict[str, Any]], more: dict[str, Any], said: str
 ) -> None:
     servers = [{"name": f"n{number}", **one} for number, one in enumerate(found, 1)]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the failover verdict."""
+"""The module cluster_failover_check."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def check(target: str, **options: Any) -> dict[str, Any]:
     return run_module("cluster_failover_check", {"target": target, "servers": servers, **options})
 
 
-def test_the_last_primary_may_go_on() -> None:
+def test_the_last_primary_may_be_promoted() -> None:
     result = check("n1")
     assert result["changed"] is False
     assert result["lines"][-1] == "n1 becomes primary."

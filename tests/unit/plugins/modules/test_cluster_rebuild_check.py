@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the rebuild verdict."""
+"""The module cluster_rebuild_check."""
 
 from __future__ import annotations
 
@@ -35,14 +35,14 @@ def test_a_standby_in_service_is_left_alone() -> None:
     assert check("n1", following, how="clone")["targets"] == ["n1"]
 
 
-def test_a_standby_that_streams_and_is_no_part_of_the_cluster_is_made_one() -> None:
-    """An agent that has lost its record lets PostgreSQL run on, and never takes over."""
+def test_a_streaming_standby_with_unverified_data_is_rebuilt() -> None:
+    """A pgha-agent that has lost its state file leaves PostgreSQL running, but never takes over."""
     result = check("n1", {"postgres": {"role": "standby", "streaming": True}, "attributes": {}})
     assert result["targets"] == ["n1"]
     assert "n1 becomes a standby again" in result["lines"][-1]
 
 
-def test_a_standby_whose_disk_differs_is_told_what_is_replaced() -> None:
+def test_the_plan_for_a_differing_disk_names_what_is_replaced() -> None:
     postgres = {"role": "standby", "streaming": True, "differs": 65536}
     differing = {"postgres": postgres, "attributes": {"postgresql-status": "HS:sync"}}
     for target in ("n1", ""):
@@ -68,7 +68,7 @@ def test_a_clone_is_made_when_it_is_asked_for_and_a_misspelt_one_is_refused() ->
     assert check("n1", following, how="klone")["failed"] is True
 
 
-def test_a_limit_that_pg_basebackup_would_refuse_is_refused_before_the_server_is_no_standby_any_more() -> None:
+def test_an_invalid_rate_limit_is_refused_before_the_standby_is_stopped() -> None:
     down = {"postgres": {"role": "none"}, "attributes": {}}
     for limit in ("0", "32", "1048576"):
         assert check("n1", down, max_rate=limit)["targets"] == ["n1"]
@@ -78,7 +78,7 @@ def test_a_limit_that_pg_basebackup_would_refuse_is_refused_before_the_server_is
         assert "max_rate" in refused["msg"]
 
 
-def test_of_one_disk_for_both_there_is_nothing_to_rebuild() -> None:
+def test_a_shared_disk_has_nothing_to_rebuild() -> None:
     down = {"postgres": {"role": "disk not seen"}, "attributes": {}, "disk": {"shared": True, "seen": False}}
     for more in ({}, {"how": "clone"}):
         result = check("n1", down, **more)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the verdict on a reload."""
+"""The module cluster_reload_check."""
 
 from __future__ import annotations
 
@@ -16,18 +16,18 @@ def check(*settings: str, **n2: Any) -> dict[str, Any]:
     return run_module("cluster_reload_check", {"servers": [n1, {"name": "n2", **n2}], "command": "play/"})
 
 
-def test_what_waits_for_a_restart_is_named_with_the_next_command() -> None:
+def test_pending_restarts_are_listed_with_the_next_command() -> None:
     result = check("max_connections", postgres={"role": "standby", "running": True})
     assert result["waiting"] == {"max_connections": ["n1"]}
     assert result["waiting_lines"] == ["max_connections is pending a restart on n1", "next: play/rolling_restart.yml"]
 
 
-def test_nothing_waits() -> None:
+def test_nothing_is_pending() -> None:
     result = check(postgres={"role": "standby", "running": True})
     assert result["waiting_lines"] == ["No setting is pending a restart: all of them are in effect."]
 
 
-def test_a_silent_server_is_refused_with_the_next_step() -> None:
+def test_an_unreachable_node_is_refused_with_the_next_step() -> None:
     result = check(postgres={})
     assert result["failed"] is True
     assert "n2 is unreachable; it would keep" in result["msg"]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the verdict on a server that goes."""
+"""The module cluster_remove_check."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def test_a_standby_is_removed() -> None:
     assert result["lines"][-1] == "n3 leaves the cluster; its data directory is left in place."
 
 
-def test_a_dead_server_is_not_stopped() -> None:
+def test_a_dead_node_is_not_stopped() -> None:
     assert check("n3", {}, "offline")["reached"] is False
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the order of restarts."""
+"""The module cluster_restart_check."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def check(waiting: bool = True, sync_state: str = "sync", age: float = 0.0, **op
     return run_module("cluster_restart_check", {"servers": servers, **options})
 
 
-def test_the_order_is_told() -> None:
+def test_the_order_is_returned() -> None:
     result = check()
     assert (result["changed"], result["needed"]) == (False, True)
     assert (result["standbys"], result["primary"], result["target"]) == (["n2"], "n1", "n2")
@@ -38,20 +38,20 @@ def test_the_order_is_told() -> None:
     ]
 
 
-def test_nothing_is_to_be_done_where_nothing_waits() -> None:
+def test_nothing_is_to_be_done_if_nothing_is_pending() -> None:
     result = check(waiting=False)
     assert (result["needed"], result["lines"]) == (False, ["No node has a setting that is pending a restart."])
     assert check(waiting=False, which="all")["needed"] is True
 
 
-def test_a_single_server_cannot_be_named() -> None:
-    """The named one would be restarted as a standby, also where it is the primary."""
+def test_a_single_node_cannot_be_named() -> None:
+    """The named node would be restarted as a standby, even if it is the primary."""
     refused = check(target="n1")
     assert refused["failed"] is True
     assert "run it without pgha_target" in refused["msg"]
 
 
-def test_a_refusal_says_why_and_what_to_do() -> None:
+def test_a_refusal_gives_the_reason_and_the_next_step() -> None:
     refused = check(sync_state="async")
     assert refused["failed"] is True
     assert "n2 is not a synchronous standby" in refused["msg"]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the verdict on a split brain."""
+"""The module cluster_split_brain_check."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ def check(victim: str, other: str = "B0", connection: str = "StandAlone") -> dic
     return run_module("cluster_split_brain_check", {"victim": victim, "servers": servers})
 
 
-def test_the_victim_is_told_what_it_loses() -> None:
+def test_the_victim_s_loss_is_reported() -> None:
     result = check("n2")
     assert result["needed"] is True
     assert result["lines"][-1] == "n2 is resynchronized from its peer."
     assert "n2 loses up to 8192 bytes" in result["lines"][0]
 
 
-def test_the_server_in_service_is_refused_with_what_each_would_lose() -> None:
+def test_the_active_node_is_refused_with_what_each_would_lose() -> None:
     result = check("n1")
     assert result["failed"] is True
     assert "n1 runs the service" in result["msg"] and "n2 loses up to" in result["msg"]
@@ -47,7 +47,7 @@ def test_where_there_is_no_split_brain_nothing_is_done() -> None:
     assert check("", "A0", "Connected")["failed"] is True
 
 
-def test_one_disk_for_both_servers_cannot_part() -> None:
+def test_a_shared_disk_cannot_diverge() -> None:
     servers = [{"name": name, "disk": {"shared": True, "seen": True}} for name in ("n1", "n2")]
     result = run_module("cluster_split_brain_check", {"victim": "n2", "servers": servers})
     assert result["failed"] is True

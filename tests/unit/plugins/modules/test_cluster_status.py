@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the status: observations in, table and JSON out."""
+"""The module cluster_status: facts in, text and JSON out."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_only_what_can_be_done_now_is_offered() -> None:
     told = run_module("cluster_status", {"servers": [waiting], "expected": EXPECTED})["lines"]
     assert "  ansible-playbook playbooks/rolling_restart.yml" in told
     assert "updates" not in str(told)
-    # This cluster is not whole: nobody could take over.
+    # This cluster is not redundant: no node could take over.
     assert "  ansible-playbook playbooks/switchover.yml" not in told
 
 

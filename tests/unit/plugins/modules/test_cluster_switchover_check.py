@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module around the switchover verdict."""
+"""The module cluster_switchover_check."""
 
 from __future__ import annotations
 
@@ -37,14 +37,14 @@ def test_nothing_is_to_be_done_for_the_primary() -> None:
     assert (result["needed"], result["lines"]) == (False, ["n1 is already the primary."])
 
 
-def test_a_refusal_says_why_also_when_nobody_was_named() -> None:
+def test_a_refusal_gives_the_reason_even_without_a_target() -> None:
     for target in ("", "n2"):
         refused = check(target, sync_state="async")
         assert refused["failed"] is True
         assert "n2 is not a synchronous standby (async)" in refused["msg"]
 
 
-def test_a_refusal_says_how_to_accept_what_may_be() -> None:
+def test_a_refusal_explains_how_to_accept_a_reason() -> None:
     refused = check(age=90.0)
     assert "has run for 90 seconds" in refused["msg"]
     assert "-e pgha_accept=long_transaction" in refused["msg"]

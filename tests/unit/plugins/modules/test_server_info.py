@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Everything that a server says of itself, in one answer."""
+"""The module server_info: all facts about a node in one run."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ NOTHING |= {"drbd": None, "shared_disk": None, "fence_devices": None}
 
 
 class Tools:
-    """Answers for the tools of a server."""
+    """Fakes the output of a node's tools."""
 
     def __init__(self, rc: int = 0) -> None:
         self.rc = rc
@@ -57,7 +57,7 @@ def look(**asked: Any) -> dict[str, Any]:
     return found
 
 
-def test_what_is_not_asked_is_not_said() -> None:
+def test_only_requested_facts_are_returned() -> None:
     assert look() == {
         "postgres": {},
         "crm": {"cluster_running": False, "asked": "n1"},
@@ -65,16 +65,16 @@ def test_what_is_not_asked_is_not_said() -> None:
     }
 
 
-def test_each_question_has_its_answer(tmp_path: Path) -> None:
+def test_each_option_adds_its_facts(tmp_path: Path) -> None:
     where = {"data_directory": str(tmp_path), "bin_directory": str(tmp_path), "port": 5432, "owner": ""}
     found = look(postgres={**where, "socket_directory": str(tmp_path)}, shared_disk="/nowhere", fence_devices=[])
     assert (found["postgres"]["role"], found["disk"]["seen"], found["fencing"]) == ("none", False, {})
-    # Of an agent that does not answer nobody knows what it would fence with.
+    # If pgha-agent does not respond, its fence devices are unknown.
     assert look(drbd="pgha")["disk"]["installed"] is False
 
 
-def test_whoever_decides_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Of the state and of the fence devices, the answers are about the same moment."""
+def test_the_cluster_manager_is_queried_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The cluster state and the fence checks then refer to the same moment."""
     asked: list[str] = []
 
     def answer(_run: object, name: str = "") -> dict[str, Any]:
@@ -86,8 +86,8 @@ def test_whoever_decides_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
     assert asked == ["n1"]
 
 
-def test_a_bare_server_says_what_it_can(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A deploy asks it before it installs anything there, also the programs that would answer."""
+def test_a_new_node_reports_what_it_can(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A deploy queries it before it installs anything, including the tools that are queried."""
     monkeypatch.setenv("PATH", "/nowhere")
     result = start_module("server_info", {"name": "n1", "manager": "pacemaker"})
     assert (result["server"]["addresses"], result["server"]["crm"]["cluster_running"]) == ([], False)
@@ -110,7 +110,7 @@ def test_addresses_that_cannot_be_read_are_an_error() -> None:
         ([], ["10.0.0.11", "fe80::1"]),
     ],
 )
-def test_an_address_is_heard_where_something_listens_on_it_or_on_all(ends: list[str], unheard: list[str]) -> None:
+def test_an_address_counts_if_something_listens_on_it_or_on_all(ends: list[str], unheard: list[str]) -> None:
     tools = Tools()
     tools.ends = "".join(f"LISTEN 0      200    {end}    0.0.0.0:*\n" for end in ends)
     assert server_info.unheard(tools, 5432, ["10.0.0.11", "fe80::1"]) == unheard
@@ -118,7 +118,7 @@ def test_an_address_is_heard_where_something_listens_on_it_or_on_all(ends: list[
         server_info.unheard(Tools(rc=1), 5432, [])
 
 
-def test_only_a_postgresql_that_runs_is_asked_where_it_listens(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_listening_sockets_are_checked_only_if_postgresql_runs(monkeypatch: pytest.MonkeyPatch) -> None:
     for running in (True, False):
         monkeypatch.setattr(info, "observe_params", lambda _given, running=running: {"running": running})
         place = {"port": 5432, "data_directory": "/pgdata", "owner": "postgres"}
@@ -138,18 +138,18 @@ def test_a_unit_with_its_directory_is_the_primary(tmp_path: Path) -> None:
     )
 
 
-def test_a_disk_is_told_with_the_user_of_its_service_and_the_numbers_here(tmp_path: Path) -> None:
+def test_disk_facts_include_the_service_user_and_all_ids(tmp_path: Path) -> None:
     owner = look(unit={"unit": "x", "directory": str(tmp_path)}, shared_disk="/nowhere")["disk"]["owner"]
     assert (owner["user"], owner["group"], owner["users"]["root"], owner["groups"]["root"]) == ("root", "root", 0, 0)
     assert look(shared_disk="/nowhere")["disk"]["owner"] == {}, "a unit that is not installed, or runs as root"
 
 
-def test_a_systemd_that_does_not_answer_is_an_error(tmp_path: Path) -> None:
+def test_a_failing_systemctl_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(PghaError, match="Could not query the systemd unit nginx"):
         server_info.unit({"unit": "nginx", "directory": str(tmp_path)}, Tools(rc=1))
 
 
-def test_a_server_of_postgresql_runs_no_unit() -> None:
+def test_a_postgresql_node_has_no_unit() -> None:
     unit, postgres = {"unit": "x", "directory": "/"}, {"data_directory": "/", "bin_directory": "/"}
     result = start_module("server_info", {"name": "n1", "manager": "pacemaker", "unit": unit, "postgres": postgres})
     assert "mutually exclusive" in result["msg"]

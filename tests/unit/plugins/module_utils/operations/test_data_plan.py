@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose data goes on: the decision table, and the promise over all observations."""
+"""Which node's data the cluster uses: the decision table, and an invariant over all inputs."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ def found(name: str, identifier: str | None = None, ready: bool = False) -> Node
 
 
 def holds(name: str, role: str, lsn: int = 16, *, timeline: int = 1, was_primary: bool = False) -> NodeData:
-    """A server with data that no cluster knows yet."""
+    """A node with data that no cluster has verified."""
     return NodeData(name, A, False, Role(role), was_primary, Position(timeline, lsn))
 
 
 def disk(name: str, taken: bool) -> NodeData:
-    """A server that may have the one disk; of one that has not, the disk tells what the other one has."""
+    """A node of a cluster on one disk; the passive one reports the active one's data."""
     return replace(holds(name, "primary" if taken else "standby"), on_disk=taken)
 
 
@@ -176,23 +176,23 @@ def test_observed_reads_module_results() -> None:
 @pytest.mark.parametrize(
     ("stack", "altered"), [("pacemaker", ("port", "primary_conninfo")), ("keepalived", ("port",)), ("vote", ("port",))]
 )
-def test_what_alter_system_has_set_counts_where_the_cluster_sets_it(stack: str, altered: tuple[str, ...]) -> None:
-    """An agent writes the connection to that file itself, so that a run that was interrupted finds it there."""
+def test_alter_system_conflicts_only_with_settings_that_the_cluster_sets(stack: str, altered: tuple[str, ...]) -> None:
+    """pgha-agent writes the connection to that file itself, so an interrupted run finds it there."""
     postgres = {"altered": ["port", "primary_conninfo", "work_mem"]}
     given = {"name": "n1", "postgres": postgres, "settings": {"Port": 5432, "ssl": True}, "stack": stack}
     assert observed(given).conflicts == altered
 
 
 @pytest.mark.parametrize("stack", ["pacemaker", "keepalived"])
-def test_a_recovery_target_of_long_ago_is_in_the_way(stack: str) -> None:
-    """A standby would stop there, count as complete, and be promoted without all that came after."""
+def test_a_leftover_recovery_target_is_a_conflict(stack: str) -> None:
+    """A standby would stop there, count as complete, and be promoted without the later commits."""
     postgres = {"settings": {"recovery_target_time": "2024-01-01", "recovery_target_xid": "", "fsync": "on"}}
     assert observed({"name": "n1", "postgres": postgres, "stack": stack}).conflicts == ("recovery_target_time",)
 
 
 @pytest.mark.parametrize(("stack", "knows"), [("drbd", True), ("pacemaker", False)])
-def test_a_cluster_that_is_stopped_still_knows_the_data_of_its_disk(stack: str, knows: bool) -> None:
-    """Elsewhere somebody may have given it a file system of his own, which says nothing of PostgreSQL's data."""
+def test_a_stopped_cluster_still_counts_its_disk_as_verified(stack: str, knows: bool) -> None:
+    """On other stacks a resource of that name is the operator's own, and unrelated to PostgreSQL's data."""
     assert observed({"name": "n1", "stack": stack, "resources": ["filesystem"]}).verified is knows
 
 
@@ -207,12 +207,12 @@ def test_a_cluster_that_is_stopped_still_knows_the_data_of_its_disk(stack: str, 
         ({"shared": True, "seen": True, "mounted": "/var/lib/postgresql/15"}, True),
     ],
 )
-def test_a_server_has_the_disk_or_not(said: dict[str, object], taken: bool) -> None:
+def test_the_active_node_of_a_disk_is_recognised(said: dict[str, object], taken: bool) -> None:
     assert observed({"name": "n1", "stack": "drbd", "disk": said}).on_disk is taken
     assert observed({"name": "n1", "stack": "pacemaker", "disk": {}}).on_disk is None
 
 
-def test_a_database_that_runs_is_taken_over_with_a_word_about_what_its_clients_will_see() -> None:
+def test_adopting_a_running_database_announces_the_restart() -> None:
     (step, _clone) = data_plan([holds("n1", "primary"), found("n2")], "n1")
     assert "restarts there" in step.reason
     assert "set them for all in pgha_postgresql_settings" in step.reason
@@ -243,4 +243,4 @@ def test_no_data_is_ever_made_where_data_exists(servers: list[NodeData]) -> None
     assert not made or not any(server.system_identifier or server.verified for server in servers)
     assert [step.node for step in steps] == [server.name for server in servers]
     sources = [step for step in steps if step.action is not Action.CLONE]
-    assert sources, "somebody must have the data that the others copy"
+    assert sources, "some node must have the data that the others copy"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nothing is given up where it is not proven that the disks have parted."""
+"""Nothing is discarded unless the disks have provably diverged."""
 
 from __future__ import annotations
 
@@ -39,12 +39,12 @@ DOWN = {"name": "n2", "disk": {"resource": None, "generations": None}}
         ([server("n1", "A0", "Primary"), server("n2", "B0")], "n1", Value.UNSAFE, {"parted", "in_service"}),
         ([server("n1", "A0", "Primary"), server("n2", "B0")], "n9", Value.UNSAFE, {"no_such_server"}),
         ([server("n1", "A0"), server("n2", "A0")], "n2", Value.UNSAFE, {"not_parted"}),
-        # One is merely behind: it takes what it lacks by itself, and has nothing to give up.
+        # One is merely behind: it resynchronizes by itself, and has nothing to discard.
         ([server("n1", "A0"), server("n2", "10")], "n2", Value.UNSAFE, {"not_parted"}),
         ([server("n1", "A0"), DOWN], "n1", Value.UNKNOWN, {"not_up"}),
     ],
 )
-def test_whose_writes_may_be_given_up(
+def test_which_node_may_be_the_victim(
     servers: list[dict[str, Any]], victim: str, value: Value, codes: set[str]
 ) -> None:
     for order in (servers, servers[::-1]):
@@ -52,12 +52,12 @@ def test_whose_writes_may_be_given_up(
         assert (verdict.value, {reason.code for reason in verdict.reasons}) == (value, codes)
 
 
-def test_what_the_victim_loses_is_said() -> None:
+def test_the_victim_s_loss_is_reported() -> None:
     said = victim_verdict(discover([server("n1", "A0"), server("n2", "B0")]), "n2").reasons[0].message
     assert "n2 loses up to 8192 bytes" in said
 
 
-def test_disks_that_are_together_again_are_resolved() -> None:
+def test_reconnected_disks_are_resolved() -> None:
     together = [server(name, "A0", connection="Connected") for name in ("n1", "n2")]
     assert resolved(discover(together))
     assert not resolved(discover([server("n1", "A0"), server("n2", "B0")]))

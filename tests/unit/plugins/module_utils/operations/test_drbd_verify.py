@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When the disks of a cluster may be compared, and who begins."""
+"""When an online verification may run, and on which node it starts."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ OTHER_STACK: list[dict[str, Any]] = [{"name": name, "disk": {}} for name in ("n1
             Value.SAFE,
             {"running", "primary_known"},
         ),
-        # Each server's word counts: one of them may be late.
+        # Both reports count, because one may be older.
         (
             [server("n1", "Primary"), server("n2", "Secondary", **SYNCING)],
             Value.UNSAFE,
@@ -53,7 +53,7 @@ def test_verdicts(servers: list[dict[str, Any]], value: Value, codes: set[str]) 
         assert (verdict.value, {reason.code for reason in verdict.reasons}) == (value, codes)
 
 
-def test_the_primary_begins_and_a_reason_names_its_server() -> None:
+def test_it_starts_on_the_primary_and_each_reason_names_its_node() -> None:
     servers = [server("n1", "Secondary"), server("n2", "Primary", connection="StandAlone")]
     assert source(discover(servers)) == "n2"
     assert any(reason.message.startswith("n2: ") for reason in verification_verdict(discover(servers)).reasons)

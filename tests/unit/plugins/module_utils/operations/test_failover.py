@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may be made primary by hand, and everything that speaks against it."""
+"""Which node may be promoted manually, and every reason against it."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ TABLE = [
     ("the last primary was alone, both are back", [LAST, LEFT], {}, Value.SAFE, "has_every_commit"),
     ("every commit waited for it", [found("n1", "STREAMING|SYNC"), LEFT], {}, Value.SAFE, "has_every_commit"),
     (
-        "its record may be from before",
+        "its record may be stale",
         [found("n1", "STREAMING|SYNC", attributes=OLD), LEFT],
         {},
         Value.UNSAFE,
@@ -51,11 +51,11 @@ TABLE = [
     ),
     ("the other one is off", [LAST, found("n2", role="", member="offline")], {}, Value.SAFE, "proven_off"),
     ("the other one is lost", [LAST, found("n2", role="", member="unclean")], {}, Value.UNKNOWN, "not_proven_off"),
-    ("nobody knows of the other", [LAST, found("n2", role="", member="unknown")], {}, Value.UNKNOWN, "not_proven_off"),
+    ("the other is unknown", [LAST, found("n2", role="", member="unknown")], {}, Value.UNKNOWN, "not_proven_off"),
     ("the other takes writes", [LAST, found("n2", "LATEST", "primary")], {}, Value.UNSAFE, "primary_exists"),
     ("the other hangs", [LAST, found("n2", role="not answering")], {}, Value.UNKNOWN, "still_runs"),
     ("it is primary", [found("n1", "LATEST", "primary"), LEFT], {}, Value.UNSAFE, "is_primary"),
-    ("it gives no answer", [found("n1", "LATEST", ""), LEFT], {}, Value.UNKNOWN, "not_ready"),
+    ("it is unreachable", [found("n1", "LATEST", ""), LEFT], {}, Value.UNKNOWN, "not_ready"),
     ("it is no member", [found("n1", "LATEST", member="offline"), LEFT], {}, Value.UNKNOWN, "not_ready"),
     ("it hangs", [found("n1", "LATEST", "not answering"), LEFT], {}, Value.UNKNOWN, "not_ready"),
     ("it replays", [found("n1", "LATEST", postgres=REPLAYING), LEFT], {}, Value.SAFE, "has_every_commit"),
@@ -68,7 +68,7 @@ TABLE = [
         "still_runs",
     ),
     (
-        "its rewind was cut off, and its loss is accepted",
+        "its rewind was interrupted, and its loss is accepted",
         [found("n1", postgres={"role": "stopped", "problem": HALF_REWOUND}), LEFT],
         {"accepted": "n1"},
         Value.UNSAFE,
@@ -87,13 +87,13 @@ TABLE = [
 @pytest.mark.parametrize(
     ("servers", "asked", "value", "code"), [row[1:] for row in TABLE], ids=[row[0] for row in TABLE]
 )
-def test_who_may_be_made_primary(servers: list[dict[str, Any]], asked: dict[str, Any], value: Value, code: str) -> None:
+def test_which_node_may_be_promoted(servers: list[dict[str, Any]], asked: dict[str, Any], value: Value, code: str) -> None:
     verdict = judged(*servers, **asked)
     assert verdict.value is value
     assert code in {reason.code for reason in verdict.reasons}
 
 
-def test_what_would_be_lost_is_said_in_bytes_and_timelines() -> None:
+def test_the_loss_is_reported_in_bytes_and_timelines() -> None:
     ahead = found("n1", "LATEST", postgres={"role": "stopped", "timeline": 4, "lsn": "0/5000248"})
     (said,) = (
         reason.message for reason in judged(ahead, LEFT, target="n2").reasons if reason.code == "may_lose_commits"
@@ -102,7 +102,7 @@ def test_what_would_be_lost_is_said_in_bytes_and_timelines() -> None:
     assert "on timeline 3 instead of 4" in said
 
 
-def test_what_would_be_lost_is_said_in_seconds() -> None:
+def test_the_loss_is_reported_in_seconds() -> None:
     ahead = found("n1", "LATEST", postgres={"role": "stopped", "timeline": 3, "lsn": "0/5000248", "age_seconds": 20.2})
     left = found("n2", "DISCONNECT", postgres={"role": "standby", "timeline": 3, "lsn": "0/5000148", "age_seconds": 83})
     said = judged(ahead, left, target="n2").reasons[-1].message
@@ -112,7 +112,7 @@ def test_what_would_be_lost_is_said_in_seconds() -> None:
 @pytest.mark.parametrize(
     "other",
     [
-        # Crashed: its control data tell of the checkpoint before.
+        # Crashed: its control data shows the previous checkpoint.
         found("n1", "LATEST", postgres={"role": "stopped", "timeline": 3, "lsn": "0/5000148", "age_seconds": 200}),
         found("n1", "LATEST", "", member="offline"),
     ],
@@ -124,7 +124,7 @@ def test_no_more_seconds_are_claimed_than_are_known(other: dict[str, Any]) -> No
     assert said.split(".")[0].endswith("that n2 is known to have is 83 seconds old by its own clock")
 
 
-def test_without_another_server_nobody_can_say_what_is_lost() -> None:
+def test_the_loss_is_unknown_without_another_node() -> None:
     gone = found("n1", "LATEST", "", member="offline")
     (said,) = (
         reason.message for reason in judged(gone, LEFT, target="n2").reasons if reason.code == "may_lose_commits"

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a server may come or go: the decision tables."""
+"""Whether a node may be added or removed: the decision tables."""
 
 from __future__ import annotations
 
@@ -66,14 +66,14 @@ def against(verdict: Verdict) -> list[str]:
 
 
 ADD = [
-    ("a bare server", now(N1, N2, BARE), Value.SAFE, []),
+    ("a new node", now(N1, N2, BARE), Value.SAFE, []),
     ("data of this cluster", now(N1, N2, replace(BARE, role="stopped", identifier=OURS)), Value.SAFE, []),
     ("an interrupted run", now(N1, N2, replace(BARE, member="online")), Value.SAFE, []),
     ("already streaming", now(N1, N2, N3), Value.SAFE, []),
     ("not in the inventory", now(N1, N2), Value.UNSAFE, ["no_such_server"]),
-    ("silent", now(N1, N2, SILENT), Value.UNKNOWN, ["not_reached"]),
+    ("unreachable", now(N1, N2, SILENT), Value.UNKNOWN, ["not_reached"]),
     (
-        "follows another cluster",
+        "streams from another cluster",
         now(N1, N2, Server("n3", "standby", "unknown", THEIRS, True)),
         Value.UNSAFE,
         ["foreign_data"],
@@ -99,18 +99,18 @@ ADD = [
     ),
     ("no primary", now(replace(N1, role="standby"), N2, BARE), Value.UNKNOWN, ["no_primary"]),
     ("two primaries", now(N1, replace(N2, role="primary"), BARE), Value.UNSAFE, ["two_primaries"]),
-    ("another one is silent", now(N1, replace(N2, role=""), BARE), Value.UNKNOWN, ["server_down"]),
+    ("another one is unreachable", now(N1, replace(N2, role=""), BARE), Value.UNKNOWN, ["server_down"]),
     ("another one is no member", now(N1, replace(N2, member="offline"), BARE), Value.UNKNOWN, ["not_a_member"]),
     ("another one is down", now(N1, replace(N2, role="stopped"), BARE), Value.UNKNOWN, ["not_running"]),
     ("no quorum", now(N1, N2, BARE, quorum=False), Value.UNKNOWN, ["no_quorum"]),
     ("the cluster is in maintenance mode", now(N1, N2, BARE, window="10:00"), Value.UNSAFE, ["under_way"]),
     ("in standby", now(N1, N2, replace(BARE, member="standby")), Value.UNSAFE, ["held_back"]),
     ("to be fenced", now(N1, N2, replace(BARE, member="unclean")), Value.UNSAFE, ["held_back"]),
-    ("four without a vote host", now(N1, N2, replace(N2, name="n4"), BARE, vote=False), Value.UNSAFE, ["halves"]),
-    ("three without a vote host", now(N1, N2, BARE, vote=False), Value.SAFE, []),
+    ("four without a witness", now(N1, N2, replace(N2, name="n4"), BARE, vote=False), Value.UNSAFE, ["halves"]),
+    ("three without a witness", now(N1, N2, BARE, vote=False), Value.SAFE, []),
     ("no fence device", now(N1, N2, BARE, fenced=frozenset({"n1", "n2"})), Value.UNSAFE, ["not_fenced"]),
     ("one disk for two servers", now(N1, replace(BARE, role="disk down"), one_disk=True), Value.UNSAFE, ["one_disk"]),
-    ("nobody has one", now(N1, N2, BARE, fenced=frozenset(), accept_split_brain=True), Value.SAFE, []),
+    ("no node has one", now(N1, N2, BARE, fenced=frozenset(), accept_split_brain=True), Value.SAFE, []),
 ]
 
 
@@ -126,7 +126,7 @@ REMOVE = [
     ("a standby", now(N1, N2, N3), Value.SAFE, []),
     ("stopped by an interrupted run", now(N1, N2, replace(N3, role="stopped", member="offline")), Value.SAFE, []),
     ("dead and proven off", now(N1, N2, DEAD), Value.SAFE, []),
-    ("silent and not proven off", now(N1, N2, replace(SILENT, member="online")), Value.UNKNOWN, ["not_proven_off"]),
+    ("unreachable and not proven off", now(N1, N2, replace(SILENT, member="online")), Value.UNKNOWN, ["not_proven_off"]),
     ("lost and not fenced yet", now(N1, N2, replace(N3, member="unclean")), Value.UNKNOWN, ["not_proven_off"]),
     ("not in the inventory", now(N1, N2), Value.UNSAFE, ["no_such_server"]),
     ("not a member", now(N1, N2, BARE), Value.UNSAFE, ["no_member"]),
@@ -139,27 +139,27 @@ REMOVE = [
     ("one of two", now(N1, N3), Value.UNSAFE, ["too_few", "last_standby"]),
     ("no primary", now(replace(N1, role="stopped"), N2, N3), Value.UNKNOWN, ["no_primary", "not_running"]),
     ("no quorum", now(N1, N2, DEAD, quorum=False), Value.UNKNOWN, ["no_quorum"]),
-    ("the vote host is silent", now(N1, N2, N3, missing=1), Value.UNKNOWN, ["vote_missing"]),
+    ("the witness is unreachable", now(N1, N2, N3, missing=1), Value.UNKNOWN, ["vote_missing"]),
     ("the dead one's vote is missing", now(N1, N2, DEAD, missing=1), Value.SAFE, []),
     ("the cluster is in maintenance mode", now(N1, N2, N3, window="10:00"), Value.UNSAFE, ["under_way"]),
-    ("the only one that follows", now(N1, replace(N2, streams=False), N3), Value.UNSAFE, ["last_standby"]),
+    ("the only streaming standby", now(N1, replace(N2, streams=False), N3), Value.UNSAFE, ["last_standby"]),
     (
-        "another one is silent",
+        "another one is unreachable",
         now(N1, replace(N2, role="", streams=False), N3),
         Value.UNSAFE,
         ["server_down", "last_standby"],
     ),
-    ("four to three without a vote host", now(N1, N2, replace(N2, name="n4"), N3, vote=False), Value.SAFE, []),
-    ("three to two without a vote host", now(N1, N2, N3, vote=False), Value.SAFE, []),
-    ("neither vote host nor fencing", now(N1, N2, N3, vote=False, fenced=frozenset({"n1"})), Value.UNSAFE, ["halves"]),
+    ("four to three without a witness", now(N1, N2, replace(N2, name="n4"), N3, vote=False), Value.SAFE, []),
+    ("three to two without a witness", now(N1, N2, N3, vote=False), Value.SAFE, []),
+    ("neither witness nor fencing", now(N1, N2, N3, vote=False, fenced=frozenset({"n1"})), Value.UNSAFE, ["halves"]),
     (
-        "which a person accepts",
+        "which the operator accepts",
         now(N1, N2, N3, vote=False, fenced=frozenset(), accept_split_brain=True),
         Value.SAFE,
         [],
     ),
     (
-        "five to four without a vote host",
+        "five to four without a witness",
         now(N1, N2, replace(N2, name="n4"), replace(N2, name="n5"), N3, vote=False),
         Value.UNSAFE,
         ["halves"],
@@ -174,7 +174,7 @@ def test_removing(situation: ClusterState, value: Value, codes: list[str]) -> No
     assert verdict.value is value
 
 
-def test_what_the_discovery_found_is_read() -> None:
+def test_discovered_facts_are_parsed() -> None:
     postgres = {"role": "standby", "system_identifier": 73, "streaming": False}
     found = {"name": "n2", "postgres": postgres, "member": "online", "attributes": {"postgresql-status": "HS:async"}}
     assert discover([{"name": "n3"}]).nodes[0].role is Role.UNKNOWN
@@ -211,7 +211,7 @@ SERVERS = st.lists(
 
 
 @given(SERVERS, st.booleans(), st.booleans())
-def test_what_is_removed_is_never_the_primary_nor_the_last_copy(
+def test_a_removed_node_is_never_the_primary_or_the_last_standby(
     servers: list[Server], quorum: bool, vote: bool
 ) -> None:
     verdict = remove_verdict(now(*servers, quorum=quorum, vote=vote), "n3")
@@ -224,7 +224,7 @@ def test_what_is_removed_is_never_the_primary_nor_the_last_copy(
 
 
 @given(SERVERS, st.booleans())
-def test_what_is_added_never_brings_data_of_its_own(servers: list[Server], quorum: bool) -> None:
+def test_an_added_node_never_brings_foreign_data(servers: list[Server], quorum: bool) -> None:
     verdict = add_verdict(now(*servers, quorum=quorum), "n3")
     if verdict.value is Value.SAFE:
         ours = {server.identifier for server in servers if server.role == "primary"}
@@ -243,7 +243,7 @@ def test_what_is_added_never_brings_data_of_its_own(servers: list[Server], quoru
     ],
     ids=["no cluster runs", "all are members", "a new one", "a new one beside a lost one"],
 )
-def test_a_server_joins_when_a_running_cluster_does_not_know_it(members: dict[str, str], expected: list[str]) -> None:
+def test_a_node_is_joining_if_a_running_cluster_does_not_know_it(members: dict[str, str], expected: list[str]) -> None:
     assert joining(discover([{"name": name, "member": member} for name, member in members.items()])) == expected
     assert joining(discover([{"name": "n1"}])) == []
 
@@ -258,8 +258,8 @@ def test_a_server_joins_when_a_running_cluster_does_not_know_it(members: dict[st
     ],
     ids=["it was fenced", "it was lost", "the old one is back", "it has joined and waits for its data"],
 )
-def test_a_new_machine_under_an_old_name_joins_as_any_new_one(member: str, role: str, joins: bool) -> None:
-    """The cluster knows the name. The agents by which it would look there are not on the machine."""
+def test_a_replacement_machine_is_joining(member: str, role: str, joins: bool) -> None:
+    """The cluster knows the name, but the resource agents for its probes are not installed on the machine."""
     servers: list[dict[str, Any]] = [
         {"name": "n1", "member": member, "postgres": {"role": role}},
         {"name": "n2", "member": "online"},

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a server may be rebuilt: the decision table."""
+"""Whether a node may be rebuilt: the decision table."""
 
 from __future__ import annotations
 
@@ -48,21 +48,21 @@ def test_verdicts(servers: list[NodeState], target: str, value: Value, codes: li
     assert [reason.code for reason in verdict.reasons] == codes
 
 
-def test_without_a_name_neither_the_primary_nor_a_silent_server_is_chosen() -> None:
+def test_without_a_target_neither_the_primary_nor_an_unreachable_node_is_chosen() -> None:
     assert chosen(cluster_of([STOPPED, PRIMARY]), "") == ["n1"]
     assert chosen(cluster_of([GONE, PRIMARY]), "") == []
     assert chosen(cluster_of([STREAMING, PRIMARY]), "") == []
     assert chosen(cluster_of([STREAMING, PRIMARY]), "n1") == ["n1"]
 
 
-def test_one_that_replays_its_log_is_rebuilt_only_by_name() -> None:
+def test_a_node_that_replays_wal_is_rebuilt_only_by_name() -> None:
     replays = server_of({"name": "n1", "postgres": {"role": "not answering", "problem": REPLAYS}})
     assert chosen(cluster_of([replays, PRIMARY]), "") == []
     assert chosen(cluster_of([replays, PRIMARY]), "n1") == ["n1"]
 
 
-def test_one_that_was_never_deployed_is_not_rebuilt() -> None:
-    """It is in the inventory, and next to it another server waits for its rebuild."""
+def test_a_node_that_was_never_deployed_is_not_rebuilt() -> None:
+    """It is in the inventory while another node needs a rebuild."""
     bare = server_of({"name": "n3", "postgres": {"role": "none"}, "member": "unknown"})
     assert chosen(cluster_of([bare, STOPPED, PRIMARY]), "") == ["n1"]
     assert [one.code for one in rebuild_verdict(cluster_of([bare, PRIMARY]), "n3").reasons] == [
@@ -73,12 +73,12 @@ def test_one_that_was_never_deployed_is_not_rebuilt() -> None:
     assert chosen(cluster_of([emptied, PRIMARY]), "") == ["n1"]
 
 
-def test_a_follower_needs_nothing() -> None:
+def test_a_streaming_standby_needs_no_rebuild() -> None:
     assert needed(STREAMING) is False
     assert needed(STOPPED) is True
 
 
-def test_a_status_left_over_from_before_a_crash_is_no_proof_of_following() -> None:
+def test_a_status_from_before_a_crash_is_no_proof_of_streaming() -> None:
     left_over = {"name": "n1", "postgres": {"role": "none"}, "attributes": {"postgresql-status": "HS:sync"}}
     assert server_of(left_over).is_working_standby is False
     assert server_of({"name": "n1", "postgres": {}, "attributes": {}}).reached is False
@@ -97,7 +97,7 @@ def test_a_status_left_over_from_before_a_crash_is_no_proof_of_following() -> No
     ),
     st.sampled_from(["n1", "n2", "n3"]),
 )
-def test_the_only_copy_that_takes_writes_is_never_rebuilt(servers: list[NodeState], target: str) -> None:
+def test_the_only_primary_is_never_rebuilt(servers: list[NodeState], target: str) -> None:
     verdict = rebuild_verdict(cluster_of(servers), target)
     writers = [server.name for server in servers if server.is_primary]
     if verdict.value is Value.SAFE:

@@ -39,7 +39,7 @@ def test_verdicts(servers: list[dict[str, Any]], value: Value, codes: list[str])
     assert [reason.code for reason in verdict.reasons] == codes
 
 
-def test_what_waits_is_told_by_setting() -> None:
+def test_pending_restarts_are_listed_by_setting() -> None:
     def server(name: str, *settings: str) -> dict[str, Any]:
         return {"name": name, "postgres": {"restart_pending": list(settings)}}
 

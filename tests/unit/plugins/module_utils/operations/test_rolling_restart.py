@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who restarts, in which order, and what keeps them from it."""
+"""Which nodes restart, in which order, and what blocks that."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def ordered(*found: dict[str, Any], which: str = "pending", accepted: tuple[str,
     return restart_order(discover(found, quorum=True), Scope(which), accepted)
 
 
-def test_nothing_waits() -> None:
+def test_nothing_is_pending() -> None:
     order = ordered(primary(), standby())
     assert (order.needed, order.verdict.value) == (False, Value.SAFE)
 
@@ -54,28 +54,28 @@ def test_the_primary_restarts_last(
     assert order.verdict.value is Value.SAFE
 
 
-def test_a_standby_that_an_update_has_cut_off_restarts_first_and_alone() -> None:
-    """It cannot come back otherwise, and until then nobody could take over from the primary."""
+def test_a_standby_broken_by_a_package_update_restarts_first_and_alone() -> None:
+    """It cannot stream again otherwise, and until then no node could take over."""
     old: dict[str, Any] = {"restart_pending": [UPDATE]}
     order = ordered(primary(**old), standby(**old, streaming=False))
     assert (order.standbys, order.primary, order.verdict.value) == (("n2",), "", Value.SAFE)
     order = ordered(primary(**old), standby(**WAITS, streaming=False))
-    assert order.verdict.blocks, "whatever else it is, a restart does not mend it"
+    assert order.verdict.blocks, "whatever else it is, a restart does not fix it"
 
 
-def test_every_server_restarts_when_that_is_wanted() -> None:
+def test_every_node_restarts_on_request() -> None:
     order = ordered(primary(), standby(), which="all")
     assert (order.standbys, order.primary) == (("n2",), "n1")
 
 
 @pytest.mark.parametrize(("stack", "restarts"), [("pacemaker", True), ("keepalived", False), ("vote", False)])
-def test_corosync_restarts_everywhere_where_there_is_one(stack: str, *, restarts: bool) -> None:
+def test_corosync_restarts_only_on_stacks_that_use_it(stack: str, *, restarts: bool) -> None:
     order = ordered(primary() | {"stack": stack}, standby() | {"stack": stack}, which="corosync")
     assert order.needed is restarts
     assert order.verdict.blocks is not restarts
 
 
-def test_an_update_is_a_reason_to_restart_where_that_is_wanted() -> None:
+def test_a_package_update_causes_a_restart_on_request() -> None:
     updated = {**standby(), "updates": True}
     assert not ordered(primary(), updated).needed
     order = ordered(primary(), updated, which="updates")
@@ -90,13 +90,13 @@ def codes(order: Order) -> set[str]:
     return {reason.code for reason in order.verdict.reasons if reason.value is not Value.SAFE}
 
 
-def test_a_cluster_that_is_not_whole_restarts_nothing() -> None:
+def test_an_unhealthy_cluster_restarts_nothing() -> None:
     assert codes(ordered(primary(**WAITS), standby(role="stopped"))) == {"not_a_standby"}
     assert codes(ordered(primary(sync_state="async", **WAITS), standby())) == {"not_synchronous"}
     assert "no_primary" in codes(ordered(standby("n1", **WAITS), standby()))
 
 
-def test_of_three_servers_the_standby_that_nobody_waits_for_restarts_too() -> None:
+def test_of_three_nodes_the_asynchronous_standby_restarts_too() -> None:
     replicas = [
         {"name": name, "state": "streaming", "sync_state": state, "lag_bytes": 0}
         for name, state in (("n2", "sync"), ("n3", "potential"))
@@ -105,24 +105,24 @@ def test_of_three_servers_the_standby_that_nobody_waits_for_restarts_too() -> No
     assert (order.standbys, order.target, codes(order)) == (("n2", "n3"), "n2", set())
 
 
-def test_a_long_transaction_matters_only_where_the_primary_is_left() -> None:
+def test_a_long_transaction_matters_only_if_the_primary_restarts() -> None:
     long: dict[str, Any] = {"longest_transaction_seconds": 99.0}
     assert codes(ordered(primary(**long), standby(**WAITS))) == set()
     assert codes(ordered(primary(**WAITS, **long), standby(**WAITS))) == {"long_transaction"}
     assert codes(ordered(primary(**WAITS, **long), standby(**WAITS), accepted=("long_transaction",))) == set()
 
 
-def test_a_standby_s_backup_is_broken_off_only_when_that_is_accepted() -> None:
+def test_a_standby_s_backup_is_interrupted_only_if_accepted() -> None:
     found = primary(backups=1), standby(**WAITS, backups=1)
     assert ordered(*found).verdict.value is Value.UNSAFE
     assert ordered(*found, accepted=("backup_running",)).verdict.value is Value.SAFE
-    assert ordered(primary(backups=1), standby(**WAITS)).verdict.value is Value.SAFE, "the primary goes on"
+    assert ordered(primary(backups=1), standby(**WAITS)).verdict.value is Value.SAFE, "the primary keeps running"
 
 
 def test_a_setting_that_a_standby_could_not_start_with_is_refused() -> None:
     lowered: dict[str, Any] = {"restart_pending": ["max_connections"], "restart_lowers": ["max_connections"]}
     assert codes(ordered(primary(**lowered), standby(**lowered))) == {"setting_lowered"}
-    # On a disk that moves, PostgreSQL starts as what it was: the primary.
+    # On a disk that moves, PostgreSQL starts as the primary.
     on_disk = [{**one, "stack": "drbd"} for one in (primary(**lowered), standby())]
     order = ordered(*on_disk)
     assert (order.primary, order.target, codes(order)) == ("n1", "n2", set())

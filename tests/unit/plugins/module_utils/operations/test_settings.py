@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Settings below those that a log was written with: which are refused, and which are nobody's concern."""
+"""Which settings are refused for being lower than the values in the WAL."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ ROLE = {"max_connections": 200, "max_wal_senders": 10, "wal_level": "replica"}
 
 
 def server(name: str, wanted: dict[str, Any], **written: int) -> dict[str, Any]:
-    """Return a server with data; what its log was written with differs from the usual in some settings."""
+    """Return a node with data; keyword arguments override the values in its WAL."""
     return {"name": name, "settings": wanted, "postgres": {"control": {"settings": WRITTEN | written}}}
 
 
@@ -51,7 +51,7 @@ def pair(wanted: dict[str, Any], **written: int) -> list[dict[str, Any]]:
         ("a list", pair({"max_connections": [150]})),
         ("no data yet", [{"name": "n1", "settings": ROLE, "postgres": {}}, {"name": "n2", "settings": ROLE}]),
         ("control data that cannot be read", [{"name": "n1", "settings": ROLE, "postgres": {"control": None}}]),
-        ("nobody said what is wanted", [{**one, "settings": {}} for one in pair({})]),
+        ("no settings are wanted", [{**one, "settings": {}} for one in pair({})]),
         (
             "a standby may have more than the log needs",
             [server("n1", ROLE), server("n2", ROLE | {"max_connections": 400})],
@@ -122,7 +122,7 @@ def test_what_is_refused(situation: str, found: list[dict[str, Any]], said: list
 
 
 def test_a_new_cluster_is_written_with_postgresqls_own_values() -> None:
-    """Answer: initdb writes 100 into the control data, and the first start, which is a standby's, fails with 50."""
+    """initdb writes 100 into the control data, and the first start, as a standby, fails with 50."""
     found = [{"name": name, "settings": ROLE | {"max_connections": 50}, "postgres": {}} for name in ("n1", "n2")]
     assert lowered(discover(found), {"n1"}, new=True) == [
         "max_connections = 50 on n1 and n2, but a new cluster is written with 100."
@@ -131,20 +131,20 @@ def test_a_new_cluster_is_written_with_postgresqls_own_values() -> None:
 
 
 def test_data_that_is_replaced_forbids_nothing() -> None:
-    """A server that gets a copy loses the log that it has."""
+    """A node that is cloned loses its WAL."""
     found = [server("n1", ROLE), server("n2", ROLE, max_connections=500)]
     assert lowered(discover(found), {"n1"}) == []
     assert len(lowered(discover(found), {"n1", "n2"})) == 1
 
 
 @pytest.mark.parametrize(("stack", "sentences"), [("pacemaker", 1), ("keepalived", 1), ("vote", 1), ("drbd", 0)])
-def test_where_the_disk_moves_no_server_starts_as_a_standby(stack: str, sentences: int) -> None:
+def test_on_a_moving_disk_no_node_starts_as_a_standby(stack: str, sentences: int) -> None:
     found = [{**one, "stack": stack} for one in pair({"max_connections": 50})]
     assert len(lowered(discover(found), {"n1", "n2"})) == sentences
     assert len(lowered(discover(found), {"n1"}, new=True)) == sentences
 
 
-def test_the_refusal_says_what_to_do() -> None:
+def test_the_refusal_names_the_next_step() -> None:
     with pytest.raises(PghaError) as refused:
         refuse_lowered(discover(pair({"max_connections": 150})), {"n1", "n2"})
     said = refused.value.as_result()["msg"]

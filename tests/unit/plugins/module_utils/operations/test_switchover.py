@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may take over on purpose, and everything that speaks against it."""
+"""Which standby may take over in a switchover, and every reason against it."""
 
 from __future__ import annotations
 
@@ -70,17 +70,17 @@ TABLE = [
     ("no primary", [standby("n1"), standby()], {}, Value.UNKNOWN, "no_primary"),
     ("two primaries", [primary(), primary() | {"name": "n2"}], {}, Value.UNSAFE, "two_primaries"),
     ("no quorum", [primary(), standby()], {"quorum": False}, Value.UNKNOWN, "no_quorum"),
-    ("another one is under way", [primary(), standby()], {"window": "10:00"}, Value.UNSAFE, "under_way"),
+    ("another one is in progress", [primary(), standby()], {"window": "10:00"}, Value.UNSAFE, "under_way"),
     ("no such server", [primary(), standby()], {"target": "n9"}, Value.UNSAFE, "no_such_server"),
-    ("nobody is named", [primary(), standby()], {"target": ""}, Value.UNSAFE, "no_such_server"),
-    ("it gives no answer", [primary(), standby(role="")], {}, Value.UNKNOWN, "not_a_standby"),
+    ("no node is named", [primary(), standby()], {"target": ""}, Value.UNSAFE, "no_such_server"),
+    ("it is unreachable", [primary(), standby(role="")], {}, Value.UNKNOWN, "not_a_standby"),
     ("it is stopped", [primary(), standby(role="stopped")], {}, Value.UNKNOWN, "not_a_standby"),
     ("it is in maintenance", [primary(), standby(found={"member": "maintenance"})], {}, Value.UNSAFE, "not_online"),
     ("it is fenced", [primary(), standby(found={"member": "unclean"})], {}, Value.UNSAFE, "not_online"),
     ("its data is not proven", [primary(), standby(found=NOT_READY)], {}, Value.UNSAFE, "not_proven"),
-    ("nobody vouches for it", [primary(), standby(found=NOT_CURRENT)], {}, Value.UNKNOWN, "not_current"),
+    ("pgha-current is not set", [primary(), standby(found=NOT_CURRENT)], {}, Value.UNKNOWN, "not_current"),
     ("it has failed", [primary(), standby(found={"failures": ["monitor: timeout"]})], {}, Value.UNSAFE, "failed"),
-    ("nobody sends to it", [primary(replica("n3")), standby()], {}, Value.UNSAFE, "not_streaming"),
+    ("the primary does not list it", [primary(replica("n3")), standby()], {}, Value.UNSAFE, "not_streaming"),
     ("it catches up", [primary(replica("n2", state="catchup")), standby()], {}, Value.UNSAFE, "not_streaming"),
     ("it receives nothing", [primary(), standby(streaming=False)], {}, Value.UNSAFE, "not_streaming"),
     ("another timeline", [primary(), standby(timeline=2)], {}, Value.UNSAFE, "other_timeline"),
@@ -104,7 +104,7 @@ TABLE = [
 @pytest.mark.parametrize(
     ("servers", "asked", "value", "code"), [row[1:] for row in TABLE], ids=[row[0] for row in TABLE]
 )
-def test_who_may_take_over(servers: list[dict[str, Any]], asked: dict[str, Any], value: Value, code: str) -> None:
+def test_which_standby_may_take_over(servers: list[dict[str, Any]], asked: dict[str, Any], value: Value, code: str) -> None:
     verdict = judged(*servers, **asked)
     assert verdict.value is value, verdict
     assert not code or code in {reason.code for reason in verdict.reasons}, verdict
@@ -140,12 +140,12 @@ def test_the_standby_that_is_least_behind_is_chosen() -> None:
     assert choose(situation(*servers[1:])) == ""
 
 
-def test_what_a_person_may_accept_does_not_keep_a_standby_from_being_chosen() -> None:
-    """So that the refusal names the transaction, and not that there was nobody to choose."""
+def test_an_acceptable_reason_does_not_keep_a_standby_from_being_chosen() -> None:
+    """The refusal then names the transaction, and not the lack of a candidate."""
     assert choose(situation(LONG, standby())) == "n2"
 
 
-def test_of_three_it_says_how_the_other_one_takes_the_duty() -> None:
+def test_the_refusal_explains_how_to_change_the_synchronous_standby() -> None:
     several = primary(replica("n2"), replica("n3", sync_state="async"))
     refused = judged(several, standby("n2"), standby("n3"), target="n3")
     assert "crm node standby n2" in str(refused.reasons)

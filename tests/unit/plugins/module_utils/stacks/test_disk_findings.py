@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the status says of disks that have failed, parted, or cannot be used, and what it advises."""
+"""Findings and advice for disks that have failed, diverged or cannot be used."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def generations(current: str, bitmap: str) -> dict[str, Any]:
     return {"current": current, "bitmap": bitmap, "history": ["1", "0"], **dict.fromkeys(flags, True)}
 
 
-def test_a_split_brain_names_what_is_lost_and_the_way_out() -> None:
+def test_a_split_brain_names_the_loss_and_the_playbook() -> None:
     own = {"n1": generations("A0", "10"), "n2": generations("B0", "10")}
     apart = [disk("Primary", connection="StandAlone", out_of_sync=8192, generations=own[name]) for name in own]
     report = on_topic(Topic.STORAGE, [seen(name, one) for name, one in zip(own, apart, strict=True)], EXPECTED)
@@ -33,7 +33,7 @@ def test_a_split_brain_names_what_is_lost_and_the_way_out() -> None:
     assert "play drbd_resolve_split_brain.yml" in report.steps[0]
 
 
-def test_a_disk_of_another_cluster_is_no_split_brain_and_has_its_own_way_out() -> None:
+def test_a_disk_of_another_cluster_is_not_a_split_brain() -> None:
     own = {"n1": generations("A0", "10"), "n2": generations("B0", "20") | {"history": ["C1", "D1"]}}
     roles = {"n1": "Primary", "n2": "Secondary"}
     apart = [seen(name, disk(roles[name], connection="StandAlone", generations=own[name])) for name in own]
@@ -49,7 +49,7 @@ def test_a_disk_of_another_cluster_is_no_split_brain_and_has_its_own_way_out() -
         ((None, None), "Neither node's journal records when it was detected."),
     ],
 )
-def test_a_split_brain_is_told_with_its_time_and_both_generations(times: tuple[float | None, ...], since: str) -> None:
+def test_a_split_brain_is_reported_with_its_time_and_both_generations(times: tuple[float | None, ...], since: str) -> None:
     own = {"n1": generations("A0", "10"), "n2": generations("B0", "10")}
     apart = [
         seen(name, disk("Primary", connection="StandAlone", generations=own[name]) | {"split_brain_seen": when})
@@ -67,7 +67,7 @@ def test_a_split_brain_is_told_with_its_time_and_both_generations(times: tuple[f
         (disk("Secondary", connection="StandAlone"), "is StandAlone"),
     ],
 )
-def test_what_is_wrong_with_a_disk_is_said(one: dict[str, Any], problem: str) -> None:
+def test_a_faulty_disk_is_reported(one: dict[str, Any], problem: str) -> None:
     report = on_topic(Topic.STORAGE, [seen("n1", one)], EXPECTED)
     assert len(report.problems) == 1 and problem in report.problems[0]
 
@@ -76,14 +76,14 @@ def test_what_is_wrong_with_a_disk_is_said(one: dict[str, Any], problem: str) ->
     ("primary", "alone", "playbook"),
     [
         ("n1", {"n2"}, "rebuild_standby.yml -e pgha_target=n2"),
-        # No rebuild connects the primary's disk, and the other one's waits for that.
+        # A rebuild does not reconnect the primary's disk, and the peer's waits for that.
         ("n1", {"n1"}, "deploy.yml"),
         ("n1", {"n1", "n2"}, "deploy.yml"),
         # Without a primary nothing is rebuilt.
         ("", {"n2"}, "deploy.yml"),
     ],
 )
-def test_a_disk_that_stands_alone_is_connected_by_what_can_do_it(primary: str, alone: set[str], playbook: str) -> None:
+def test_a_standalone_disk_gets_the_playbook_that_can_reconnect_it(primary: str, alone: set[str], playbook: str) -> None:
     servers = [
         Answer(
             name,
@@ -108,11 +108,11 @@ def test_a_disk_that_stands_alone_is_connected_by_what_can_do_it(primary: str, a
         ("none", {"node": "n2"}, False),
         ("none", {"task": "monitor"}, False),
         ("none", {"resource": "fence-n2"}, False),
-        # It runs by now.
+        # It is running now.
         ("primary", {}, False),
     ],
 )
-def test_a_server_that_could_not_start_the_service_is_no_refuge_for_a_while(
+def test_a_failed_start_blocks_a_takeover(
     role: str, changed: dict[str, str], *, told: bool
 ) -> None:
     failure = {"resource": "postgresql", "task": "start", "node": "n1", "reason": "Can't start PostgreSQL."}
@@ -132,7 +132,7 @@ BANNED = {"resource": "disk:1", "task": "start", "node": "n2", "status": "not in
     ("changed", "own", "told", "step"),
     [
         ({}, disk("Secondary"), "", ""),
-        # Somebody has brought it up by hand: it is whole, and nothing else shows that it is never promoted.
+        # Brought up by hand: it looks healthy, and nothing else shows that it is never promoted.
         (
             {"runs": ["n1"], "failures": [BANNED]},
             disk("Secondary"),
@@ -144,7 +144,7 @@ BANNED = {"resource": "disk:1", "task": "start", "node": "n2", "status": "not in
         ({"with_quorum": False, "runs": []}, {"resource": None}, "", ""),
     ],
 )
-def test_a_member_whose_disk_the_cluster_does_not_run_is_named(
+def test_a_member_on_which_drbd_is_not_started_is_reported(
     changed: dict[str, Any], own: dict[str, Any], told: str, step: str
 ) -> None:
     runs = changed.pop("runs", ["n1", "n2"])
@@ -162,13 +162,13 @@ def test_a_member_whose_disk_the_cluster_does_not_run_is_named(
     ("changed", "told"),
     [
         ({}, True),
-        # It takes the bar away by itself when it has caught up.
+        # DRBD removes the constraint itself after the resync.
         ({"disk": "Inconsistent"}, False),
         ({"connection": "Connecting"}, False),
     ],
 )
-def test_a_bar_that_nobody_has_taken_away_is_named(changed: dict[str, Any], *, told: bool) -> None:
-    """The server would never be promoted, and everything else looks whole."""
+def test_a_leftover_fencing_constraint_is_reported(changed: dict[str, Any], *, told: bool) -> None:
+    """The node would never be promoted, and everything else looks healthy."""
     left = {"id": "drbd-fence-by-handler-pgha-disk-clone", "resources": ["disk-clone"], "node": "n1"}
     crm = {"cluster_running": True, "with_quorum": True, "nodes": NODES, "constraints": [left]}
     disks = {"n1": disk("Primary"), "n2": disk("Secondary", **changed)}

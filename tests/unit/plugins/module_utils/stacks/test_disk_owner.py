@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A disk knows its files by number: the user of the service has to have the same on both servers."""
+"""A file system stores owners by ID, so the service's user needs the same IDs on both nodes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ FIND = "find / -ignore_readdir_race -path /proc -prune -o"
 
 
 def knows(number: int | None, *others: int) -> dict[str, Any]:
-    """Say who has which number, as user and as group: postgres, and somebody else."""
+    """Return the user and group IDs of a node: those of postgres, and of other accounts."""
     table = {f"other{one}": one for one in others} | ({} if number is None else {"postgres": number})
     return {"user": "postgres", "group": "postgres", "users": table, "groups": {**table, "staff": 50}}
 
@@ -38,11 +38,11 @@ def pair(one: dict[str, Any], other: dict[str, Any], **more: Any) -> list[dict[s
         (knows(107), knows(107), 107),
         (knows(107), knows(None), 107),
         (knows(None), knows(107), 107),
-        # New servers with a different past: the packages would take 101 here, and 102 there.
+        # New nodes with different histories: the packages would take 101 on one and 102 on the other.
         (knows(None, 100), knows(None, 100, 101), 102),
     ],
 )
-def test_a_server_without_the_user_gets_the_number_of_the_other_one(
+def test_a_node_without_the_user_gets_its_peer_s_ids(
     one: dict[str, Any], other: dict[str, Any], number: int
 ) -> None:
     assert service_ids(discover(pair(one, other)), "n1") == {"uid": number, "gid": number}
@@ -51,7 +51,7 @@ def test_a_server_without_the_user_gets_the_number_of_the_other_one(
 
 
 @pytest.mark.parametrize("found", [[{"name": "n1"}, {"name": "n2", "disk": {}}], pair({}, {}), pair(knows(107), {})])
-def test_nothing_is_said_of_a_user_that_nobody_knows(found: list[dict[str, Any]]) -> None:
+def test_no_ids_are_returned_for_an_unknown_user(found: list[dict[str, Any]]) -> None:
     assert service_ids(discover(found), "n1") == {}
 
 
@@ -60,12 +60,12 @@ def test_nothing_is_said_of_a_user_that_nobody_knows(found: list[dict[str, Any]]
     [
         (knows(107), knows(109), "n1", "n2", (109, 107)),
         (knows(107), knows(109), "n2", "n1", (107, 109)),
-        # Somebody else has the number there: nobody but postgres is given another one.
+        # Another account has the ID there. Only postgres is ever renumbered.
         (knows(107), knows(109, 107), "n1", "n1", (107, 109)),
         (knows(107), knows(None, 107), "n1", "n1", (107, 100)),
     ],
 )
-def test_a_new_cluster_is_refused_with_what_mends_it(
+def test_a_new_cluster_is_refused_with_the_fix(
     one: dict[str, Any], other: dict[str, Any], first: str, mended: str, change: tuple[int, int]
 ) -> None:
     old, new = change
@@ -77,7 +77,7 @@ def test_a_new_cluster_is_refused_with_what_mends_it(
     ]
 
 
-def test_a_cluster_that_knows_its_data_is_deployed_all_the_same() -> None:
+def test_an_existing_cluster_is_deployed_anyway() -> None:
     found = pair(knows(107), knows(109), attributes={"pgha-data": "ready"})
     assert service_ids(discover(found), "n1") == {"uid": 107, "gid": 107}
     found[1]["postgres"] = {"role": "primary"}
@@ -108,7 +108,7 @@ def running(one: dict[str, Any], other: dict[str, Any]) -> list[dict[str, Any]]:
         (knows(107), knows(109, 107), ["on n1, with the service stopped meanwhile: "]),
     ],
 )
-def test_a_server_that_could_not_read_the_disk_is_named_and_gets_no_switchover(
+def test_a_node_with_other_ids_is_reported_and_gets_no_switchover(
     one: dict[str, Any], other: dict[str, Any], steps: list[str]
 ) -> None:
     told = with_disk_roles(running(one, other))

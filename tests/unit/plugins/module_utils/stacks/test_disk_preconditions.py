@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Servers that cannot have the disk of their cluster, as the discovery found them."""
+"""Nodes that cannot use the cluster's disk."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ def pair(one: dict[str, Any], other: dict[str, Any], *, known: bool = False) -> 
         (pair({}, {}), ""),
         (pair(BARE, BARE), ""),
         (pair(BARE, CLOUD), "The kernel of n2 has no drbd module"),
-        # A new machine in the place of one that the cluster knew.
+        # A replacement machine.
         (pair(BARE, CLOUD, known=True), "The kernel of n2 has no drbd module"),
         (pair(SEEN, SEEN), ""),
         (pair(SEEN, UNSEEN), "n2 cannot access the disk: /dev/mapper/a does not exist"),
-        # The status says so, and a deploy may be what mends it.
+        # Status reports that, and a deploy may fix it.
         (pair(OWN, UNSEEN, known=True), ""),
-        # The cluster would mount whatever has the name.
+        # Pacemaker would mount whichever disk has that name.
         (pair(OWN, SEEN, known=True), "is not the disk of this cluster (on n2: /dev/mapper/a"),
         (pair(OTHER, OWN, known=True), "is not the disk of this cluster (on n1"),
         (
@@ -53,7 +53,7 @@ def pair(one: dict[str, Any], other: dict[str, Any], *, known: bool = False) -> 
         ),
     ],
 )
-def test_who_cannot_have_the_disk(found: list[dict[str, Any]], said: str) -> None:
+def test_which_nodes_cannot_use_the_disk(found: list[dict[str, Any]], said: str) -> None:
     if not said:
         check_disks(discover(found, stack="drbd"))
         return

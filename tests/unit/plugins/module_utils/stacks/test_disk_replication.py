@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One disk for two servers, judged by the rules of a primary and its standby."""
+"""A DRBD pair, described as a primary and a standby."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def verdict(found: list[dict[str, Any]]) -> tuple[Value, set[str]]:
 @pytest.mark.parametrize(
     ("passive", "code"),
     [
-        # Whoever accepts to lose what it lacks has to be told what it has.
+        # Before accepting a loss, the operator must be told what the disk holds.
         (DOWN, {"disk_down": Value.UNKNOWN}),
         (disk("Secondary", connection="Connecting"), {"has_every_commit": Value.SAFE}),
         (
@@ -56,7 +56,7 @@ def verdict(found: list[dict[str, Any]]) -> tuple[Value, set[str]]:
         ),
     ],
 )
-def test_a_failover_waits_for_the_disk_and_asks_what_is_on_it(
+def test_a_failover_waits_for_the_disk_and_checks_its_state(
     passive: dict[str, Any], code: dict[str, Value], accepted: str
 ) -> None:
     found = pair(passive=passive)
@@ -75,16 +75,16 @@ HANGS = {"postgres": {"role": "not answering"}, "disk": disk("Primary")}
 @pytest.mark.parametrize(
     ("holder", "active", "passive", "value", "said"),
     [
-        # DRBD leaves the disk UpToDate when the link breaks, while the other server bars it and goes on for hours.
+        # DRBD leaves the disk UpToDate when the link breaks, while the peer bans it and continues for hours.
         ("n1", {}, APART, Value.UNSAFE, "its data is recorded as older than that of n1"),
         ("n2", {}, APART, Value.SAFE, "n2 has every acknowledged commit"),
         ("", {}, APART, Value.SAFE, "n2 has every acknowledged commit"),
-        # A bar that nobody has taken away: disks that are connected know by themselves whose data are newer.
+        # A leftover constraint: connected disks know whose data is newer.
         ("n1", {}, disk("Secondary"), Value.SAFE, "n2 has every acknowledged commit"),
         ("", HANGS, disk("Secondary"), Value.UNKNOWN, "PostgreSQL on n1 is running but does not report its role"),
     ],
 )
-def test_a_failover_by_what_the_servers_and_the_cluster_say(
+def test_a_failover_considers_the_disks_and_the_fencing_constraint(
     holder: str, active: dict[str, Any], passive: dict[str, Any], value: Value, said: str
 ) -> None:
     barred = {"id": "drbd-fence-by-handler-pgha-disk-clone", "resources": ("disk-clone",), "node": holder}
@@ -98,12 +98,12 @@ def test_a_failover_by_what_the_servers_and_the_cluster_say(
     assert said in " ".join(reason.message for reason in made.reasons)
 
 
-def test_where_no_disk_is_meant_nothing_changes() -> None:
+def test_entries_without_disks_are_unchanged() -> None:
     found = [{"name": "n1", "postgres": {"role": "none"}, "disk": {}}, {"name": "n2", "postgres": {}}]
     assert with_disk_roles(found) == found
 
 
-def test_the_passive_server_may_take_over() -> None:
+def test_the_passive_node_may_take_over() -> None:
     assert verdict(pair()) == (Value.SAFE, {"close_behind"})
 
 
@@ -116,7 +116,7 @@ TARGET = disk("Secondary", replication="SyncTarget", disk="Inconsistent", out_of
     [
         (SYNCING, TARGET),
         (disk("Primary", connection="Connecting", peer_disk="Outdated"), disk("Secondary", connection="StandAlone")),
-        # Each side's word alone would do, and they differ: nobody knows yet.
+        # The two reports disagree, so the state is not known yet.
         (disk("Primary", peer_disk="Outdated"), None),
         (None, disk("Secondary", disk="Consistent")),
         (None, disk("Secondary", disk="Diskless")),
@@ -128,12 +128,12 @@ def test_a_disk_that_lacks_commits_may_not_take_over(
     assert verdict(pair(active, passive)) == (Value.UNSAFE, {"not_streaming"})
 
 
-def test_a_server_without_its_part_of_the_disk_is_no_standby() -> None:
+def test_a_node_whose_disk_is_down_is_not_a_standby() -> None:
     value, codes = verdict(pair(None, DOWN))
     assert (value, codes) == (Value.UNKNOWN, {"not_a_standby"})
 
 
-def test_a_rebuild_chooses_the_disk_that_does_not_follow() -> None:
+def test_a_rebuild_chooses_the_disk_that_is_not_replicating() -> None:
     assert chosen(discover(with_disk_roles(pair())), "") == []
     apart = pair(disk("Primary", connection="StandAlone"), disk("Secondary", connection="StandAlone"))
     assert chosen(discover(with_disk_roles(apart)), "") == ["n2"]
@@ -186,13 +186,13 @@ def seen(name: str, one: dict[str, Any]) -> Answer:
 
 
 @pytest.mark.parametrize("knows", ["both", "primary", "standby"])
-def test_disks_that_a_verification_found_to_differ_are_no_safe_place(knows: str) -> None:
+def test_disks_that_failed_verification_block_a_switchover(knows: str) -> None:
     primary = disk("Primary", peer_role="Secondary", out_of_sync=65536 if knows != "standby" else 0)
     standby = disk("Secondary", peer_role="Primary", out_of_sync=65536 if knows != "primary" else 0)
     told = with_disk_roles(pair(primary, standby))
     assert verdict(pair(primary, standby)) == (Value.UNSAFE, {"disks_differ"})
     assert told[0]["postgres"]["replicas"][0]["sync_state"] == "differs"
-    # It is told of every write: that is another thing, and no problem here.
+    # It still receives every write.
     assert told[1]["postgres"]["streaming"] is True
     assert chosen(discover(told), "") == ["n2"]
     report = on_topic(Topic.STORAGE, [seen("n1", primary), seen("n2", standby)], EXPECTED)
@@ -200,21 +200,21 @@ def test_disks_that_a_verification_found_to_differ_are_no_safe_place(knows: str)
     assert "play rebuild_standby.yml -e pgha_target=n2" in report.steps[0]
 
 
-def test_what_differs_while_the_service_is_down_is_nobody_s_to_repair() -> None:
+def test_no_node_is_named_for_a_resync_while_the_service_is_down() -> None:
     disks = [disk("Secondary", peer_role="Secondary", out_of_sync=4096) for _name in ("n1", "n2")]
     report = on_topic(Topic.STORAGE, [seen("n1", disks[0]), seen("n2", disks[1])], EXPECTED)
     assert len(report.problems) == 1
     assert "pgha_target" not in report.steps[0]
 
 
-def test_whole_disks_are_no_problem() -> None:
+def test_healthy_disks_give_no_finding() -> None:
     report = on_topic(
         Topic.STORAGE, [seen("n1", disk("Primary")), seen("n2", disk("Secondary")), seen("n3", {})], EXPECTED
     )
     assert report.problems == []
 
 
-def test_the_line_of_a_disk_tells_how_far_it_is() -> None:
+def test_the_disk_line_shows_state_and_progress() -> None:
     progress = {"kind": "resync", "direction": "target", "percent": 43.2, "seconds_left": 12}
     one = disk("Secondary", disk="Inconsistent", progress=progress)
     compared = {"at": 1795418000.0, "seconds": 41, "bytes_out_of_sync": 0}
@@ -230,8 +230,8 @@ def test_the_line_of_a_disk_tells_how_far_it_is() -> None:
     assert line_of(seen("n1", {})) == ""
 
 
-def test_writes_that_drbd_holds_back_wait() -> None:
-    """The other server may have taken over: what is written now might be lost."""
+def test_suspended_io_counts_as_blocked_writes() -> None:
+    """The peer may have taken over, so a write might be lost."""
     held = seen("n1", disk("Primary", suspended=True))
     assert suspended([replace(held, postgres={"role": "primary"}), seen("n2", {})])
     assert not suspended([replace(seen("n1", disk("Primary")), postgres={"role": "primary"})])

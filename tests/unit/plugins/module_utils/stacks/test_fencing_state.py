@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a fencing check knows of the cluster, from pacemaker and from the failover agent."""
+"""What a fence check knows of the cluster, from Pacemaker and from pgha-agent."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def node(name: str, *, online: bool = True, pending: bool = False, unclean: bool
         (["pending", "success"], False),
     ],
 )
-def test_the_newest_fencing_that_has_ended_counts(history: list[str], failed: bool) -> None:
+def test_the_last_completed_fencing_action_counts(history: list[str], failed: bool) -> None:
     monitor = Monitor("n1", True, (node("n1"), node("n2")), (), (), tuple(event("n2", one) for one in history))
     assert of_pacemaker(monitor, {}, {}).target("n2", "n1").failed is failed
 
@@ -62,8 +62,8 @@ def test_pacemaker_knows_its_devices_and_its_primary() -> None:
 
 
 @pytest.mark.parametrize(("wanted", "start"), [("", ""), ("Started", ""), ("Stopped", "crm resource start fence-n2")])
-def test_a_device_that_somebody_has_switched_off_is_not_used(wanted: str, start: str) -> None:
-    """Stopped is also one whose only server is down: that server uses it as soon as it is back."""
+def test_a_disabled_device_is_not_used(wanted: str, start: str) -> None:
+    """A device is also Stopped while its only node is down, and is used once that node is back."""
     device = Resource("fence-n2", "stonith:x", (), "Stopped", (), False, False, False, True, False, "", wanted)
     cluster = of_pacemaker(Monitor("n1", True, (), (device,), (), ()), {}, {})
     assert cluster.has("fence-n2")
@@ -83,7 +83,7 @@ def agent(**changed: Any) -> dict[str, Any]:
     return view_of({**said, **changed}, {"n1": {"pgha-hardware": "own"}, "n2": {"pgha-hardware": "id"}})
 
 
-def test_the_agent_tells_the_same() -> None:
+def test_the_agent_s_report_gives_the_same_view() -> None:
     cluster = of_agent(agent())
     assert cluster.servers == cluster.online == cluster.present == {"n1", "n2"}
     assert not cluster.absent

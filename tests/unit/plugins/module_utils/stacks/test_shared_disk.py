@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two servers that share one disk, judged by the rules of a primary and its standby."""
+"""Two nodes on a shared disk, described as a primary and a standby."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def pair(passive: DiskView = PASSIVE, active: DiskView = ACTIVE, member: str = "
         (pair(member="offline"), Value.UNSAFE, "not_online"),
     ],
 )
-def test_the_service_moves_only_to_a_server_that_sees_the_same_disk(
+def test_the_service_moves_only_to_a_node_that_sees_the_same_disk(
     found: list[dict[str, Any]], value: Value, code: str
 ) -> None:
     now = discover(with_disk_roles(found), "sync")
@@ -63,7 +63,7 @@ def test_the_service_moves_only_to_a_server_that_sees_the_same_disk(
 
 
 def down(passive: DiskView = PASSIVE, member: str = "offline") -> list[dict[str, Any]]:
-    """n1 is away without a word, and n2 is back alone."""
+    """n1 is unreachable, and n2 is back alone."""
     found = pair(passive)
     found[0] |= {"postgres": {}, "disk": {}, "member": member}
     return found
@@ -72,14 +72,14 @@ def down(passive: DiskView = PASSIVE, member: str = "offline") -> list[dict[str,
 @pytest.mark.parametrize(
     ("found", "value", "code"),
     [
-        # One disk has every commit: what counts is only that nobody else writes to it.
+        # The one disk has every commit. All that matters is that no other node writes to it.
         (down(), Value.SAFE, "has_every_commit"),
         (down(member="unclean"), Value.UNKNOWN, "not_proven_off"),
         (down(GONE), Value.UNSAFE, "no_disk"),
         (down(replace(PASSIVE, filesystem=None)), Value.UNSAFE, "may_lose_commits"),
     ],
 )
-def test_a_failover_asks_for_fencing_and_for_the_disk(found: list[dict[str, Any]], value: Value, code: str) -> None:
+def test_a_failover_requires_fencing_and_the_disk(found: list[dict[str, Any]], value: Value, code: str) -> None:
     servers = discover(with_disk_roles(found))
     made = failover_verdict(servers, "n2", "")
     assert made.value is value
@@ -99,7 +99,7 @@ _LOOKS = st.builds(
 
 
 @given(_LOOKS, _LOOKS)
-def test_following_is_mutual_and_means_the_same_file_system(one: DiskView, other: DiskView) -> None:
+def test_same_as_is_symmetric_and_means_the_same_file_system(one: DiskView, other: DiskView) -> None:
     forth, back = (disk_of(a).same_as(disk_of(b)) for a, b in ((one, other), (other, one)))
     assert forth == back
     if forth:
@@ -109,7 +109,7 @@ def test_following_is_mutual_and_means_the_same_file_system(one: DiskView, other
 
 
 def observed(found: list[dict[str, Any]], *, cluster: bool = True) -> dict[str, Any]:
-    """Return the status of what the servers say."""
+    """Return the status for these facts."""
     nodes = [{"name": one["name"], "online": one["member"] == "online"} for one in found]
     attributes = {one["name"]: MEMBER["attributes"] for one in found}
     crm = {"cluster_running": cluster, "with_quorum": True, "nodes": nodes, "node_attributes": attributes}
@@ -132,16 +132,16 @@ def test_two_members_that_see_the_disk_are_redundant() -> None:
     ]
 
 
-def test_a_server_that_is_no_member_or_does_not_see_the_disk_is_not() -> None:
+def test_an_offline_node_or_one_without_the_disk_gives_no_redundancy() -> None:
     assert observed(pair(member="offline"))["redundant"] is False
     told = observed(pair(GONE))
     assert told["redundant"] is False
     assert any("n2 cannot access the shared disk: /dev/mapper/a does not exist" in one for one in told["problems"])
-    # There is no copy that could be made anew.
+    # There is no copy to rebuild.
     assert not any("rebuild" in step for step in told["next"])
 
 
-def test_two_disks_and_two_mounts_are_shouted_out() -> None:
+def test_two_disks_and_two_mounts_are_reported() -> None:
     for passive in (OTHER, replace(PASSIVE, size=99)):
         assert any("TWO DIFFERENT DISKS" in one for one in observed(pair(passive))["problems"])
     empty = observed(pair(replace(PASSIVE, filesystem=None)))
@@ -153,7 +153,7 @@ def test_two_disks_and_two_mounts_are_shouted_out() -> None:
     assert any("no multi-mount protection" in one for one in told["problems"])
 
 
-def test_a_line_says_what_a_server_sees() -> None:
+def test_the_summary_describes_what_a_node_sees() -> None:
     assert disk_of(GONE).summary == "NOT ACCESSIBLE (/dev/mapper/a does not exist)"
     assert "without the cluster's file system" in disk_of(replace(PASSIVE, filesystem=None)).summary
     nobody = replace(PASSIVE, filesystem=replace(FILES, holder=""))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A unit in the words of a primary and a standby, and what is not to be done with one."""
+"""The role of a systemd unit, and the operations that do not apply to one."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER
         ("masked", "inactive", False, "none"),
     ],
 )
-def test_what_systemd_says(load: str, active: str, mounted: bool, role: str) -> None:
+def test_the_role_follows_from_systemd_and_the_mount(load: str, active: str, mounted: bool, role: str) -> None:
     shown = f"LoadState={load}\nActiveState={active}\nUser=web\nGroup=\n"
     said = service_of("nginx", shown, mounted=mounted)
     assert (said["user"], said["group"]) == ("web", "")
@@ -44,7 +44,7 @@ def test_what_systemd_says(load: str, active: str, mounted: bool, role: str) -> 
     assert said["running"] == (active in ("active", "reloading"))
 
 
-def test_what_is_no_answer_is_an_error() -> None:
+def test_incomplete_output_is_an_error() -> None:
     with pytest.raises(ParseError, match="nginx"):
         service_of("nginx", "LoadState=loaded\n", mounted=True)
 
@@ -66,11 +66,11 @@ def pair(passive: str = "stopped") -> list[dict[str, Any]]:
     ]
 
 
-def test_the_server_that_sees_the_disk_may_take_the_unit_over() -> None:
+def test_the_node_that_sees_the_disk_may_take_the_unit_over() -> None:
     assert choose(discover(with_disk_roles(pair()), "sync")) == "n2"
 
 
-def test_one_on_which_somebody_else_has_started_it_may_not() -> None:
+def test_a_node_with_an_unmanaged_unit_may_not_take_over() -> None:
     told = with_disk_roles(pair(Role.UNMANAGED))
     assert told[1]["postgres"]["role"] == Role.UNMANAGED
     assert choose(discover(told, "sync")) == ""
@@ -80,7 +80,7 @@ def test_one_on_which_somebody_else_has_started_it_may_not() -> None:
     assert found == [("nginx is running on n2 without its disk", "on n2: systemctl stop nginx")]
 
 
-def test_what_is_postgresql_s_alone_is_refused() -> None:
+def test_postgresql_operations_are_refused() -> None:
     reload, restart = reload_verdict(discover(pair())), restart_order(discover(pair()), Scope.ALL, ())
     assert reload.value is restart.verdict.value is Value.UNSAFE
     assert not restart.needed

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the status says when it cannot see everything, and what stands in a cluster's way apart from its servers."""
+"""Status with incomplete facts, and findings about the cluster as a whole."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def resource(**changed: Any) -> dict[str, Any]:
     return usual | changed
 
 
-def test_a_primary_that_we_cannot_ask_is_not_reported_as_down() -> None:
+def test_an_unreachable_primary_is_not_reported_as_down() -> None:
     report = status([gone("n1"), standby("n2", crm(promoted=["n1"]))], EXPECTED)
     assert (report["state"], report["primary"], report["redundant"]) == ("degraded", "n1", False)
     assert mentions(report, "Pacemaker reports n1 as primary, but n1 is unreachable over SSH")
@@ -48,7 +48,7 @@ def test_a_primary_that_we_cannot_ask_is_not_reported_as_down() -> None:
     assert "write VIP 10.0.0.100: on no reachable node" in text
 
 
-def test_an_address_that_nobody_has_is_nowhere_only_when_all_were_asked() -> None:
+def test_a_vip_is_unassigned_only_if_all_nodes_were_queried() -> None:
     view = crm()
     asked = status([stopped("n1", view), stopped("n2", view)], EXPECTED).lines
     assert "write VIP 10.0.0.100: NOT ASSIGNED" in asked
@@ -65,14 +65,14 @@ def test_an_address_that_nobody_has_is_nowhere_only_when_all_were_asked() -> Non
     ],
     ids=["no quorum", "lost", "off", "nobody promoted"],
 )
-def test_the_word_of_a_cluster_that_cannot_know_is_not_taken(view: dict[str, Any]) -> None:
+def test_a_cluster_manager_that_cannot_know_is_not_trusted(view: dict[str, Any]) -> None:
     report = status([gone("n1"), standby("n2", view)], EXPECTED)
     assert (report["state"], report["primary"]) == ("down", None)
     assert mentions(report, "no reachable node accepts writes; n1 could not be queried")
 
 
 @pytest.mark.parametrize(("word", "back"), [("standby", "crm node online n2"), ("maintenance", "crm node ready n2")])
-def test_a_server_that_is_held_back_does_not_come_up_by_itself(word: str, back: str) -> None:
+def test_a_node_out_of_service_does_not_start_by_itself(word: str, back: str) -> None:
     view = crm(nodes=[node("n1"), node("n2", **{word: True})])
     report = status([primary("n1", [], crm=view), stopped("n2", view)], EXPECTED)
     assert mentions(report, f"n2 is in {word}")
@@ -82,8 +82,8 @@ def test_a_server_that_is_held_back_does_not_come_up_by_itself(word: str, back: 
     assert not mentions(report, "rebuild_standby")
 
 
-def test_a_server_whose_data_is_not_proven_may_be_the_last_one() -> None:
-    """Its PostgreSQL crashed and it gave its reign up; then the other server was lost for good."""
+def test_a_node_with_unverified_data_may_be_the_last_one() -> None:
+    """Its PostgreSQL crashed and it gave up its term; then the other node was permanently lost."""
     view = crm(nodes=[node("n1"), node("n2", online=False)], decision={"reason": "out"}, node_attributes={"n1": {}})
     report = status([stopped("n1", view), gone("n2")], EXPECTED)
     assert mentions(report, "the data of n1 is not verified")
@@ -99,7 +99,7 @@ def test_a_new_machine_under_an_old_name_is_to_be_added() -> None:
     assert not mentions(report, "rebuild_standby")
 
 
-def test_a_cluster_without_fencing_waits_for_nobody_and_still_has_no_proof() -> None:
+def test_a_lost_node_without_fencing_blocks_nothing_but_is_reported() -> None:
     view = crm(nodes=[node("n1", online=False, unclean=True), node("n2")], properties={"stonith-enabled": "false"})
     bare = replace(EXPECTED, fenced=frozenset(), accept_split_brain=True)
     report = status([gone("n1"), standby("n2", view)], bare)
@@ -107,7 +107,7 @@ def test_a_cluster_without_fencing_waits_for_nobody_and_still_has_no_proof() -> 
     assert mentions(report, "stonith_admin --confirm n1")
 
 
-def test_what_a_server_says_outweighs_the_word_of_the_cluster() -> None:
+def test_postgresql_s_own_role_overrides_the_cluster_manager_s() -> None:
     view = crm(promoted=["n1"])
     report = status([stopped("n1", view), standby("n2", view)], EXPECTED)
     assert (report["state"], report["primary"]) == ("down", None)
@@ -136,7 +136,7 @@ def test_what_a_server_says_outweighs_the_word_of_the_cluster() -> None:
         ),
     ],
 )
-def test_what_stands_in_the_way_is_named_with_its_next_step(changed: dict[str, Any], problem: str, step: str) -> None:
+def test_each_problem_is_reported_with_its_next_step(changed: dict[str, Any], problem: str, step: str) -> None:
     view = crm(**changed)
     report = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
     assert report["state"] == "degraded"
@@ -144,7 +144,7 @@ def test_what_stands_in_the_way_is_named_with_its_next_step(changed: dict[str, A
     assert not step or any(step in one for one in report["next"]), report["next"]
 
 
-def test_an_absent_servers_vote_is_not_the_vote_hosts() -> None:
+def test_an_absent_node_s_vote_is_not_blamed_on_the_witness() -> None:
     view = crm(votes={"expected": 3, "total": 2}, nodes=[node("n1"), node("n2", online=False)])
     report = status([primary("n1", [], crm=view), gone("n2")], EXPECTED)
     assert mentions(report, "2 of 3 votes are present")
@@ -158,13 +158,13 @@ def test_an_absent_servers_vote_is_not_the_vote_hosts() -> None:
         crm(nodes=[node("n1", maintenance=True), node("n2")], resources=[resource(managed=False)]),
     ],
 )
-def test_maintenance_is_told_once_and_not_for_each_resource(view: dict[str, Any]) -> None:
+def test_maintenance_mode_is_reported_once_and_not_for_each_resource(view: dict[str, Any]) -> None:
     report = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
     assert mentions(report, "in maintenance")
     assert not mentions(report, "not managed")
 
 
-def test_a_remembered_failure_is_told_and_is_no_problem() -> None:
+def test_a_past_failure_is_listed_but_is_not_a_problem() -> None:
     view = crm(failures=[{"resource": "postgresql", "task": "monitor", "node": "n2", "reason": "", "status": "error"}])
     report = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
     assert (report["state"], report["problems"]) == ("ok", [])
@@ -194,8 +194,8 @@ def test_a_standby_that_replays_is_left_alone() -> None:
     assert "rebuild_standby" not in str(report["next"])
 
 
-def test_one_that_may_wait_for_a_lost_primary_forever_has_a_way_out() -> None:
-    """It has every commit, and nobody else is there who could tell it what it waits for."""
+def test_a_standby_that_may_wait_for_wal_forever_gets_failover_advice() -> None:
+    """It has every commit, and no other node is there to send it more WAL."""
     complete = {"n1": {"pgha-data": "ready", "pgha-current": "yes", "postgresql-data-status": "STREAMING|SYNC"}}
     replays = stopped("n1", crm(node_attributes=complete), "not answering")
     replays = replace(replays, postgres={**replays.postgres, "problem": REPLAYS})
@@ -204,7 +204,7 @@ def test_one_that_may_wait_for_a_lost_primary_forever_has_a_way_out() -> None:
         assert ("failover.yml -e pgha_target=n1" in str(report["next"])) is advised
 
 
-def test_who_finds_another_server_behind_a_device_outweighs_who_does_not() -> None:
+def test_a_wrong_fence_target_overrides_a_successful_check() -> None:
     wrong = {
         "verdict": "unsafe",
         "reasons": [{"code": "wrong_plug", "message": "another server's device", "verdict": "unsafe"}],
@@ -215,7 +215,7 @@ def test_who_finds_another_server_behind_a_device_outweighs_who_does_not() -> No
     assert report["fencing"]["n2"]["verdict"] == "safe"
 
 
-def test_a_view_with_quorum_is_believed_before_one_without() -> None:
+def test_a_report_with_quorum_is_preferred() -> None:
     alone, many = crm(with_quorum=False), crm()
     assert best_report([alone, many]) is many
     assert best_report([alone, {}]) is alone
@@ -245,7 +245,7 @@ views = st.builds(
 @given(
     views, st.sampled_from(["primary", "standby", "stopped", "gone"]), st.sampled_from(["standby", "stopped", "gone"])
 )
-def test_whatever_is_seen_the_first_line_is_true(view: dict[str, Any], first: str, second: str) -> None:
+def test_the_headline_is_true_for_any_facts(view: dict[str, Any], first: str, second: str) -> None:
     makers = {
         "primary": lambda name: primary(name, crm=view),
         "standby": lambda name: standby(name, view),
@@ -257,7 +257,7 @@ def test_whatever_is_seen_the_first_line_is_true(view: dict[str, Any], first: st
     assert (report["state"] == "unknown") == (first == second == "gone")
     if first == "primary":
         assert report["primary"] == "n1"
-    # Whoever is called primary without having said so is a server that could not be asked, in a cluster with quorum.
+    # A primary that did not report its role is an unreachable node in a cluster with quorum.
     elif report["primary"]:
         assert view["with_quorum"]
         assert {"n1": first, "n2": second}[report["primary"]] == "gone"
@@ -281,17 +281,17 @@ def test_whatever_is_seen_the_first_line_is_true(view: dict[str, Any], first: st
         ({"full_page_writes": "off"}, "sync", "drbd", True),
     ],
 )
-def test_a_setting_that_breaks_the_promise_is_named(setting: dict[str, str], mode: str, stack: str, told: bool) -> None:
+def test_a_setting_that_breaks_durability_is_reported(setting: dict[str, str], mode: str, stack: str, told: bool) -> None:
     one = replace(primary("n1"), postgres={**primary("n1").postgres, "settings": setting})
     said = status([one, standby("n2")], replace(EXPECTED, mode=mode, stack=stack))
     name = next(iter(setting))
     assert any(f"{name} is {setting[name]} on n1" in problem for problem in said["problems"]) is told
-    # What a standby would say of itself counts when it is primary.
+    # A standby's value counts only once it is primary.
     other = replace(standby("n2"), postgres={**standby("n2").postgres, "settings": setting})
     assert not any(name in problem for problem in status([primary("n1"), other], EXPECTED)["problems"])
 
 
-def test_an_archive_that_takes_nothing_is_told_before_the_disk_is_full() -> None:
+def test_failing_archiving_is_reported_before_the_disk_is_full() -> None:
     one = replace(primary("n1"), postgres={**primary("n1").postgres, "archive_waits": 12})
     report = status([one, standby("n2")], EXPECTED)
     assert report["state"] == "degraded"

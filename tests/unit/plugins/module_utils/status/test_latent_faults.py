@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What looks whole, or nearly, and would end badly: writes that wait, a standby or a ping target gone for good."""
+"""Faults that look harmless: blocked writes, and a standby or ping target that is permanently lost."""
 
 from __future__ import annotations
 
@@ -28,16 +28,16 @@ from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.tes
 )
 
 
-def test_ping_targets_that_answer_nobody_are_told_before_they_are_needed() -> None:
-    """The cluster looks whole, and nobody would take over."""
+def test_unreachable_ping_targets_are_reported_before_they_are_needed() -> None:
+    """The cluster looks healthy, but no node would take over."""
     apart = [replace(N1, crm=view_of({**PRIMARY, "reach": False})), replace(N2, crm=view_of(STANDBY))]
     report = status(apart, AGENTS)
     assert "none of pgha_ping_targets is reachable from n1" in str(report["problems"])
     assert "pgha_ping_targets" not in str(status([N1, N2], AGENTS)["problems"])
 
 
-def test_writes_that_wait_for_a_lost_standby_are_no_writes_that_are_taken() -> None:
-    """In the mode sync, too: the primary goes on alone only with a proof, and that may take a person."""
+def test_writes_blocked_by_a_lost_standby_give_the_state_waiting() -> None:
+    """Even in sync mode the primary drops its synchronous standby only with proof, which may need the operator."""
     view = crm(nodes=[node("n1"), node("n2", online=False, unclean=True)])
     alone = primary("n1", [], crm=view)
     alone = replace(alone, postgres={**alone.postgres, "synchronous_standby_names": '"n2"'})
@@ -50,7 +50,7 @@ def test_writes_that_wait_for_a_lost_standby_are_no_writes_that_are_taken() -> N
     ("slot", "advised"),
     [("lost", "rebuild_standby.yml -e pgha_target=n2"), ("reserved", "check again in 30 s; or, ")],
 )
-def test_a_standby_that_follows_nobody_has_a_way_back(slot: str, advised: str) -> None:
+def test_a_standby_that_is_not_streaming_gets_advice(slot: str, advised: str) -> None:
     ours = primary("n1", [])
     ours = replace(ours, postgres={**ours.postgres, "slots": [{"name": "pgha_n2", "wal_status": slot}]})
     theirs = standby("n2")
@@ -58,8 +58,8 @@ def test_a_standby_that_follows_nobody_has_a_way_back(slot: str, advised: str) -
     assert advised in str(status([ours, theirs], EXPECTED)["next"])
 
 
-def test_a_primary_may_go_on_without_a_standby_that_is_lost_with_its_device() -> None:
-    """It lacks nothing. A standby that is told so becomes primary with whatever it has."""
+def test_a_primary_may_be_released_from_a_standby_lost_with_its_fence_device() -> None:
+    """The primary lacks nothing. On a standby the same command would promote it, whatever it lacks."""
     silent = {"fresh": False, "silent_for": 9.0, "heard": None}
     lost = view_of({**PRIMARY, "follows": False, "fenced": "failed", "peer_state": silent})
     alone = status([replace(N1, crm=lost), gone("n2")], AGENTS)

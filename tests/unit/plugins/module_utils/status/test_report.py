@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The truth about a cluster, situation by situation."""
+"""The status of a cluster, situation by situation."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def mentions(report: dict[str, Any], words: str) -> bool:
     return any(words in text for text in (*report["problems"], *report["next"]))
 
 
-def test_a_whole_cluster_has_no_problem() -> None:
+def test_a_healthy_cluster_has_no_problem() -> None:
     report = status([primary("n1"), standby("n2")], EXPECTED)
     assert (report["state"], report["primary"], report["redundant"], report["problems"]) == ("ok", "n1", True, [])
     assert report["findings"] == []
@@ -105,7 +105,7 @@ def test_a_lost_standby_leaves_writes_and_no_redundancy() -> None:
     assert mentions(report, "n2 did not respond")
 
 
-def test_strict_says_what_it_costs_and_that_writes_wait_now() -> None:
+def test_strict_mode_reports_its_cost_and_blocked_writes() -> None:
     strict = replace(EXPECTED, stack="vote", mode="strict", fenced=frozenset(), virtual={"write": "10.0.0.100"})
     whole = status([primary("n1"), standby("n2")], strict)
     assert (whole["state"], whole["problems"]) == ("ok", [])
@@ -140,14 +140,14 @@ def test_findings_carry_stable_codes() -> None:
     assert [report["findings"][0]["action"]] == report["next"]
 
 
-def test_unproven_data_is_named() -> None:
+def test_unverified_data_is_reported() -> None:
     view = crm(node_attributes={"n1": {"pgha-data": "ready", "pgha-current": "yes"}, "n2": {}})
     report = status([primary("n1", [], crm=view), stopped("n2", view)], EXPECTED)
     assert mentions(report, "the data of n2 is not verified")
     assert mentions(report, "rebuild_standby.yml -e pgha_target=n2")
 
 
-def test_failed_fencing_blocks_the_promotion_and_says_so() -> None:
+def test_failed_fencing_is_reported_as_blocking_the_promotion() -> None:
     failed = {"target": "n1", "status": "failed", "action": "reboot"}
     view = crm(nodes=[node("n1", online=False, unclean=True), node("n2")], fencing=[failed])
     bad = {"n1": {"verdict": "unsafe", "reasons": [{"message": "does not answer", "verdict": "unsafe"}]}}
@@ -173,12 +173,12 @@ def test_two_primaries_are_dangerous() -> None:
     assert mentions(report, "TWO PRIMARIES: n1 and n2")
 
 
-def test_when_no_server_answers_nobody_knows_whether_writes_are_taken() -> None:
+def test_the_state_is_unknown_if_no_node_is_reachable() -> None:
     report = status([gone("n1"), gone("n2")], EXPECTED)
     assert (report["state"], report["primary"]) == ("unknown", None)
     assert mentions(report, "no node is reachable")
     assert not mentions(report, "node accepts writes")
-    # An aborted run asks nobody: that no answer came does not mean that a server is down.
+    # An aborted run queries no node, so a missing answer does not mean that a node is down.
     assert not mentions(report, "does not respond over SSH")
     assert mentions(report, "status.yml by itself")
 
@@ -194,19 +194,19 @@ def test_when_no_server_answers_nobody_knows_whether_writes_are_taken() -> None:
         (crm(nodes=[node("n1"), node("n2", unclean=True)], unfencing=[UNFENCED]), "its fencing has not succeeded yet"),
     ],
 )
-def test_what_degrades_is_named(view: dict[str, Any], words: str) -> None:
+def test_each_degradation_is_reported(view: dict[str, Any], words: str) -> None:
     report = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
     assert report["state"] == "degraded"
     assert mentions(report, words)
 
 
 @pytest.mark.parametrize("history", [["pending"], ["success", "failed"], ["pending", "success", "failed"]])
-def test_a_server_that_was_let_back_to_its_disk_is_as_it_should_be(history: list[str]) -> None:
+def test_a_node_that_was_unfenced_is_healthy(history: list[str]) -> None:
     view = crm(unfencing=[{"target": "n2", "status": one} for one in history])
     assert status([primary("n1", crm=view), standby("n2", view)], EXPECTED)["state"] == "ok"
 
 
-def test_accepted_split_brain_is_repeated_for_ever() -> None:
+def test_accepted_split_brain_is_always_reported() -> None:
     careless = Expected(**{**vars(EXPECTED), "accept_split_brain": True})
     assert mentions(status([primary("n1"), standby("n2")], careless), "pgha_accept_split_brain is true")
 
@@ -240,7 +240,7 @@ def test_ok_means_one_primary_and_a_copy(first: list[Answer], second: Answer) ->
         assert report["redundant"]
 
 
-def test_a_setting_that_waits_for_a_restart_is_named_and_no_problem() -> None:
+def test_a_pending_restart_is_listed_but_is_not_a_problem() -> None:
     one = primary("n1")
     one = replace(one, postgres={**one.postgres, "restart_pending": ["max_connections"]})
     report = status([one, standby("n2")], EXPECTED)
@@ -262,8 +262,8 @@ def test_a_standby_that_failed_to_start_is_to_be_rebuilt() -> None:
 
 
 @pytest.mark.parametrize("record", ["LATEST", "STREAMING|SYNC"])
-def test_the_last_primary_that_was_alone_is_to_go_on(record: str) -> None:
-    """The second is what a server leaves behind that lost its power in the middle of taking over."""
+def test_the_last_primary_that_ran_alone_is_advised_for_failover(record: str) -> None:
+    """The second record is left by a node that lost power during its promotion."""
     attributes = {
         "n1": {"pgha-data": "ready", "pgha-current": "yes", "postgresql-data-status": record},
         "n2": {"pgha-data": "ready", "pgha-current": "yes", "postgresql-data-status": "DISCONNECT"},
@@ -284,7 +284,7 @@ def test_the_last_primary_that_was_alone_is_to_go_on(record: str) -> None:
     ],
     ids=["beside another one", "alone"],
 )
-def test_a_server_that_would_not_be_promoted_is_named(second: dict[str, Any], said: str) -> None:
+def test_a_node_that_would_not_be_promoted_is_reported(second: dict[str, Any], said: str) -> None:
     attributes = {"n1": {"pgha-data": "ready"}, "n2": {"pgha-data": "ready", "pgha-current": "yes"}}
     view = crm(nodes=[node("n1"), second], node_attributes=attributes)
     report = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
@@ -308,7 +308,7 @@ def test_a_removal_that_was_interrupted_is_named_and_no_rebuild_advised() -> Non
     assert "systemctl start" not in str(report["next"])
 
 
-def test_a_server_that_was_only_added_to_the_inventory_is_to_be_added() -> None:
+def test_a_node_that_is_only_in_the_inventory_is_to_be_added() -> None:
     servers = [primary("n1"), standby("n2"), stopped("n3", {"cluster_running": False}, role="none")]
     report = status(servers, EXPECTED)
     assert mentions(report, "n3 is in the inventory but is not a member of the cluster")

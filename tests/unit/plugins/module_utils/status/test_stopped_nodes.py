@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new machine, and one on which everything has merely stopped. What else keeps a server down: see the status."""
+"""Findings about nodes on which the service is not running."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset({"n1", "n2"}), F
     ("files", "step"),
     [({}, "play deploy.yml"), ({"n1": 1, "n2": 2}, "on n2: systemctl start corosync corosync-qdevice pacemaker")],
 )
-def test_a_new_machine_on_the_stack_drbd_is_told_from_a_stopped_one(files: dict[str, int], step: str) -> None:
-    """The cluster knows its name, of the machine that it replaces; and nothing is installed there to start."""
+def test_a_new_machine_on_the_drbd_stack_is_distinguished_from_a_stopped_one(files: dict[str, int], step: str) -> None:
+    """The cluster knows its name from the machine that it replaces, but nothing is installed there to start."""
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": False}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
     stopped = {"cluster_running": False, "configured_nodes": files}
@@ -37,8 +37,8 @@ def test_a_new_machine_on_the_stack_drbd_is_told_from_a_stopped_one(files: dict[
     assert "rebuild_standby" not in str(report["next"])
 
 
-def test_a_new_disk_needs_more_than_a_copy() -> None:
-    """A rebuild would find neither a place for it nor the password to fetch it with."""
+def test_a_node_with_a_new_disk_needs_a_deploy() -> None:
+    """A rebuild would find neither the directories nor the replication password."""
     expected = replace(EXPECTED, stack="pacemaker")
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": True}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
@@ -57,8 +57,8 @@ def test_a_new_disk_needs_more_than_a_copy() -> None:
         ("pacemaker", "standby", "STREAMING|SYNC", False),
     ],
 )
-def test_the_last_server_is_told_how_it_may_go_on(stack: str, role: str, record: str, named: bool) -> None:
-    """The other one is lost for good. "Power, cables, sshd" is no advice then, and the cluster does not promote it."""
+def test_the_last_node_gets_failover_advice(stack: str, role: str, record: str, named: bool) -> None:
+    """The other node is permanently lost, and the cluster does not promote this one."""
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": False}]
     attributes = {"n1": {"postgresql-data-status": record, "pgha-current": "yes"}}
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes, "node_attributes": attributes}
@@ -81,10 +81,10 @@ def test_the_last_server_is_told_how_it_may_go_on(stack: str, role: str, record:
         ("sync", "DISCONNECT", "yes", {"role": "standby"}, False),
     ],
 )
-def test_an_old_primary_is_not_to_go_on_while_another_server_takes_over(
+def test_an_old_primary_is_not_advised_while_another_node_takes_over(
     mode: str, record: str, current: str, other: dict[str, Any], takes_over: bool
 ) -> None:
-    """For some seconds nobody takes writes: one was refused its start, and the other one is not promoted yet."""
+    """For some seconds there is no primary: one node's start was refused, and the other is not promoted yet."""
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": True}]
     attributes = {
         "n1": {"pgha-data": "ready", "pgha-current": "yes", "postgresql-data-status": "LATEST"},
@@ -100,7 +100,7 @@ def test_an_old_primary_is_not_to_go_on_while_another_server_takes_over(
     assert ("no other node has all of its commits" in str(report["problems"])) is not takes_over
 
 
-def test_a_server_that_is_about_to_stop_is_not_to_be_rebuilt_yet() -> None:
+def test_a_node_that_is_shutting_down_is_not_to_be_rebuilt_yet() -> None:
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": True}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
     view["node_attributes"] = {"n2": {"pgha-data": "ready"}}
@@ -112,15 +112,15 @@ def test_a_server_that_is_about_to_stop_is_not_to_be_rebuilt_yet() -> None:
         assert ("if it persists: play rebuild_standby.yml -e pgha_target=n2" in str(steps)) is wait
 
 
-def test_one_of_two_servers_is_told_its_way_out() -> None:
-    """Corosync waits until it has seen both, and fences nobody until then."""
+def test_one_of_two_nodes_without_quorum_gets_the_runbook() -> None:
+    """Corosync waits until it has seen both nodes, and fences none until then."""
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": False}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": False, "nodes": nodes}
     servers = [Answer("n1", True, {"role": "stopped"}, view, {}, ()), Answer("n2", False, {}, {}, {}, ())]
     report = status(servers, replace(EXPECTED, stack="pacemaker", vote=""))
     assert "docs/runbooks/both_servers_lost.md" in str(report["next"])
     assert "nothing keeps the cluster from starting it" not in str(report["problems"])
-    # The vote host may be lost as well.
+    # The witness may be lost as well.
     assert "docs/runbooks/both_servers_lost.md" in str(status(servers, replace(EXPECTED, stack="pacemaker"))["next"])
 
 
@@ -128,7 +128,7 @@ def test_one_of_two_servers_is_told_its_way_out() -> None:
     ("stack", "step"),
     [("pacemaker", "crm resource cleanup write-address"), ("keepalived", "on n1: systemctl restart keepalived")],
 )
-def test_an_address_that_nobody_has_is_told_how_it_comes_back(stack: str, step: str) -> None:
+def test_a_missing_vip_gets_the_stack_s_own_command(stack: str, step: str) -> None:
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": [{"name": "n1", "online": True}]}
     expected = replace(EXPECTED, stack=stack, virtual={"write": "10.0.0.100"})
     report = status([Answer("n1", True, {"role": "primary"}, view, {}, ())], expected)
@@ -136,8 +136,8 @@ def test_an_address_that_nobody_has_is_told_how_it_comes_back(stack: str, step: 
     assert "n1 is primary, but clients cannot reach it" in report.lines[0]
 
 
-def test_a_standby_that_replays_what_a_copy_has_brought_is_left_alone() -> None:
-    """A rebuild would stop it, and begin the replay anew."""
+def test_a_standby_that_replays_wal_after_a_clone_is_left_alone() -> None:
+    """A rebuild would stop it and restart the replay."""
     nodes = [{"name": "n1", "online": True}, {"name": "n2", "online": True}]
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": nodes}
     for problem, advised in (("", True), (REPLAYS, False)):
@@ -151,7 +151,7 @@ def test_a_standby_that_replays_what_a_copy_has_brought_is_left_alone() -> None:
 @pytest.mark.parametrize(
     ("free", "size", "told"), [(2, 100, True), (6, 100, False), (49, 1000, False), (9, 1000, True)]
 )
-def test_a_disk_that_is_nearly_full_is_told_before_postgresql_stops(free: int, size: int, told: bool) -> None:
+def test_a_nearly_full_disk_is_reported_before_postgresql_stops(free: int, size: int, told: bool) -> None:
     place = {"directory": "/var/lib/postgresql/15/main", "bytes": size * 2**30, "free_bytes": free * 2**30}
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": [{"name": "n1", "online": True}]}
     report = status([Answer("n1", True, {"role": "primary", "room": [place]}, view, {}, ())], EXPECTED)
@@ -168,7 +168,7 @@ def test_a_disk_that_is_nearly_full_is_told_before_postgresql_stops(free: int, s
         ("pgha-unreached", "yes", "pgha-agent will not promote it"),
     ],
 )
-def test_a_server_that_no_ping_target_answers_is_named(attribute: str, value: str, effect: str) -> None:
+def test_a_node_that_reaches_no_ping_target_is_reported(attribute: str, value: str, effect: str) -> None:
     view: dict[str, Any] = {"cluster_running": True, "with_quorum": True, "nodes": [{"name": "n1", "online": True}]}
     view["node_attributes"] = {"n1": {attribute: value}}
     expected = replace(EXPECTED, stack="vote") if attribute == "pgha-unreached" else EXPECTED

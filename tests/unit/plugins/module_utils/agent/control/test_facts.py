@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the failover agent says, in the words of the judging modules."""
+"""The conversion of the agent's status, and the findings and advice that result from it."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ HEARD = {
 
 
 def said(name: str, role: str, **changed: Any) -> dict[str, Any]:
-    """What an agent of a whole cluster says."""
+    """Return the status of an agent in a redundant cluster."""
     return {
         "name": name,
         "peer": "n2" if name == "n1" else "n1",
@@ -47,11 +47,11 @@ PRIMARY, STANDBY = said("n1", "primary"), said("n2", "standby")
 SILENT = {"fresh": False, "silent_for": 9.0, "heard": HEARD["n1"]}
 
 
-def test_it_has_the_shape_that_pacemaker_has() -> None:
+def test_the_result_has_the_shape_of_crm_info() -> None:
     assert set(state.STOPPED) <= set(EMPTY) == set(view_of(PRIMARY)) == set(stopped("n1", {}, {}, ""))
 
 
-def test_a_whole_cluster_says_the_same_from_both_sides() -> None:
+def test_both_nodes_of_a_redundant_cluster_agree() -> None:
     for view in (view_of({**PRIMARY, "fencing": False}), view_of({**STANDBY, "fencing": False})):
         assert (view["cluster_running"], view["with_quorum"], view["promoted"]) == (True, True, ["n1"])
         assert view["votes"] == {"expected": 3, "total": 3}
@@ -82,7 +82,7 @@ def test_a_whole_cluster_says_the_same_from_both_sides() -> None:
         ({"peer_state": {"fresh": False, "silent_for": 3.0, "heard": None}, "follows": False}, "unclean"),
     ],
 )
-def test_a_silent_server_is_off_only_when_the_device_has_said_so(changed: dict[str, Any], word: str) -> None:
+def test_a_silent_node_is_offline_only_after_fencing(changed: dict[str, Any], word: str) -> None:
     view = view_of({**PRIMARY, **changed})
     assert membership(view["nodes"][1]) == word
     assert view["promoted"] == ["n1"]
@@ -92,12 +92,12 @@ def test_a_silent_server_is_off_only_when_the_device_has_said_so(changed: dict[s
     ("arbiter", "fresh", "quorum"),
     [("silent", True, True), ("gone", False, True), ("alive", False, True), ("silent", False, False)],
 )
-def test_a_server_that_sees_nobody_has_no_quorum(arbiter: str, fresh: bool, quorum: bool) -> None:
+def test_an_isolated_node_has_no_quorum(arbiter: str, fresh: bool, quorum: bool) -> None:
     view = view_of({**PRIMARY, "arbiter": arbiter, "peer_state": {**PRIMARY["peer_state"], "fresh": fresh}})
     assert view["with_quorum"] is quorum
 
 
-def test_what_an_old_message_said_of_the_other_server_counts_no_more() -> None:
+def test_a_stale_heartbeat_is_ignored() -> None:
     view = view_of(
         {**STANDBY, "fencing": False, "peer_state": {"fresh": False, "silent_for": 2.0, "heard": HEARD["n2"]}}
     )
@@ -116,17 +116,17 @@ def test_what_an_old_message_said_of_the_other_server_counts_no_more() -> None:
         ({**STANDBY, "eligible": False}, "DISCONNECT"),
     ],
 )
-def test_who_has_every_commit(status: dict[str, Any], record: str) -> None:
+def test_the_data_status(status: dict[str, Any], record: str) -> None:
     """A primary whose standby may have taken over meanwhile is not known to have the newest data."""
     assert view_of(status)["itself"][status["name"]]["postgresql-data-status"] == record
 
 
 @pytest.mark.parametrize("changed", [{"role": "out"}, {"reign": 0}])
-def test_data_that_nobody_has_proven_is_not_ready(changed: dict[str, Any]) -> None:
+def test_unverified_data_is_not_ready(changed: dict[str, Any]) -> None:
     assert view_of({**STANDBY, **changed})["node_attributes"]["n2"] == {}
 
 
-def test_why_a_server_is_held_is_told() -> None:
+def test_the_reason_for_keeping_postgresql_stopped_is_reported() -> None:
     decision = {"action": "nothing", "reason": "returned", "text": "only the other one can say what came after"}
     view = view_of({**PRIMARY, "postgres": "stopped", "decision": decision})
     assert view["itself"]["n1"]["pgha-held"] == "only the other one can say what came after"
@@ -137,21 +137,21 @@ def test_why_a_server_is_held_is_told() -> None:
     ("fenced", "status"),
     [("not asked", []), ("under way", ["pending"]), ("failed", ["failed"]), ("off", ["success"])],
 )
-def test_fencing_is_told(fenced: str, status: list[str]) -> None:
+def test_the_fence_status_is_reported(fenced: str, status: list[str]) -> None:
     events = view_of({**PRIMARY, "fenced": fenced})["fencing"]
     assert [event["status"] for event in events] == status
     assert all(event["target"] == "n2" for event in events)
 
 
-def test_notes_are_known_of_servers_that_say_nothing() -> None:
+def test_recorded_attributes_are_known_for_a_silent_node() -> None:
     notes = {"n1": {"pgha-hardware": "a"}, "n2": {"pgha-hardware": "b", "pgha-fence-tested": "c"}}
     view = view_of({**PRIMARY, "fencing": False, "peer_state": SILENT}, notes, "a")
     assert view["node_attributes"]["n2"] == notes["n2"]
     assert (view["itself"]["n1"]["pgha-hardware"], view["hardware"]) == ("a", "a")
 
 
-def test_a_stopped_agent_leaves_its_record() -> None:
-    """Without it, a deploy would take the data of both servers for unknown, and begin with the one it names."""
+def test_the_state_file_of_a_stopped_agent_is_used() -> None:
+    """Otherwise a deploy would treat the data of both nodes as unknown, and start from the inventory's primary."""
     itself = stopped("n1", {"reign": 3, "role": "standby"}, {}, "")["itself"]
     assert itself == {"n1": {"pgha-data": "ready", "pgha-role": "standby"}}
     for record in ({}, {"reign": 0, "role": "primary"}, {"reign": 3, "role": "out"}):
@@ -163,7 +163,7 @@ def hostvars(*views: dict[str, Any]) -> dict[str, Any]:
     return {name: {"stack_keepalived_discovered": {"crm": view}} for name, view in zip(names, views, strict=True)}
 
 
-def test_a_server_s_own_word_on_its_data_counts() -> None:
+def test_a_node_is_the_authority_on_its_own_data() -> None:
     stale = view_of({**PRIMARY, "peer_state": {"fresh": True, "heard": {**HEARD["n1"], "role": "out"}}})
     found = discovered_of(hostvars(stale, view_of(STANDBY)), ["n1", "n2"], "keepalived")
     assert found[1]["attributes"]["pgha-data"] == "ready"
@@ -218,7 +218,7 @@ def test_a_cluster_without_devices_is_whole_in_strict_mode() -> None:
     ],
 )
 def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str) -> None:
-    # The primary hears of the pause from the other agent.
+    # The primary learns of the pause from the heartbeat.
     paused = {"fresh": True, "heard": {**HEARD["n1"], "paused": bool(view["cluster_running"])}}
     first = Answer(**{**vars(N1), "crm": view_of({**PRIMARY, "peer_state": paused})})
     report = status([first, Answer(**{**vars(N2), "crm": view})], EXPECTED)
@@ -227,7 +227,7 @@ def test_advice_is_for_this_stack(view: dict[str, Any], problem: str, step: str)
     assert "crm " not in str(report["next"])
 
 
-def test_a_lost_primary_is_confirmed_by_this_stack_s_own_command() -> None:
+def test_a_lost_primary_is_confirmed_with_the_agent_command() -> None:
     lost = view_of({**STANDBY, "follows": False, "fenced": "failed", "peer_state": SILENT})
     servers = [Answer("n1", False, {}, {}, {}, ()), Answer(**{**vars(N2), "crm": lost})]
     report = status(servers, EXPECTED)
@@ -241,7 +241,7 @@ def test_a_lost_primary_is_confirmed_by_this_stack_s_own_command() -> None:
     assert "stonith" not in str([report, bare])
 
 
-def test_a_returned_primary_says_what_it_waits_for() -> None:
+def test_a_rebooted_primary_reports_what_it_waits_for() -> None:
     decision = {"action": "nothing", "reason": "returned", "text": "only the other one can say what came after"}
     view = view_of({**PRIMARY, "postgres": "stopped", "waits": False, "decision": decision, "peer_state": SILENT})
     server = Answer("n1", True, {"role": "stopped"}, view, {}, ())
@@ -264,7 +264,7 @@ def test_a_switchover_finds_its_standby_in_strict_mode_too() -> None:
     assert choose(discover(found, "strict")) == ""
 
 
-def test_writes_that_wait_for_a_person_are_told_and_can_be_released() -> None:
+def test_commits_that_wait_for_the_operator_are_reported_and_can_be_released() -> None:
     decision = {"action": "nothing", "reason": "doubtful", "text": "the standby may have taken over"}
     view = view_of({**PRIMARY, "decision": decision, "follows": False, "peer_state": SILENT})
     server = Answer(**{**vars(N1), "crm": view, "postgres": {**N1.postgres, "replicas": []}})
@@ -281,14 +281,14 @@ def test_writes_that_wait_for_a_person_are_told_and_can_be_released() -> None:
 
 
 def lost_primary(**changed: Any) -> list[dict[str, Any]]:
-    """Return what is known when only the standby answers, and no arbiter does."""
+    """Return the discovery result when only the standby responds, without a witness."""
     lost = view_of({**STANDBY, **changed, "follows": False, "peer_state": SILENT, "arbiter": "silent"})
     found = discovered_of(hostvars({}, lost), ["n1", "n2"], "keepalived")
     found[1]["postgres"] = {"role": "standby"}
     return found
 
 
-def test_a_failover_names_this_stack_s_command() -> None:
+def test_a_failover_advises_the_agent_command() -> None:
     found = lost_primary(fencing=False)
     verdict = failover_verdict(discover(found, quorum=True), "n2", "")
     text = " ".join(reason.message for reason in verdict.reasons)

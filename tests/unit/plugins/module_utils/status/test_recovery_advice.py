@@ -118,7 +118,7 @@ def test_the_node_that_is_named_has_every_commit(nodes: dict[str, Node], role: s
 
 @settings(deadline=None)
 @given(histories())
-def test_no_node_is_called_the_newest_while_another_is_away(nodes: dict[str, Node]) -> None:
+def test_no_node_is_called_the_newest_while_another_is_unreachable(nodes: dict[str, Node]) -> None:
     servers = [found(name, one.wal()) for name, one in nodes.items()]
     servers[-1] |= {"postgres": {}, "member": "offline"}
     report = told(servers)
@@ -151,7 +151,7 @@ def test_commits_after_the_divergence_point_count_unless_they_were_never_acknowl
     assert (best and best.name) == named
 
 
-def test_the_wal_counts_over_an_outdated_record() -> None:
+def test_the_wal_overrides_an_outdated_record() -> None:
     servers = [found("n1", replace(OLD, last_commit=Lsn(400))), found("n2", NEW)]
     servers[0]["attributes"][DATA_STATUS] = "LATEST"
     assert targets(told(servers)) == allowed(servers) == {"n2"}
