@@ -94,7 +94,7 @@ def _services(runner: Runner, traces: Mapping[str, str]) -> Iterator[str]:
     for unit in (unit for path, unit in SERVICES.items() if path in traces):
         state = _state(runner, unit)
         if state["ActiveState"] not in ACTIVE:
-            yield f"{unit} does not run ({state['ActiveState']})"
+            yield f"{unit} is not running ({state['ActiveState']})"
         if state["UnitFileState"] != "enabled":
             yield f"{unit} does not start at boot ({state['UnitFileState'] or 'not installed'})"
 
@@ -148,7 +148,7 @@ def look(
             guard = StartGuard(config, data_directory)
             here += [(gap.text, "") for gap in guard.gaps()]
             if guard.is_open():
-                step = f"look again in half a minute; or, if it stays so, on {name}: {PROGRAM.name} settle"
+                step = f"check again in 30 s; or, if it persists, on {name}: {PROGRAM.name} settle"
                 here.append(("PostgreSQL is stopped and has a start permit, so that anything can start it", step))
     found = [(f"drift on {name}: {text}", step) for text, step in here]
     if data_directory and capabilities.corosync and (traces or cib is not None):

@@ -90,9 +90,7 @@ def test_binaries_that_cannot_read_the_data_are_refused() -> None:
 @pytest.mark.parametrize(
     ("stack", "leaving", "refused"), [("pacemaker", "", True), ("pacemaker", "n3", False), ("vote", "", False)]
 )
-def test_a_member_that_the_inventory_omits_is_refused(
-    stack: str, leaving: str, refused: bool
-) -> None:
+def test_a_member_that_the_inventory_omits_is_refused(stack: str, leaving: str, refused: bool) -> None:
     servers = [{"name": "n1", "stack": stack, "beside": ["n3"]}]
     result = run_module("cluster_data_plan", {"primary": "n1", "servers": servers, "leaving": leaving})
     assert ("The cluster has n3, which the inventory does not list" in result.get("msg", "")) is refused

@@ -31,9 +31,7 @@ SAME: dict[str, Any] = {"n1": [], "n2": [], "v1": []}
         ([PRIMARY, STANDBY], {"thorough": True}, ""),
     ],
 )
-def test_anything_else_needs_a_full_run(
-    found: list[dict[str, Any]], more: dict[str, Any], said: str
-) -> None:
+def test_anything_else_needs_a_full_run(found: list[dict[str, Any]], more: dict[str, Any], said: str) -> None:
     servers = [{"name": f"n{number}", **one} for number, one in enumerate(found, 1)]
     result = run_module("cluster_deploy_check", {"servers": servers, "actions": KEPT, "since": SAME, **more})
     assert result["due"] is not said.startswith("Nothing")

@@ -87,7 +87,9 @@ TABLE = [
 @pytest.mark.parametrize(
     ("servers", "asked", "value", "code"), [row[1:] for row in TABLE], ids=[row[0] for row in TABLE]
 )
-def test_which_node_may_be_promoted(servers: list[dict[str, Any]], asked: dict[str, Any], value: Value, code: str) -> None:
+def test_which_node_may_be_promoted(
+    servers: list[dict[str, Any]], asked: dict[str, Any], value: Value, code: str
+) -> None:
     verdict = judged(*servers, **asked)
     assert verdict.value is value
     assert code in {reason.code for reason in verdict.reasons}

@@ -126,7 +126,12 @@ REMOVE = [
     ("a standby", now(N1, N2, N3), Value.SAFE, []),
     ("stopped by an interrupted run", now(N1, N2, replace(N3, role="stopped", member="offline")), Value.SAFE, []),
     ("dead and proven off", now(N1, N2, DEAD), Value.SAFE, []),
-    ("unreachable and not proven off", now(N1, N2, replace(SILENT, member="online")), Value.UNKNOWN, ["not_proven_off"]),
+    (
+        "unreachable and not proven off",
+        now(N1, N2, replace(SILENT, member="online")),
+        Value.UNKNOWN,
+        ["not_proven_off"],
+    ),
     ("lost and not fenced yet", now(N1, N2, replace(N3, member="unclean")), Value.UNKNOWN, ["not_proven_off"]),
     ("not in the inventory", now(N1, N2), Value.UNSAFE, ["no_such_server"]),
     ("not a member", now(N1, N2, BARE), Value.UNSAFE, ["no_member"]),

@@ -49,7 +49,9 @@ def test_a_disk_of_another_cluster_is_not_a_split_brain() -> None:
         ((None, None), "Neither node's journal records when it was detected."),
     ],
 )
-def test_a_split_brain_is_reported_with_its_time_and_both_generations(times: tuple[float | None, ...], since: str) -> None:
+def test_a_split_brain_is_reported_with_its_time_and_both_generations(
+    times: tuple[float | None, ...], since: str
+) -> None:
     own = {"n1": generations("A0", "10"), "n2": generations("B0", "10")}
     apart = [
         seen(name, disk("Primary", connection="StandAlone", generations=own[name]) | {"split_brain_seen": when})
@@ -83,7 +85,9 @@ def test_a_faulty_disk_is_reported(one: dict[str, Any], problem: str) -> None:
         ("", {"n2"}, "deploy.yml"),
     ],
 )
-def test_a_standalone_disk_gets_the_playbook_that_can_reconnect_it(primary: str, alone: set[str], playbook: str) -> None:
+def test_a_standalone_disk_gets_the_playbook_that_can_reconnect_it(
+    primary: str, alone: set[str], playbook: str
+) -> None:
     servers = [
         Answer(
             name,
@@ -112,9 +116,7 @@ def test_a_standalone_disk_gets_the_playbook_that_can_reconnect_it(primary: str,
         ("primary", {}, False),
     ],
 )
-def test_a_failed_start_blocks_a_takeover(
-    role: str, changed: dict[str, str], *, told: bool
-) -> None:
+def test_a_failed_start_blocks_a_takeover(role: str, changed: dict[str, str], *, told: bool) -> None:
     failure = {"resource": "postgresql", "task": "start", "node": "n1", "reason": "Can't start PostgreSQL."}
     crm = {"failures": [failure | changed]}
     report = on_topic(Topic.STORAGE, [Answer("n1", True, {"role": role}, crm, {}, (), disk("Secondary"))], EXPECTED)

@@ -42,9 +42,7 @@ def pair(one: dict[str, Any], other: dict[str, Any], **more: Any) -> list[dict[s
         (knows(None, 100), knows(None, 100, 101), 102),
     ],
 )
-def test_a_node_without_the_user_gets_its_peer_s_ids(
-    one: dict[str, Any], other: dict[str, Any], number: int
-) -> None:
+def test_a_node_without_the_user_gets_its_peer_s_ids(one: dict[str, Any], other: dict[str, Any], number: int) -> None:
     assert service_ids(discover(pair(one, other)), "n1") == {"uid": number, "gid": number}
     owners = [owner_of(node.disk) for node in discover(pair(one, other)).nodes]
     assert common_ids(owners[::-1]) == common_ids(owners)
@@ -56,7 +54,7 @@ def test_no_ids_are_returned_for_an_unknown_user(found: list[dict[str, Any]]) ->
 
 
 @pytest.mark.parametrize(
-    ("one", "other", "first", "mended", "change"),
+    ("one", "other", "first", "renumbered", "change"),
     [
         (knows(107), knows(109), "n1", "n2", (109, 107)),
         (knows(107), knows(109), "n2", "n1", (107, 109)),
@@ -66,13 +64,13 @@ def test_no_ids_are_returned_for_an_unknown_user(found: list[dict[str, Any]]) ->
     ],
 )
 def test_a_new_cluster_is_refused_with_the_fix(
-    one: dict[str, Any], other: dict[str, Any], first: str, mended: str, change: tuple[int, int]
+    one: dict[str, Any], other: dict[str, Any], first: str, renumbered: str, change: tuple[int, int]
 ) -> None:
     old, new = change
     with pytest.raises(PghaError, match="has a different UID or GID on n1 and n2") as refused:
         service_ids(discover(pair(one, other)), first)
     assert (refused.value.next_step or "").splitlines()[:-1] == [
-        f"on {mended}: usermod --uid {new} postgres && groupmod --gid {new} postgres && {FIND} "
+        f"on {renumbered}: usermod --uid {new} postgres && groupmod --gid {new} postgres && {FIND} "
         f"-uid {old} -exec chown --no-dereference {new} {{}} + , -gid {old} -exec chgrp --no-dereference {new} {{}} +"
     ]
 

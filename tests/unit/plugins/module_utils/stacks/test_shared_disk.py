@@ -156,5 +156,5 @@ def test_two_disks_and_two_mounts_are_reported() -> None:
 def test_the_summary_describes_what_a_node_sees() -> None:
     assert disk_of(GONE).summary == "NOT ACCESSIBLE (/dev/mapper/a does not exist)"
     assert "without the cluster's file system" in disk_of(replace(PASSIVE, filesystem=None)).summary
-    nobody = replace(PASSIVE, filesystem=replace(FILES, holder=""))
-    assert disk_of(nobody).summary.endswith("MMP owner none")
+    unowned = replace(PASSIVE, filesystem=replace(FILES, holder=""))
+    assert disk_of(unowned).summary.endswith("MMP owner none")

@@ -63,7 +63,7 @@ def test_a_vip_is_unassigned_only_if_all_nodes_were_queried() -> None:
         crm(promoted=["n1"], nodes=[node("n1", online=False), node("n2")]),
         crm(promoted=[]),
     ],
-    ids=["no quorum", "lost", "off", "nobody promoted"],
+    ids=["no quorum", "lost", "off", "no node promoted"],
 )
 def test_a_cluster_manager_that_cannot_know_is_not_trusted(view: dict[str, Any]) -> None:
     report = status([gone("n1"), standby("n2", view)], EXPECTED)
@@ -281,7 +281,9 @@ def test_the_headline_is_true_for_any_facts(view: dict[str, Any], first: str, se
         ({"full_page_writes": "off"}, "sync", "drbd", True),
     ],
 )
-def test_a_setting_that_breaks_durability_is_reported(setting: dict[str, str], mode: str, stack: str, told: bool) -> None:
+def test_a_setting_that_breaks_durability_is_reported(
+    setting: dict[str, str], mode: str, stack: str, told: bool
+) -> None:
     one = replace(primary("n1"), postgres={**primary("n1").postgres, "settings": setting})
     said = status([one, standby("n2")], replace(EXPECTED, mode=mode, stack=stack))
     name = next(iter(setting))
