@@ -65,6 +65,3 @@ def replace(data_directory: Path, text: str) -> None:
     """Replace the file atomically. The server must be stopped, because a running one writes this file too."""
     if text != read(data_directory):
         write_atomically(data_directory / NAME, text, 0o600)
-
-
-following = with_upstream  # FORMER

@@ -286,6 +286,3 @@ def observe_params(given: Mapping[str, Any]) -> dict[str, Any]:
         raise PghaError(
             "The data directory cannot be read.", said=str(refused), next_step="run this as the PostgreSQL user"
         ) from refused
-
-
-look, PLACE = observe_params, ARGUMENTS  # FORMER

@@ -188,9 +188,3 @@ class History:
             and (position.lsn <= switch.lsn if position.is_end else position.lsn < switch.lsn)
             for switch in self.switches
         )
-
-    left = switch_point  # FORMER
-    forks = property(lambda self: self.switches)  # FORMER
-
-
-Fork = TimelineSwitch  # FORMER

@@ -266,6 +266,3 @@ def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> T
         free_bytes=usage.f_bavail * usage.f_frsize if usage else None,
         programs=major_version(bin_directory, runner),
     )
-
-
-served = in_use  # FORMER

@@ -247,13 +247,3 @@ class Candidate:
         """Create the standbys' slots, so that WAL is retained from now on."""
         for name in names:
             self._local.ask(SLOT, (name, name))
-
-
-Giver, Taker, Asks, WAY, AGAIN_SECONDS = (
-    OldPrimary,
-    Candidate,
-    SqlSession,
-    TERMINATE_BLOCKERS,
-    PROMOTE_RETRY_SECONDS,
-)  # FORMER
-FAR_BYTES, MUCH_BYTES, STANDING = MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES, STANDBY_STATE  # FORMER

@@ -51,7 +51,7 @@ def install(stack: str, tmp_path: Path) -> list[str]:
         "__stack_pacemaker_no_sync_standby": NO_STANDBY.rstrip(),
         "__stack_pacemaker_caught_up_file": str(tmp_path / "complete"),
         "__stack_pacemaker_query": str(tmp_path / "ask"),
-        "__stack_pacemaker_cancel_conflicts_sql": switchover.WAY,
+        "__stack_pacemaker_cancel_conflicts_sql": switchover.TERMINATE_BLOCKERS,
         "__stack_pacemaker_guard": str(tmp_path / "guard"),
         "__stack_pacemaker_guard_socket": str(tmp_path / "ask"),
     }
@@ -163,14 +163,14 @@ def test_conflicting_queries_are_terminated_until_the_promotion_ends(wrapper: li
     asked = tmp_path / "asked"
     (tmp_path / "pg_ctl").write_text(f'#!/bin/sh\nuntil [ -s "{asked}" ]; do sleep 0.01; done\n')
     subprocess.run([*wrapper, *PROMOTE], stdout=subprocess.PIPE, check=True)
-    assert asked.read_text().startswith(switchover.WAY)
+    assert asked.read_text().startswith(switchover.TERMINATE_BLOCKERS)
     left = ["pgrep", "-f", wrapper[1]]
     wait_until(lambda: subprocess.run(left, capture_output=True, check=False).returncode == 1, 60, "nothing is left")
 
 
 def test_failover_and_switchover_terminate_the_same_queries() -> None:
     variables = yaml.safe_load((PROJECT / "roles/stack_pacemaker/vars/main.yml").read_text("utf-8"))
-    assert variables["__stack_pacemaker_cancel_conflicts_sql"].split() == switchover.WAY.split()
+    assert variables["__stack_pacemaker_cancel_conflicts_sql"].split() == switchover.TERMINATE_BLOCKERS.split()
 
 
 def test_a_mode_that_cannot_be_saved_leaves_no_stale_file(wrapper: list[str], tmp_path: Path) -> None:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where data may lie: beside nobody else's files, and not right on a mount point."""
+"""The data directory must not be a mount point, and its parent must not be shared with other users."""
 
 from __future__ import annotations
 
@@ -25,25 +25,25 @@ def shared(data: Path | str, owner: str = "postgres") -> bool:
     return bool(inspect(Path(data), owner)["shared"])
 
 
-def test_nobody_s_directory_is_given_away(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_parent_with_foreign_files_counts_as_shared(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert shared("/pgdata")
     assert shared("/var/lib/pgdata")
     assert not shared(tmp_path / "missing" / "main")
     for own in ("main", "main.pgha-old-20260101", "lost+found"):
         (tmp_path / own).mkdir()
-        assert not shared(tmp_path / "main"), "a file system for it alone"
+        assert not shared(tmp_path / "main"), "a dedicated file system"
     (tmp_path / "vmlinuz.old").symlink_to("nowhere")
     assert shared(tmp_path / "main", "postgres")
     (tmp_path / "vmlinuz.old").unlink()
     monkeypatch.setattr(Path, "owner", lambda path: "postgres" if path.name == "fast" else "root")
     (tmp_path / "fast").mkdir()
-    assert not shared(tmp_path / "main"), "a tablespace, which a deploy that did not end has made"
+    assert not shared(tmp_path / "main"), "a tablespace that an interrupted deploy created"
     (tmp_path / "mail").mkdir()
     assert shared(tmp_path / "main")
-    assert not shared(tmp_path / "main", "root"), "it is PostgreSQL's already"
+    assert not shared(tmp_path / "main", "root"), "PostgreSQL's user already owns it"
 
 
-def test_a_disk_is_mounted_over_nothing_that_somebody_has(tmp_path: Path) -> None:
+def test_a_disk_is_not_mounted_over_foreign_files(tmp_path: Path) -> None:
     data = tmp_path / "15" / "main"
     for own in ("main", "main.pgha-old-20260101", "lost+found", ".pgpass"):
         (tmp_path / "15" / own).mkdir(parents=True)
@@ -59,7 +59,7 @@ def test_a_disk_is_mounted_over_nothing_that_somebody_has(tmp_path: Path) -> Non
     assert inspect(Path("/proc/main"), "postgres")["beside"][-1] == "a file system of its own"
 
 
-def test_a_place_without_room_for_a_copy_is_refused() -> None:
+def test_a_data_directory_that_a_clone_could_not_replace_is_refused() -> None:
     def refused(data: str, kept: set[str], **changed: bool) -> None:
         refuse_bad_layout(
             discover([{"name": "n2", "postgres": {"ground": inspect(Path(data), "postgres") | changed}}]).nodes[0],

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import Copy, newest
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Fork, History, Lsn
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_extent import Extent
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import DATA_STATUS
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.node_facts import wal_of
@@ -51,7 +51,11 @@ class Node:
         """Return what can be read from its files."""
         starts = list(itertools.accumulate((one.size for one in self.records), initial=FIRST))
         placed = list(zip(self.records, map(Lsn, starts), strict=False))
-        forks = [Fork(a.timeline, at) for (a, _at), (b, at) in itertools.pairwise(placed) if a.timeline != b.timeline]
+        forks = [
+            TimelineSwitch(a.timeline, at)
+            for (a, _at), (b, at) in itertools.pairwise(placed)
+            if a.timeline != b.timeline
+        ]
         timeline = self.records[-1].timeline
         origin = next(one.number for one in self.records if one.timeline == timeline)
         commit = max(at for one, at in placed if one.commit)
@@ -128,7 +132,7 @@ def test_no_node_is_called_the_newest_while_another_is_unreachable(nodes: dict[s
 
 
 OLD = Extent(History(1), Lsn(900), Lsn(0), last_commit=Lsn(600))
-NEW = Extent(History(2, (Fork(1, Lsn(500)),)), Lsn(800), Lsn(0), last_commit=Lsn(700))
+NEW = Extent(History(2, (TimelineSwitch(1, Lsn(500)),)), Lsn(800), Lsn(0), last_commit=Lsn(700))
 
 
 @pytest.mark.parametrize(

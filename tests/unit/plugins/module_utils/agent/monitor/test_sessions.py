@@ -53,7 +53,7 @@ def test_a_replication_connection_is_the_fallback_when_no_slot_is_free(
             raise error
 
     monkeypatch.setattr(subject, "Session", session)
-    with contextlib.nullcontext() if "database" in tried else pytest.raises(PghaError, match="does not answer"):
+    with contextlib.nullcontext() if "database" in tried else pytest.raises(PghaError, match="does not respond"):
         connector(Settings())()
     assert asked == tried
 
