@@ -24,7 +24,7 @@
 - name: Prevent the PostgreSQL packages from creating a cluster
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
-    tasks_from: no_cluster
+    tasks_from: disable_default_cluster
     public: true
 
 - name: Store the package list

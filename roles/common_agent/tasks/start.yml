@@ -5,7 +5,7 @@
 - name: Stop the PostgreSQL instance that the distribution started
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
-    tasks_from: hand_over
+    tasks_from: stop_service
   when: __common_agent_action != 'keep' and __common_agent_discovered.postgres.running | default(false)
 
 - name: Initialize the data directory

@@ -64,5 +64,5 @@
 - name: Create an empty data directory for the resource probes
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
-    tasks_from: bare.yml
+    tasks_from: empty_pgdata.yml
   when: not (__stack_drbd_active | bool or __stack_drbd_unit | bool or ansible_check_mode)

@@ -18,5 +18,5 @@
 - name: Create an empty data directory
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
-    tasks_from: bare.yml
+    tasks_from: empty_pgdata.yml
   when: not ansible_check_mode and stack_pacemaker_discovered.postgres.role | default('none') == 'none'

@@ -4,7 +4,7 @@
 - name: Stop the PostgreSQL instance that the distribution started
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
-    tasks_from: hand_over
+    tasks_from: stop_service
   when: pgha_data_plan.actions[inventory_hostname] != 'keep' and stack_pacemaker_discovered.postgres.running | default(false)
 
 - name: Initialize the data directory
@@ -16,7 +16,7 @@
 - name: Create an empty data directory on the other nodes
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
-    tasks_from: bare.yml
+    tasks_from: empty_pgdata.yml
   when: stack_pacemaker_discovered.postgres.role | default('none') == 'none'
 
 - name: Allow only Pacemaker to start PostgreSQL
