@@ -2,45 +2,45 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the modules have in common that decide over what the discovery collected, and change nothing."""
+"""Documentation shared by the modules that check preconditions on the discovered facts."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What was discovered, and beside it what a change on purpose asks (``PLANNED``), and one of the servers."""
+    """The discovered facts, the options of a planned change (``PLANNED``), and those of a membership change."""
 
     DOCUMENTATION = r"""
 options:
   servers:
-    description: What the filter P(pgha.cluster.discovered#filter) returned.
+    description: The result of the filter P(pgha.cluster.discovered#filter).
     type: list
     elements: dict
     required: true
 attributes:
   check_mode:
     support: full
-    description: Only decides, so that check mode makes no difference.
+    description: Changes nothing, so check mode makes no difference.
   diff_mode:
     support: none
-    description: Changes nothing, so that there is never a difference to show.
+    description: Changes nothing, so there is never a difference to show.
   idempotent:
     support: full
-    description: Decides the same on the same state, and never reports a change.
+    description: Returns the same result for the same facts, and never reports a change.
 """
 
     PLANNED = r"""
 options:
   mode:
-    description: Whether the primary has to wait for the standby that takes over.
+    description: The replication mode. Unless it is V(async), only a synchronous standby may take over.
     type: str
     choices: [sync, strict, async]
     default: sync
   accept:
     description:
-      - What a person accepts. V(long_transaction) cuts transactions that have run for more than 30 seconds,
-        V(backup_running) breaks a base backup off, V(slot_left_behind) leaves replication slots of others behind,
-        V(not_archived) leaves a gap in an archive that takes no WAL.
+      - The side effects that the operator accepts. V(long_transaction) aborts transactions that have run for more
+        than 30 seconds, V(backup_running) interrupts a base backup, V(slot_left_behind) loses the user's replication
+        slots, and V(not_archived) leaves a gap in a failing WAL archive.
     type: list
     elements: str
     choices: [long_transaction, backup_running, slot_left_behind, not_archived]
@@ -50,16 +50,16 @@ options:
     MEMBERSHIP = r"""
 options:
   vote:
-    description: The vote host; empty for none.
+    description: The witness host; empty if there is none.
     type: str
     default: ""
   fenced:
-    description: The servers that have a fence device.
+    description: The nodes that have a fence device.
     type: list
     elements: str
     default: []
   accept_split_brain:
-    description: Whether a person accepts a cluster that cannot prove a lost server to be off.
+    description: Whether the operator accepts a cluster that cannot confirm that a lost node is off.
     type: bool
     default: false
 """

@@ -22,8 +22,8 @@ extends_documentation_fragment:
 options:
   which:
     description:
-      - Nodes with a setting that is pending a restart (V(pending)), those with an update of PostgreSQL's packages as
-        well (V(updates)), or every server (V(all)), for settings that Corosync reads only when it starts (V(corosync)).
+      - V(pending) restarts the nodes with a setting that is pending a restart, and V(updates) also those with an
+        update of PostgreSQL's packages. V(all) restarts every node, and V(corosync) also restarts Corosync there.
     type: str
     choices: [pending, updates, all, corosync]
     default: pending
@@ -50,7 +50,7 @@ standbys:
   type: list
   elements: str
 primary:
-  description: The primary, when it restarts, too; otherwise empty.
+  description: The primary, if it restarts too; otherwise empty.
   returned: success
   type: str
 target:
