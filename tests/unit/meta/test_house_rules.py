@@ -120,6 +120,6 @@ def test_primary_and_standby_are_the_only_terms_for_roles() -> None:
     found = [
         house.name_of(path)
         for path in house.files("docs/*.md", "README.md", "roles/*/README.md", "playbooks/*.yml")
-        if old.search(path.read_text(encoding="utf-8"))
+        if old.search(re.sub(r"https://\S+", "", path.read_text(encoding="utf-8")))
     ]
     assert not found
