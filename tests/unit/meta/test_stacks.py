@@ -100,3 +100,12 @@ def test_a_stack_has_a_lab_and_an_example(stack: str) -> None:
         place = house.ROOT / "inventories" / f"{kind}_{stack}"
         assert house.load(place / "group_vars" / "all.yml")["pgha_stack"] == stack
         assert set(house.load(place / "hosts.yml")["all"]["children"]) == {"pgha_database", "pgha_vote"}
+
+
+@pytest.mark.parametrize("role", STACKS + SHARED)
+def test_no_role_variable_is_read_from_hostvars(role: str) -> None:
+    """Role variables are not in hostvars, and a default filter would hide that."""
+    variables = house.load(house.ROOT / "roles" / role / "vars" / "main.yml")
+    for path in house.files(f"roles/{role}/*.yml", f"roles/{role}/*.j2"):
+        read = set(re.findall(r"hostvars\[[^\]]+\](?:\.|\[')(\w+)", path.read_text(encoding="utf-8")))
+        assert not read & set(variables), house.name_of(path)
