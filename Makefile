@@ -94,7 +94,7 @@ programs: venv
 lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the unit tests check the rendered shell templates)
 	ruff check .
 	ruff format --check .
-	cd plugins && lint-imports --config ../pyproject.toml --no-cache
+	cd plugins && lint-imports --no-cache --no-logo ../pyproject.toml
 	yamllint --strict .
 	shellcheck $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
 	ansible-lint --offline --profile production --strict
