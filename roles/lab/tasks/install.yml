@@ -4,5 +4,6 @@
 - name: Install podman and the lab's tools
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
-    __common_packages: "{{ __lab_packages + [__lab_preflight.runtime] }}"
+    # Also rendered for the task name when the lab is removed, which selects no runtime.
+    __common_packages: "{{ __lab_packages + ([__lab_preflight.runtime] if __lab_preflight.runtime is defined else []) }}"
     __common_cache_seconds: 86400
