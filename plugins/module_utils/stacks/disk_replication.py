@@ -13,7 +13,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, TypeAlias
 
 from ..model.manager import Membership
 from ..model.service import Role
@@ -24,7 +24,7 @@ from .manager_report import DATA_STATUS, best_report, listed_nodes, membership
 from .node_facts import Facts
 from .pacemaker_cib import Constraint
 
-Disk = DrbdDisk | SharedDisk
+Disk: TypeAlias = "DrbdDisk | SharedDisk"
 
 DISK_CLONE = "disk-clone"
 """The ID of the DRBD resource in the CIB."""

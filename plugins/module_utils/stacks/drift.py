@@ -73,16 +73,16 @@ HOOK_STEP = (
 def changed_files(traces: Mapping[str, str]) -> Iterator[str]:
     """Compare files with their traces in the deploy record: mode, owner, group and content."""
     for path, left in traces.items():
-        whole, secret = (any(fnmatchcase(path, one) for one in patterns) for patterns in (FILES, SECRETS))
-        if not whole and not secret:
+        managed, secret = (any(fnmatchcase(path, one) for one in patterns) for patterns in (FILES, SECRETS))
+        if not managed and not secret:
             continue
         now = deploy_record.files([path]).get(path)
         if now is None:
-            if whole:
+            if managed:
                 yield f"{path} is missing"
         elif now.split()[:3] != left.split()[:3]:
             yield f"the mode or owner of {path} has changed since the last deploy"
-        elif whole and now.split()[:4] != left.split()[:4]:
+        elif managed and now.split()[:4] != left.split()[:4]:
             yield f"{path} has changed since the last deploy"
 
 
