@@ -205,7 +205,10 @@ def _postgresql(tolerance: float, explicit: Explicit) -> tuple[dict[str, str | i
     ]
 
 
-def _corosync(token: int, detection: float) -> dict[str, int]:
+def _corosync(token: int, consensus: int | None) -> dict[str, int]:
+    # That of two nodes, which is the shortest, for any number: other values would restart corosync-qdevice while a node
+    # joins, and no failover can start until it is back.
+    detection = _detection(token, consensus, nodes=2)
     # The witness forgets a dead node after 1.5 heartbeats and votes only then: that must happen before Corosync forms
     # the new membership, or the failover waits for it.
     heartbeat = max(800, min(int(detection * 0.6 // 100) * 100, 60_000))
@@ -279,7 +282,7 @@ def derive(
     shortfalls = [*(of_agent if profile.agent else of_token), *(of_drbd if profile.drbd else of_postgresql)]
     return Timeouts(
         tolerance=tolerance,
-        corosync=_corosync(token, detection),
+        corosync=_corosync(token, explicit.consensus),
         pacemaker={"extra_seconds": extra, "ping_dampen_seconds": _dampen(tolerance, profile, ping_targets)},
         postgresql=postgresql,
         conninfo=_conninfo(tolerance, detection if ordered else 0, explicit),

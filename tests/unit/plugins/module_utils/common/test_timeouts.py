@@ -147,3 +147,8 @@ def test_an_invalid_tolerance_is_refused(written: Any) -> None:
 )
 def test_durations_are_parsed_as_in_postgresql(written: Any, expected: float | None) -> None:
     assert milliseconds(written) == expected
+
+
+@pytest.mark.parametrize("tolerance", [1, 5, 60])
+def test_adding_a_node_changes_no_setting_that_restarts_qdevice(tolerance):
+    assert derive(tolerance, nodes=3).corosync == derive(tolerance, nodes=2).corosync
