@@ -38,7 +38,7 @@ def test_a_joining_node_has_its_resources_before_pacemaker_probes_them() -> None
         "pgha.cluster.pacemaker",
     ]
     installed = _included("install_resources")
-    assert {"pgha.cluster.postgresql", "pgha.cluster.fencing", "pgha.cluster.drbd", "bare.yml"} < set(installed)
+    assert {"pgha.cluster.postgresql", "pgha.cluster.fencing", "pgha.cluster.drbd", "empty_pgdata.yml"} < set(installed)
 
 
 def test_the_disks_are_compared_before_either_is_attached() -> None:

@@ -55,8 +55,8 @@ def check_disk(tmp_path: Path, found: dict[str, Any], **more: Any) -> subprocess
 @pytest.mark.parametrize(
     ("storage", "found", "message"),
     [
-        ("replicated", NEW, "No metadata is written: /nonexistent does not exist"),
-        ("shared", NEW, "No file system is made: /nonexistent does not exist"),
+        ("replicated", NEW, "No metadata was written: /nonexistent does not exist"),
+        ("shared", NEW, "No file system was created: /nonexistent does not exist"),
         ("replicated", IN_USE, ""),
         ("replicated", MOVED, ""),
         ("shared", IN_USE, ""),
