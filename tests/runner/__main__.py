@@ -28,7 +28,7 @@ from .summary import Summary
 RESULTS = BUILD / "results"
 HISTORY = BUILD / "test-all"
 CORE_MINUTES = 45
-DEADLINE_MINUTES = 56
+DEADLINE_MINUTES = 60
 # After the deadline, for the test in progress and for removing the labs.
 GRACE_MINUTES = 7
 

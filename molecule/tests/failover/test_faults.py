@@ -36,7 +36,14 @@ FAULTS = [
     Fault("primary frozen", lambda run: faults.frozen(run.primary), True),
     Fault("primary's public cable cut", lambda run: faults.cables_cut(run.primary, "public"), True, 60, False),
     Fault("primary's replication cable cut", lambda run: faults.cables_cut(run.primary, "replication"), False, 60),
-    Fault("all the primary's cables cut", lambda run: faults.cables_cut(run.primary), True, 60, short=True, core=CORE),
+    Fault(
+        "all the primary's cables cut",
+        lambda run: faults.cables_cut(run.primary),
+        True,
+        60,
+        short=True,
+        core=("pacemaker", "keepalived"),
+    ),
     Fault("standby's power cut", lambda run: faults.power_cut(run.standby), False, 60),
 ]
 

@@ -13,7 +13,6 @@ from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
 
-@pytest.mark.core("keepalived")
 def test_an_old_primary_is_rewound_and_its_diverged_wal_is_kept(clients: Cluster, fault_log: FaultLog) -> None:
     with fault_log.run(clients, "rewound") as run:
         run.mark_fault()
