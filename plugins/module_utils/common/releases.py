@@ -22,7 +22,7 @@ from itertools import count
 from pathlib import Path
 
 from .errors import PghaError
-from .files import FileSpec, write_atomically
+from .files import FileSpec, sync, write_atomically
 
 ROOT = Path("/usr/lib/pgha")
 PACKAGE = "pgha"
@@ -118,7 +118,7 @@ class Releases:
         staged.unlink(missing_ok=True)
         staged.symlink_to(release.relative_to(self.root))
         staged.replace(self.link)
-        _fsync(self.root)
+        sync(self.root)
         # Daemons run from the previous release until the deploy restarts them.
         for old in self.directory.iterdir():
             if old.name not in (release.name, previous):
@@ -148,12 +148,4 @@ def _write_release(release: Path, sources: Sources) -> None:
         )
     # After a power cut, the link must not select files that never reached the disk.
     for path in (*release.rglob("*.pyc"), *release.glob("**/"), release.parent):
-        _fsync(path)
-
-
-def _fsync(path: Path) -> None:
-    handle = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)
+        sync(path)

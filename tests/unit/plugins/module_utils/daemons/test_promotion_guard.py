@@ -193,12 +193,12 @@ def test_quorum_parsing(version: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "nobody"),
+    ("text", "empty"),
     [(NO_STANDBY, True), (NO_STANDBY.replace("''", "'\"n2\"'"), False), ("", False), (f"# {NO_STANDBY}", False)],
 )
-def test_an_empty_synchronous_standby_names_is_recognized(tmp_path: Path, text: str, nobody: bool) -> None:
+def test_an_empty_synchronous_standby_names_is_recognized(tmp_path: Path, text: str, empty: bool) -> None:
     (tmp_path / "mode").write_text(text)
-    assert has_no_synchronous_standby(tmp_path / "mode") is nobody
+    assert has_no_synchronous_standby(tmp_path / "mode") is empty
     assert has_no_synchronous_standby(tmp_path / "none") is False
 
 
@@ -295,7 +295,7 @@ def test_a_request_is_answered(place: Path) -> None:
 
 def test_no_answer_is_a_denial(tmp_path: Path) -> None:
     listener = listen(tmp_path / "deaf")
-    assert main(["ask", str(tmp_path / "nobody")]) == 1
+    assert main(["ask", str(tmp_path / "absent")]) == 1
     listener.close()
     assert "no answer" in ask(tmp_path / "deaf")
 
