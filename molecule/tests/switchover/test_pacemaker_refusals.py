@@ -16,6 +16,7 @@ from collections.abc import Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.maintenance import WINDOW, window_xml
+from ansible_collections.pgha.cluster.tests.support.abandoned_timeline import move_aside, promoted_by_hand
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_cases import State, full_only, must_refuse_switchover
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
@@ -116,16 +117,9 @@ def no_quorum(cluster: Cluster) -> Iterator[None]:
 def two_primaries(cluster: Cluster) -> Iterator[None]:
     """A standby that was promoted by hand, bypassing the cluster."""
     standby = cluster.other(cluster.primary())
-    standby.must(f"crm --force node maintenance {standby.name}")
-    cluster.must_sql(standby, "SELECT pg_promote(true)", timeout=60)
-    try:
+    with promoted_by_hand(cluster, standby) as timeline:
         yield
-    finally:
-        # Its data has diverged, so it is rebuilt as status advises.
-        standby.must("pkill -QUIT -o -x postgres")
-        wait_until(lambda: standby.ssh("pgrep -x postgres").rc == 1, 30, "it takes no more writes")
-        standby.must(f"crm node ready {standby.name}")
-        cluster.recover()
+    move_aside(standby, timeline)
 
 
 REFUSALS: dict[str, tuple[State, str]] = {

@@ -33,7 +33,7 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
                 f"WAL archiving is failing on {node.name}: {backlog} files are waiting, and pg_wal will grow until "
                 "the disk is full",
                 f"on {node.name}: find the cause in the PostgreSQL server log (share not mounted, read-only or "
-                "full?); archiving resumes within a minute of the fix",
+                "full, or the file already exists?); archiving resumes within a minute of the fix",
             )
     for node in cluster.nodes:
         for usage in node.data.file_systems:

@@ -1,0 +1,39 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creating a timeline that the cluster abandons, and removing it from the WAL archive."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+
+from .cluster import Cluster
+from .lab import Server, wait_until
+from .stacks import ARCHIVE
+
+
+@contextlib.contextmanager
+def promoted_by_hand(cluster: Cluster, standby: Server) -> Iterator[str]:
+    """Promote a standby behind Pacemaker's back, and rebuild it afterwards; provide the timeline that it was on."""
+    standby.must(f"crm --force node maintenance {standby.name}")
+    cluster.must_sql(standby, "SELECT pg_promote(true)", timeout=60)
+    try:
+        timeline = cluster.must_sql(standby, "SELECT left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)")
+        archived = f"test -s {ARCHIVE}/{timeline}.history"
+        wait_until(lambda: standby.ssh(archived).rc == 0, 60, "the timeline's history file is archived")
+        yield timeline
+    finally:
+        # Its data has diverged, so it is rebuilt as status advises.
+        standby.must("pkill -QUIT -o -x postgres")
+        wait_until(lambda: standby.ssh("pgrep -x postgres").rc == 1, 30, "it takes no more writes")
+        standby.must(f"crm node ready {standby.name}")
+        cluster.recover()
+
+
+def move_aside(server: Server, timeline: str) -> None:
+    """Run the command of docs/runbooks/status.md for an abandoned timeline."""
+    server.must(
+        f"cd {ARCHIVE} && mkdir abandoned-{timeline} && find . -maxdepth 1 -type f"
+        f" \\( -name '{timeline}*' -o -name '*.partial' \\) -exec mv -t abandoned-{timeline} {{}} +"
+    )
