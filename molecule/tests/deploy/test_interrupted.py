@@ -23,9 +23,16 @@ POINTS = [
 ]
 
 
+def partial_initdbs(cluster: Cluster) -> set[str]:
+    """Return the nodes that have the directory of an unfinished initdb."""
+    return {server.name for server in cluster.servers() if server.must("find /var/lib -name '*.pgha-initdb'")}
+
+
 @pytest.mark.parametrize("point", POINTS)
 def test_a_deploy_can_be_killed_at_successive_points(cluster: Cluster, point: str) -> None:
+    before = partial_initdbs(cluster)
     # The scenario's own deploy then proves that it completes.
     assert cluster.playbooks.interrupted("deploy", point), f"deploy ended before the task: {point}"
-    for server in cluster.servers():
-        assert not server.must("find /var/lib -name '*.pgha-initdb'"), "a partial initdb is left"
+    # An earlier test may have cut the power during initdb. The first point comes before the task that cleans that up.
+    allowed = before if point == cluster.stack.deploy_points[0] else set()
+    assert partial_initdbs(cluster) <= allowed
