@@ -9,21 +9,17 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.common.errors import PghaError
 from ..module_utils.fencing.device import devices_of, files, primitive
 from ..module_utils.fencing.race import fence_delay
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def fence_primitives(
     devices: Sequence[dict[str, Any]], directory: str, ipmitool_agents: Sequence[str]
 ) -> list[dict[str, Any]]:
     """Return the devices with their fence agent parameters, without secrets, sorted by node and level."""
-    try:
+    with filter_errors():
         listed = [primitive(device, directory, ipmitool_agents) for device in devices_of(devices)]
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from error
     return sorted(listed, key=lambda one: (one["server"], one["level"], one["name"]))
 
 
@@ -31,15 +27,13 @@ def fence_files(
     devices: Sequence[dict[str, Any]], directory: str, ipmitool_agents: Sequence[str], ipmitool: str, server: str
 ) -> list[dict[str, str]]:
     """Return the files for the devices that this node may use: all except those that fence the node itself."""
-    try:
+    with filter_errors():
         return [
             file
             for device in devices_of(devices)
             if device.server != server
             for file in files(device, directory, ipmitool_agents, ipmitool)
         ]
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from error
 
 
 def fence_topology(primitives: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:

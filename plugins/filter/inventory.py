@@ -10,11 +10,9 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory.topology import discovered_of, known_ids, observed_of, servers_of, topology
 from ..module_utils.inventory.variables import canonical, canonical_server
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def servers(
@@ -31,15 +29,13 @@ def cluster_topology(
     known: dict[str, int] | None = None,
 ) -> dict[str, Any]:
     """Return nodes, peers, addresses and fence devices of a cluster."""
-    try:
+    with filter_errors():
         return topology(
             [canonical_server(server) for server in listed],
             canonical("networks", networks),
             canonical("virtual_addresses", virtual_addresses),
             known,
         )
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from error
 
 
 def discovered(hostvars: Any, database: list[str], stack: str) -> list[dict[str, Any]]:

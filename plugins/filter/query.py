@@ -8,18 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.common.errors import PghaError
 from ..module_utils.common.status_query import query
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def status_query(report: Mapping[str, Any], expression: str) -> str:
     """Return what a JMESPath expression selects from the status JSON."""
-    try:
+    with filter_errors():
         return query(report, expression)
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from None
 
 
 class FilterModule:

@@ -16,6 +16,7 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.timeouts import derive, tolerance_of
 from ..module_utils.inventory.timeout_rules import explicit_of
 from ..module_utils.stacks.registry import stack_named
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def timeouts(
@@ -29,10 +30,8 @@ def timeouts(
 ) -> dict[str, Any]:
     """Return the timeouts of one node. Invalid explicit values are left for inventory validation to report."""
     explicit, _wrong = explicit_of({} if variables is None else variables, settings or {})
-    try:
+    with filter_errors():
         seconds = tolerance_of(tolerance)
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from error
     profile = stack_named(stack).inventory_rules.timeouts
     return asdict(derive(seconds, explicit, profile=profile, nodes=int(nodes), ping_targets=int(ping_targets)))
 

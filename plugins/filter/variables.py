@@ -8,21 +8,18 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
 from ansible.template import accept_args_markers
 from jinja2 import Environment, Undefined, pass_environment
 
-from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory import variables
 from ..module_utils.inventory.schema import VARIABLES
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def normalise(value: Any, name: str) -> Any:
     """Return the canonical form of the value of ``pgha_<name>``."""
-    try:
+    with filter_errors():
         return variables.normalise(name, value)
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from None
 
 
 @pass_environment

@@ -8,28 +8,22 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.common.errors import PghaError
 from ..module_utils.vrrp import plan
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def vrrp_instances(
     name: str, servers: Sequence[str], addresses: Mapping[str, str], virtual: Mapping[str, Any], first: int
 ) -> list[dict[str, Any]]:
     """Return the VRRP instances that a node runs."""
-    try:
+    with filter_errors():
         return plan.instances(name, servers, addresses, virtual, int(first))
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from error
 
 
 def interface_of(facts: Mapping[str, Any], address: str) -> str:
     """Return the interface of a host that has an address."""
-    try:
+    with filter_errors():
         return plan.interface_of(facts, address)
-    except PghaError as error:
-        raise AnsibleFilterError(error.as_result()["msg"]) from error
 
 
 class FilterModule:
