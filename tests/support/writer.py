@@ -106,8 +106,10 @@ def main() -> None:
     parser.add_argument("--ledger", type=Path, required=True)
     parser.add_argument("--interval", type=float, default=0.01)
     parser.add_argument("--seconds", type=float, default=600.0)
+    parser.add_argument("--answer-seconds", type=float, default=Timeouts.answer)
     arguments = parser.parse_args()
-    client = Client(arguments.address, arguments.port, Timeouts(), f"writer {arguments.name}")
+    timeouts = Timeouts(answer=arguments.answer_seconds)
+    client = Client(arguments.address, arguments.port, timeouts, f"writer {arguments.name}")
     with arguments.ledger.open("x", encoding="utf-8") as ledger:
         writer = Writer(client, arguments.name, ledger)
         signal.signal(signal.SIGTERM, writer.stop)

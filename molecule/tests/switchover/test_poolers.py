@@ -69,7 +69,8 @@ class Pooled(Traffic):
 
     def _start_all(self) -> None:
         place = ["--address", self.place.write, "--port", str(self.place.port)]
-        self._start("writer", "writer", [*place, "--name", self.name], "--ledger")
+        # It waits for as long as the pool is paused. The pause's length is reported, not asserted.
+        self._start("writer", "writer", [*place, "--name", self.name, "--answer-seconds", "25"], "--ledger")
 
 
 @pytest.fixture(scope="module")
