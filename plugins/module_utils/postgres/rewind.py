@@ -126,7 +126,10 @@ class Rewinder:
         call += ["-c", f"wal_keep_size={ALL_WAL}", "-c", "archive_mode=off", "template1"]
         call = permitted(call)
         try:
-            _successful(self.runner(call, timeout=self.timeout, stdin=""), call)
+            # After a crash just behind the rollback of a new unlogged relation, such as the write probe's, the first
+            # recovery fails with "File exists". It has recreated the init fork by then, so the second one cleans up.
+            if self.runner(call, timeout=self.timeout, stdin="").rc != 0:
+                _successful(self.runner(call, timeout=self.timeout, stdin=""), call)
         finally:
             if guarded:
                 mark_standby(self.data)

@@ -55,6 +55,9 @@
   become: true
   become_user: postgres
   changed_when: true
+  # After a crash just behind the rollback of a new unlogged table, only PostgreSQL's second recovery succeeds.
+  retries: 1
+  delay: 0
 
 - name: Clear the lock, ban and failures of the node
   ansible.builtin.include_tasks: clear_lock_and_ban.yml
