@@ -67,6 +67,7 @@ class LocalPostgres:
 
     :ivar changed: called after an action, so that the monitor polls immediately.
     :ivar start_request: the file by which PostgreSQL's unit recognises a start by the agent (S2).
+    :ivar start_pending: systemd may be starting the unit, and no postmaster has been seen yet.
     """
 
     def __init__(
@@ -80,7 +81,7 @@ class LocalPostgres:
         changed: Callable[[], None] = lambda: None,
         start_request: Path | None = None,
     ) -> None:
-        self.start_request = start_request
+        self.start_request, self.start_pending = start_request, False
         self.settings, self.processes, self.sync_proof, self.changed = settings, processes, sync_proof, changed
         self._runner, self._connect = runner, connect
 
@@ -161,12 +162,16 @@ class PostgresAction:
     def start(self) -> None:
         """Start PostgreSQL in the role that PGDATA is configured for."""
         self._check_preempted()
+        self._server.start_pending = True
         self._server.request_start(permitted=True)
         try:
+            # A stop that began since the last check may have revoked the request before it was made.
+            self._check_preempted()
             done = self._server.systemctl("start", "--no-block")
             if done.rc != 0:
                 raise PghaError(f"{self._settings.unit} cannot be started.", said=done.stderr)
             self._until(self._runs, BEGIN_SECONDS, "the postmaster is running")
+            self._server.start_pending = False
         finally:
             # After preemption the request may belong to the other action.
             if not self._preempted.is_set():
@@ -176,6 +181,9 @@ class PostgresAction:
         """Stop every process of the local PostgreSQL."""
         with contextlib.suppress(PghaError):
             self._server.request_start(permitted=False)
+        # A unit that has claimed the request starts PostgreSQL even if no process of it exists yet (S2).
+        if self._server.start_pending and self._server.systemctl("stop", "--no-block").rc == 0:
+            self._server.start_pending = False
         # systemd is already in memory, so this works even when the disk does not.
         for number, seconds in (("SIGQUIT", SIGQUIT_SECONDS), ("SIGKILL", END_SECONDS)):
             if self._nothing_runs():

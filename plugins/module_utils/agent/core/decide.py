@@ -242,6 +242,9 @@ def _stopped_primary(o: Observation) -> Decision:
         return no_action("two_records", "both nodes claim to be primary in the same term: run failover.yml")
     if _isolated(o):
         return no_action("cut_off", ISOLATED)
+    # When the network returns, the witness may respond before the first heartbeat arrives (S2).
+    if o.was_isolated and o.record.sync_required and not o.fresh:
+        return no_action("doubtful", f"{WAS_ISOLATED}: only the peer can confirm that it has not taken over")
     if not handover_blocker(o):
         return Decision(Action.OFFER, "stopped", "PostgreSQL on this node is down, and the standby has every commit")
     text = "the peer has not started a newer term" if rebooted else "this node still holds the term"

@@ -145,6 +145,23 @@ def test_stop_does_nothing_if_postgresql_is_down() -> None:
     assert harness.runner.ran == []
 
 
+def test_stop_cancels_a_start_that_has_no_postmaster_yet() -> None:
+    harness = Harness(None)
+    with pytest.raises(PghaError, match="the postmaster is running"):
+        harness.effect.start()
+    harness.effect.stop()
+    harness.effect.stop()
+    assert harness.runner.ran == [f"{SYSTEMCTL} {verb} --no-block {UNIT}" for verb in ("start", "stop")]
+
+
+def test_a_start_that_is_preempted_during_its_request_does_not_reach_systemd(monkeypatch: pytest.MonkeyPatch) -> None:
+    harness = Harness(HERE)
+    monkeypatch.setattr(harness.server, "request_start", lambda **_options: harness.preempted.set())
+    with pytest.raises(PghaError):
+        harness.effect.start()
+    assert harness.runner.ran == []
+
+
 def test_stop_waits_for_the_last_process() -> None:
     harness = Harness(HERE, HERE, None, left=[[101], []])
     harness.effect.stop()
