@@ -41,7 +41,7 @@ def agent_timing(timing: Mapping[str, Any]) -> dict[str, Any]:
     try:
         return stored_timing(timing)
     except PghaError as error:
-        raise AnsibleFilterError(f"failover_agent_timing {error.message}") from error
+        raise AnsibleFilterError(f"failover_agent_timing {error.message}") from None
 
 
 class FilterModule:
