@@ -20,11 +20,9 @@ def test_a_crash_just_after_the_rollback_of_an_unlogged_table_is_recovered():
     """The WAL has the table's creation but not its rollback, which has already removed the init fork."""
     settings = ("autovacuum = off", "restart_after_crash = off", "bgwriter_lru_maxpages = 0")
     with local_postgres(*settings) as server:
-        query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"
-        wal_writer = int(wait_until(lambda: server.sql(query), 30, "the WAL writer runs"))
         # The WAL writer would flush the rollback. It is stopped while it sleeps, so that it holds no lock.
-        sleeping = f"{query} AND wait_event = 'WalWriterMain'"
-        wait_until(lambda: server.sql(sleeping), 30, "the WAL writer sleeps")
+        sleeping = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter' AND wait_event = 'WalWriterMain'"
+        wal_writer = int(wait_until(lambda: server.sql(sleeping), 30, "the WAL writer sleeps"))
         os.kill(wal_writer, signal.SIGSTOP)
         server.sql("BEGIN", "CREATE UNLOGGED TABLE probe (at timestamptz)", "SELECT pg_switch_wal()", "ROLLBACK")
         os.kill(wal_writer, signal.SIGKILL)
