@@ -18,6 +18,7 @@ from dataclasses import fields
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..common.files import sync
 from ..common.wait import wait_until
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
@@ -34,15 +35,7 @@ def write(path: Path, text: str) -> None:
         file.flush()
         os.fsync(file.fileno())
     temporary.replace(path)
-    _sync(path.parent)
-
-
-def _sync(directory: Path) -> None:
-    descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
+    sync(path.parent)
 
 
 def load_record(path: Path) -> StateRecord:
@@ -126,5 +119,5 @@ class Flag:
         else:
             with contextlib.suppress(FileNotFoundError):
                 self._path.unlink()
-                _sync(self._path.parent)
+                sync(self._path.parent)
         self.on = on
