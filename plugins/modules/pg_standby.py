@@ -57,7 +57,9 @@ decision:
   returned: success
   type: str
 reason:
-  description: The reason for the decision. In check mode it includes the size of a rewind, after a clean shutdown.
+  description:
+    - The reason for the decision. In check mode it includes the size of a rewind, after a clean shutdown.
+    - Before PostgreSQL 16 the size is known only once the new primary has completed a checkpoint.
   returned: success
   type: str
   sample: "it diverged: 0/5000148 on timeline 3 is not in the primary's history; the divergence point is 0/50000A0 on

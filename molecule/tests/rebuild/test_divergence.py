@@ -107,6 +107,8 @@ def test_a_diverged_node_that_shut_down_cleanly_is_rewound(clients: Cluster, fau
         alone = f"pgha-start-permit run runuser -u postgres -- {tools}/postgres --single -D {data} {options} postgres"
         old.must(f"cd /; echo 'CREATE TABLE diverged AS SELECT 1' | {alone}", timeout=60)
         assert old.must(f"LC_ALL=C {tools}/pg_controldata {data} | grep 'cluster state'").endswith(" shut down")
+        # Before PostgreSQL 16, pg_rewind sees the new timeline only after a checkpoint, and check mode requests none.
+        clients.must_sql(clients.other(old), "CHECKPOINT", timeout=60)
         announced = clients.playbooks.must("rebuild_standby", "--check", pgha_target=old.name)
         assert " MB to copy" in announced.output, announced.output[-3000:]
         done = clients.playbooks.must("rebuild_standby", pgha_target=old.name)
