@@ -57,12 +57,18 @@ def fault_log(work: Path) -> FaultLog:
 
 
 @pytest.fixture
-def healed(cluster: Cluster) -> Iterator[None]:
-    """Undo all faults in the lab after the test, even if it failed in the middle of one."""
+def healed(cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[None]:
+    """Undo all faults in the lab after the test, even if it failed in the middle of one.
+
+    A failed test may also leave a node that needs a rebuild, which would fail every later test.
+    """
+    failures = request.session.testsfailed
     yield
     cluster.lab.heal()
     for server in cluster.servers() if cluster.stack.reset_command else ():
         server.ssh(cluster.stack.reset_command.format(server.name))
+    if request.session.testsfailed > failures:
+        cluster.recover()
 
 
 def host_of(server: Server) -> Host:
