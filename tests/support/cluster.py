@@ -31,7 +31,10 @@ HEALTHY_SECONDS = 90.0
 SESSION = r"PGOPTIONS='-c default_transaction_isolation=read\ committed -c statement_timeout=0'"
 PSQL = f"cd / && {SESSION} runuser -u postgres -- /usr/lib/postgresql/*/bin/psql -XAtq -v ON_ERROR_STOP=1"
 ROLES = {"f": "primary", "t": "standby"}
-STANDBYS = "SELECT application_name || ' ' || state || ' ' || sync_state FROM pg_stat_replication"
+# Without the replication connections that only ask a question, such as those of the resource agent and pgha-agent.
+STANDBYS = (
+    "SELECT application_name || ' ' || state || ' ' || sync_state FROM pg_stat_replication WHERE state <> 'startup'"
+)
 
 
 @dataclass(frozen=True)

@@ -77,10 +77,24 @@ def connector(instance: Instance) -> Connect:
             # The server refused the connection. The driver hides the SQLSTATE, but any other cause just fails again.
             if refused.__cause__ is not None:
                 with contextlib.suppress(PghaError):
-                    return Session(**parameters, replication="database")
+                    return _ordinary_or(Session(**parameters, replication="database"), parameters)
             raise
 
     return connect
+
+
+def _ordinary_or(fallback: SqlSession, parameters: dict[str, Any]) -> SqlSession:
+    """Return an ordinary session if PostgreSQL accepts one after all, and else the replication connection.
+
+    PostgreSQL may have finished starting between the two attempts. The monitor keeps its session, so it would hold a
+    WAL sender and appear in pg_stat_replication until the next restart.
+    """
+    try:
+        ordinary = Session(**parameters)
+    except PghaError:
+        return fallback
+    fallback.close()
+    return ordinary
 
 
 def code_of(error: PghaError) -> str:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor import sessions as subject
@@ -38,7 +39,7 @@ def test_a_session_uses_the_agent_role(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("error", "tried"),
     [
-        (refusal(None, "remaining connection slots are reserved"), [None, "database"]),
+        (refusal(None, "remaining connection slots are reserved"), [None, "database", None]),
         (silence(), [None]),
     ],
 )
@@ -56,6 +57,14 @@ def test_a_replication_connection_is_the_fallback_when_no_slot_is_free(
     with contextlib.nullcontext() if "database" in tried else pytest.raises(PghaError, match="does not respond"):
         connector(Settings())()
     assert asked == tried
+
+
+def test_a_server_that_has_just_started_gets_an_ordinary_session(monkeypatch: pytest.MonkeyPatch) -> None:
+    replication, ordinary = Mock(), Mock()
+    starting = refusal(None, "the database system is starting up")
+    monkeypatch.setattr(subject, "Session", Mock(side_effect=[starting, replication, ordinary]))
+    assert connector(Settings())() is ordinary
+    replication.close.assert_called_once_with()
 
 
 def test_the_first_error_is_raised(monkeypatch: pytest.MonkeyPatch) -> None:
