@@ -16,7 +16,7 @@ from .journal import SCENARIO, Entry
 from .plan import Job
 from .plugin import OUT_OF_TIME
 
-REASON_LINES = 15
+REASON_LINES = 12
 INTERRUPTED = "interrupted, or terminated at the time limit"
 
 
@@ -110,7 +110,8 @@ class Summary:
                 failures.append(f"failed in {name}: {len(never_started)} did not run, from {never_started[0].id} on")
             failures += [f"not finished in {name}: {entry.id}" for entry in entries if _cut_short(entry)]
         total = self.total
-        return [*failures, "", *table, *self.notes, f"{total['passed']} passed, {total['failed']} failed"]
+        # The failures come last: a viewer of CI logs may show only the end.
+        return ["", *table, *self.notes, *failures, f"{total['passed']} passed, {total['failed']} failed"]
 
 
 def _cut_short(entry: Entry) -> bool:

@@ -59,7 +59,12 @@ def test_the_last_line_is_the_total_and_an_empty_run_fails(tmp_path, cases, last
     path = tmp_path / "unit.xml"
     text = "".join(f'<testcase classname="a" name="b">{case}</testcase>' for case in cases)
     path.write_text(f"<testsuites><testsuite>{text}</testsuite></testsuites>")
-    assert Summary({"checks": summary.read_junit([path])}, ["a note"]).lines()[-2:] == ["a note", last]
+    assert Summary({"checks": summary.read_junit([path])}).lines()[-1] == last
+
+
+def test_a_failure_and_its_reason_follow_the_table_and_the_notes() -> None:
+    report = Summary({"vote": [Entry("a_test", "failed", message="E the reason")]}, ["a note"])
+    assert report.lines()[-4:] == ["a note", "failed in vote: a_test", "  E the reason", "0 passed, 1 failed"]
 
 
 def test_the_journal_returns_the_latest_result_of_the_wanted_revision(tmp_path) -> None:
