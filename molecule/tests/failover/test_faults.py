@@ -25,13 +25,7 @@ pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.m
 
 CORE = ("pacemaker", "keepalived", "vote-trixie")
 FAULTS = [
-    Fault(
-        "postgres killed",
-        lambda run: faults.killed(run.primary, "postgres"),
-        None,
-        short=True,
-        core=("pacemaker", "keepalived"),
-    ),
+    Fault("postgres killed", lambda run: faults.killed(run.primary, "postgres"), None, short=True, core=("pacemaker",)),
     Fault("primary's power cut", lambda run: faults.power_cut(run.primary), True, short=True, core=CORE),
     Fault("primary frozen", lambda run: faults.frozen(run.primary), True),
     Fault("primary's public cable cut", lambda run: faults.cables_cut(run.primary, "public"), True, 60, False),
