@@ -180,7 +180,7 @@ VRRP = "112"
 
 @contextlib.contextmanager
 def _dropping(server: Server, *matches: tuple[str, str]) -> Iterator[None]:
-    """Drop packets on a node.
+    """Drop packets on a node that is a container.
 
     :param matches: pairs of a direction, ``input`` or ``output``, and an nftables match.
     """
@@ -233,20 +233,45 @@ def network_dead(server: Server, network: str) -> Iterator[None]:
         yield
 
 
+def _tc_drop(match: str, *ways: str) -> tuple[str, str]:
+    """Return the commands that start and stop dropping IP packets on a node with its own kernel.
+
+    That kernel has no nftables families for IP, while a container's kernel may have no tc actions.
+
+    :param match: a match of tc's u32 filter.
+    :param ways: ``ingress``, ``egress`` or both.
+    """
+    each = "for link in /sys/class/net/eth*; do link=${link##*/};"
+    batch = "".join(f" echo filter add dev $link {way} protocol ip u32 {match} action drop;" for way in ways)
+    return (
+        f"{each} echo qdisc add dev $link clsact;{batch} done | tc -batch -",
+        f"{each} echo qdisc del dev $link clsact; done | tc -batch -",
+    )
+
+
 @contextlib.contextmanager
 def pings_lost(*servers: Server) -> Iterator[None]:
     """Drop the replies to these nodes' pings, as while their gateway reboots."""
     with contextlib.ExitStack() as undo:
         for server in servers:
-            undo.enter_context(_dropping(server, ("input", "icmp type echo-reply")))
+            if server.own_kernel:
+                start, stop = _tc_drop("match ip protocol 1 0xff match ip icmp_type 0 0xff", "ingress")
+                undo.callback(server.ssh, stop)
+                server.must(start)
+            else:
+                undo.enter_context(_dropping(server, ("input", "icmp type echo-reply")))
         yield
 
 
 def network_stall(server: Server, seconds: float) -> None:
     """Drop all packets of a node for this many seconds. Its kernel does not respond either."""
-    chains = "".join(
-        f"add chain inet pgha_fault {way} {{ type filter hook {way} priority -300; policy drop; }}; "
-        f"add rule inet pgha_fault {way} {side} lo accept; "
-        for way, side in (("input", "iif"), ("output", "oif"))
-    )
-    server.must(f"nft 'add table inet pgha_fault; {chains}'; sleep {seconds}; nft delete table inet pgha_fault")
+    if server.own_kernel:
+        start, stop = _tc_drop("match u32 0 0", "ingress", "egress")
+    else:
+        chains = "".join(
+            f"add chain inet pgha_fault {way} {{ type filter hook {way} priority -300; policy drop; }}; "
+            f"add rule inet pgha_fault {way} {side} lo accept; "
+            for way, side in (("input", "iif"), ("output", "oif"))
+        )
+        start, stop = f"nft 'add table inet pgha_fault; {chains}'", "nft delete table inet pgha_fault"
+    server.must(f"{start} && sleep {seconds}; dropped=$?; {stop} && exit $dropped")

@@ -117,6 +117,7 @@ class Server:
         self.name: str = record["name"]
         self.addresses: Mapping[str, str] = record["addresses"]
         self.bmc_address: str = record["bmc_address"]
+        self.own_kernel: bool = record.get("kind") == "machine"
         self.runner = runner
 
     def __repr__(self) -> str:
