@@ -26,6 +26,8 @@ CLOCK_SKEW = datetime.timedelta(seconds=30)
 MAX_WINDOW = datetime.timedelta(hours=1)
 SETTLE_SECONDS = 60.0
 COMMAND_SECONDS = 20.0
+TRUE = ("true", "on", "yes", "y", "1")
+"""The spellings that Pacemaker reads as true."""
 
 
 def window_xml(until: datetime.datetime) -> str:
@@ -115,6 +117,11 @@ class MaintenanceWindow:
             left = f"//cluster_property_set[@id='{WINDOW}'][rule/date_expression/@end='{end}']"
             # If this fails, creating the new window fails too.
             self._run(["cibadmin", "--delete", f"--xpath={left}"], timeout=COMMAND_SECONDS)
+        # An earlier maintenance mode may have left an explicit false, which would override the window.
+        for pair in root.iterfind("configuration/crm_config/cluster_property_set/nvpair[@name='maintenance-mode']"):
+            if (value := pair.get("value", "")).lower() not in TRUE:
+                left = f"//nvpair[@id='{pair.get('id')}'][@value='{value}']"
+                self._run(["cibadmin", "--delete", f"--xpath={left}"], timeout=COMMAND_SECONDS)
 
     def _delete(self) -> None:
         argv = ["cibadmin", "--delete", "--scope=crm_config", f'--xml-text=<cluster_property_set id="{WINDOW}"/>']

@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import shutil
 import xml.etree.ElementTree as ET
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.maintenance import (
     WINDOW,
@@ -88,3 +90,23 @@ def test_it_is_an_error_if_maintenance_mode_does_not_take_effect() -> None:
     with pytest.raises(PghaError, match="did not enter maintenance mode"):
         MaintenanceWindow(Gateway(fake, pause=lambda _seconds: None), fake, []).open(60)
     assert WINDOW not in fake.cib, "the rule could still take effect later"
+
+
+@pytest.mark.skipif(not shutil.which("crm_mon"), reason="Pacemaker is not installed")
+@pytest.mark.parametrize(("value", "after"), [("false", "false"), ("No", "false"), ("true", "true")])
+def test_the_window_takes_effect_after_an_earlier_maintenance_mode(tmp_path, monkeypatch, value, after) -> None:
+    """With the real tools on a CIB file. The operator's own maintenance mode outlasts the window."""
+    root = ET.fromstring(fixture("2.1", "cib-healthy.xml"))
+    options = root.find("configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']")
+    ET.SubElement(options, "nvpair", id="earlier", name="maintenance-mode", value=value)
+    (tmp_path / "cib.xml").write_bytes(ET.tostring(root))
+    monkeypatch.setattr(Gateway, "settle", lambda *_arguments: None)
+
+    def offline(argv, **more):
+        return run(argv, **more, env={"CIB_file": str(tmp_path / "cib.xml")})
+
+    gateway = Gateway(offline)
+    window = MaintenanceWindow(gateway, offline, [])
+    window.open(60)
+    window.close()
+    assert f'maintenance-mode="{after}"' in gateway.must_monitor()
