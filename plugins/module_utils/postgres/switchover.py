@@ -56,7 +56,8 @@ PEER_CONNECTED = (
 PEER_IN_RECOVERY = "SELECT pg_is_in_recovery(), set_config('application_name', %s, false)"
 STREAM_STATE = """
 SELECT pg_last_wal_replay_lsn()::text, pg_last_wal_receive_lsn()::text,
-       EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), received_tli
+       EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), received_tli,
+       pg_size_bytes(current_setting('wal_segment_size'))
 FROM (VALUES (1)) AS always LEFT JOIN pg_stat_wal_receiver ON true
 """
 BLOCKED = """EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
@@ -191,6 +192,7 @@ class Candidate:
         self._bin_directory = bin_directory
         self._runner = runner
         self._timeline = 0
+        self._segment_bytes = 16 * 1024 * 1024
         # Two positions, because the last poll of the stream may already have seen the end of the WAL.
         self._seen = self._before = self._end = Lsn(0)
         self.streamed_at = 0.0
@@ -205,7 +207,7 @@ class Candidate:
 
     def stream_has_ended(self) -> bool:
         """Return whether streaming has stopped. While it runs, remember the replay position."""
-        replayed, received, streaming, timeline = self._local.ask(STREAM_STATE)[0]
+        replayed, received, streaming, timeline, self._segment_bytes = self._local.ask(STREAM_STATE)[0]
         if streaming:
             self.streamed_at = time.monotonic()
             now = Lsn.parse(replayed)
@@ -222,6 +224,9 @@ class Candidate:
             return False
         argv = [str(self._bin_directory / "pg_waldump"), "--path", str(self._data_directory / "pg_wal")]
         argv += ["--timeline", str(self._timeline), "--start", str(self._before)]
+        # Otherwise pg_waldump takes the segment size from any file in the directory, and fails on a zero-filled one.
+        last = max(self._before, Lsn(self._end.value - 1))
+        argv += [f"{self._timeline:08X}{one.file_name(self._segment_bytes)}" for one in (self._before, last)]
         # pg_waldump exits with an error at the end of the WAL, which is expected here.
         return ends_in_shutdown(self._runner(argv, timeout=20).stdout, self._end)
 

@@ -175,7 +175,7 @@ def watching(*, streams: int) -> dict[str, Callable[[], Any]]:
 
     def look() -> Any:
         number = next(looks)
-        return ("0/3000100" if number < streams else "0/3000248", "0/3000248", number < streams, 1)
+        return ("0/3000100" if number < streams else "0/3000248", "0/3000248", number < streams, 1, 2**24)
 
     return {"pg_stat_wal_receiver": look, "client_addr IS NOT NULL": lambda: (True,)}
 

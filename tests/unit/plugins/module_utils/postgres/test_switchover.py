@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -13,6 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import (
     PROMOTE,
@@ -21,6 +23,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover i
     ends_in_shutdown,
     stop_blocker,
 )
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
 
 COMMIT = (
     "rmgr: Transaction len (rec/tot):     34/    34, tx:        741, lsn: 0/030001A8, prev 0/03000170, "
@@ -107,27 +111,26 @@ def candidate(session: FakeSession, printed: str) -> tuple[Candidate, list[list[
 def test_the_wal_is_read_from_before_the_last_observed_position() -> None:
     """The last poll of the stream may already have seen the end of the WAL, where no record starts."""
     session = FakeSession(
-        ("0/3000100", "0/3000100", True, 1),
-        ("0/30001D0", "0/30001D0", True, 1),
-        ("0/3000248", "0/3000248", True, 1),
-        ("0/3000248", "0/3000248", False, None),
+        ("0/3000100", "0/3000100", True, 1, 2**24),
+        ("0/30001D0", "0/30001D0", True, 1, 2**24),
+        ("0/3000248", "0/3000248", True, 1, 2**24),
+        ("0/3000248", "0/3000248", False, None, 2**24),
     )
     one, ran = candidate(session, SHUTDOWN)
     assert [one.has_shutdown_checkpoint() for _poll in range(4)] == [False, False, False, True]
-    assert ran == [
-        ["/bin/pg_waldump", "--path", "/data/pg_wal", "--timeline", "1", "--start", "0/30001D0"],
-    ]
+    segments = ["000000010000000000000003"] * 2
+    assert ran == [["/bin/pg_waldump", "--path", "/data/pg_wal", "--timeline", "1", "--start", "0/30001D0", *segments]]
 
 
 def test_a_stream_that_was_never_seen_has_not_ended() -> None:
-    one, ran = candidate(FakeSession(("0/3000248", "0/3000248", False, None)), SHUTDOWN)
+    one, ran = candidate(FakeSession(("0/3000248", "0/3000248", False, None, 2**24)), SHUTDOWN)
     assert not one.stream_has_ended()
     assert not one.has_shutdown_checkpoint()
     assert ran == []
 
 
 def test_a_stream_that_breaks_without_a_shutdown_is_no_proof() -> None:
-    session = FakeSession(("0/3000100", "0/3000100", True, 1), ("0/3000248", "0/3000248", False, None))
+    session = FakeSession(("0/3000100", "0/3000100", True, 1, 2**24), ("0/3000248", "0/3000248", False, None, 2**24))
     one, _ran = candidate(session, COMMIT)
     assert not one.has_shutdown_checkpoint()
     assert one.stream_has_ended()
@@ -154,3 +157,20 @@ def test_a_primary_whose_standby_has_disconnected_does_not_stop() -> None:
     local = FakeSession((False, None, None, None, None))
     with pytest.raises(PghaError, match="Nothing was stopped: n2 is not streaming from this node"):
         OldPrimary(local, FakeSession((True,)), "n2", "sync", Path("/data")).check()
+
+
+@pytest.mark.parametrize("segments", [1, 2])
+def test_the_shutdown_checkpoint_is_found_among_zero_filled_segments(segments: int) -> None:
+    """Unless it is given a segment, pg_waldump takes the segment size from any file in the directory."""
+    with local_postgres("wal_keep_size = 1GB") as primary, contextlib.ExitStack() as stack:
+        standby = primary.standby()
+        session = stack.enter_context(contextlib.closing(Session(**standby.login, dbname="postgres")))
+        one = Candidate(session, standby.data, standby.bin)
+        wait_until(lambda: not one.stream_has_ended() and one.streamed_at > 0, 30, "the standby streams")
+        primary.sql("CREATE TABLE t ()", *["SELECT pg_switch_wal()"] * (segments - 1))
+        for number in range(0x100, 0x500):
+            with (standby.data / "pg_wal" / f"00000001{number:08X}00000000").open("wb") as unused:
+                unused.truncate(16 * 1024**2)
+        assert not one.has_shutdown_checkpoint()
+        primary.stop()
+        wait_until(one.has_shutdown_checkpoint, 10, "the shutdown checkpoint is found")
