@@ -20,6 +20,7 @@ from ..common.runner import Runner, run
 from . import parse
 from .model import LIBRARIES, UPDATE, Backup, Control, History, Lsn, Position, State
 from .plan import Target
+from .wal_files import segment_name, waldump
 
 LIBRARY_REPLACED = re.compile(r"\.so[.\d]* \(deleted\)$", re.MULTILINE)
 """A deleted library in /proc/<pid>/maps. An update of OpenSSL, for example, takes effect only after a restart."""
@@ -41,12 +42,17 @@ def postmaster_pid(data_directory: Path) -> int | None:
     return pid if _has_cwd(pid, data_directory) in (True, None) else None
 
 
+def postmaster_status(data_directory: Path) -> str:
+    """Return ``starting``, ``ready``, ``standby`` or ``stopping`` from the PID file; empty if it has no status."""
+    try:
+        return (data_directory / "postmaster.pid").read_text(encoding="utf-8").split("\n")[7].strip()
+    except (FileNotFoundError, IndexError):
+        return ""
+
+
 def replays(data_directory: Path) -> bool:
     """Return whether a running server is still in startup recovery. Its error to clients is localised."""
-    try:
-        return (data_directory / "postmaster.pid").read_text(encoding="utf-8").split("\n")[7].strip() == "starting"
-    except (FileNotFoundError, IndexError):
-        return False
+    return postmaster_status(data_directory) == "starting"
 
 
 def _has_cwd(pid: int, directory: Path) -> bool | None:
@@ -169,19 +175,18 @@ def wal_end(
             start = found.min_recovery_end
     else:
         return None
-    # With --end, pg_waldump does not wait five seconds for another segment.
     present = _contiguous_end(data_directory / "pg_wal", timeline, start, found.segment_bytes)
     if not start < present:
         return None
-    call = [str(bin_directory / "pg_waldump"), "--quiet", f"--path={data_directory / 'pg_wal'}"]
-    done = runner([*call, f"--timeline={timeline}", f"--start={start}", f"--end={present}"], timeout=READ_SECONDS)
+    call = waldump(bin_directory, data_directory, timeline, start, present, segment_bytes=found.segment_bytes)
+    done = runner([*call, "--quiet"], timeout=READ_SECONDS)
     return Position(timeline, present) if done.rc == 0 else parse.wal_end(timeline, done.stderr)
 
 
 def _contiguous_end(directory: Path, timeline: int, start: Lsn, segment_bytes: int) -> Lsn:
     """Return the end of the contiguous run of WAL segments that contains ``start``."""
     place = start.segment_start(segment_bytes)
-    while (directory / f"{timeline:08X}{place.file_name(segment_bytes)}").exists():
+    while (directory / segment_name(timeline, place, segment_bytes)).exists():
         place = Lsn(place.value + segment_bytes)
     return place
 

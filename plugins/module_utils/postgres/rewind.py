@@ -31,6 +31,7 @@ from .pgdata_swap import mark_standby
 from .plan import Source
 from .session import copy_options
 from .start_guard import permitted
+from .wal_files import is_written, segment_name
 
 ALL_WAL = 2**31 - 1
 """The maximum of wal_keep_size, in megabytes."""
@@ -75,14 +76,13 @@ class Rewinder:
         # If the timelines diverge at a segment boundary, compare the previous segment.
         position = Lsn(divergence.lsn.value - 1)
         length = divergence.lsn.value - position.segment_start(control.segment_bytes).value
-        name = position.file_name(control.segment_bytes)
-        own = self.data / "pg_wal" / f"{divergence.timeline:08X}{name}"
+        own = self.data / "pg_wal" / segment_name(divergence.timeline, position, control.segment_bytes)
         if not own.exists():
             return False
         with own.open("rb") as opened:
             digest = hashlib.sha256(opened.read(length)).hexdigest()
         # A promotion renames the current segment to .partial and copies its beginning to the new timeline.
-        names = [f"{divergence.timeline:08X}{name}", f"{divergence.timeline:08X}{name}.partial", f"{after:08X}{name}"]
+        names = [own.name, f"{own.name}.partial", segment_name(after, position, control.segment_bytes)]
         found = gateway.digests(dict(self.login), names, length)
         return bool(found) and set(found) == {digest}
 
@@ -134,6 +134,15 @@ class Rewinder:
             if guarded:
                 mark_standby(self.data)
 
+    def diverged_segments(self, control: Control, divergence: Position) -> list[Path]:
+        """Return the WAL from the divergence point on. The recycled segments after it may fill max_wal_size."""
+        first = segment_name(divergence.timeline, divergence.lsn, control.segment_bytes)
+        found = sorted((self.data / "pg_wal").glob(f"{divergence.timeline:08X}????????????????"))
+        segments = [one for one in found if one.name >= first]
+        while len(segments) > 1 and not is_written(segments[-1], control.segment_bytes):
+            segments.pop()
+        return segments
+
     def keep_diverged(self, control: Control, divergence: Position, stamp: str) -> Path:
         """Copy the WAL of the changes about to be undone to a directory next to the data directory.
 
@@ -141,12 +150,10 @@ class Rewinder:
         """
         kept = pgdata.beside(self.data, f"diverged-{stamp}")
         kept.mkdir(mode=0o700)
-        first = f"{divergence.timeline:08X}{divergence.lsn.file_name(control.segment_bytes)}"
         try:
-            for segment in sorted((self.data / "pg_wal").glob(f"{divergence.timeline:08X}????????????????")):
-                if segment.name >= first:
-                    shutil.copyfile(segment, kept / segment.name)
-                    sync(kept / segment.name)
+            for segment in self.diverged_segments(control, divergence):
+                shutil.copyfile(segment, kept / segment.name)
+                sync(kept / segment.name)
         except OSError:
             # The partial copy may have filled the disk.
             shutil.rmtree(kept)
@@ -203,7 +210,7 @@ class Rewinder:
                 (switch.timeline for switch in history.switches if end <= switch.lsn),
                 default=history.timeline,
             )
-            if not (self.data / "pg_wal" / f"{timeline:08X}{position.file_name(control.segment_bytes)}").exists():
+            if not (self.data / "pg_wal" / segment_name(timeline, position, control.segment_bytes)).exists():
                 raise PghaError(f"After pg_rewind the WAL from {position} on is missing.")
             position = end
 

@@ -28,6 +28,7 @@ from ..common.wait import wait_until
 from . import pgdata
 from .model import Lsn
 from .shutdown import Shutdown
+from .wal_files import waldump
 
 APPLICATION = "pgha switchover"
 INFORMED = f"{APPLICATION}, left behind"
@@ -222,11 +223,8 @@ class Candidate:
         """Return whether the last record that arrived is the primary's shutdown checkpoint (S1)."""
         if not self.stream_has_ended():
             return False
-        argv = [str(self._bin_directory / "pg_waldump"), "--path", str(self._data_directory / "pg_wal")]
-        argv += ["--timeline", str(self._timeline), "--start", str(self._before)]
-        # Otherwise pg_waldump takes the segment size from any file in the directory, and fails on a zero-filled one.
-        last = max(self._before, Lsn(self._end.value - 1))
-        argv += [f"{self._timeline:08X}{one.file_name(self._segment_bytes)}" for one in (self._before, last)]
+        where = self._bin_directory, self._data_directory, self._timeline
+        argv = waldump(*where, self._before, self._end, segment_bytes=self._segment_bytes)
         # pg_waldump exits with an error at the end of the WAL, which is expected here.
         return ends_in_shutdown(self._runner(argv, timeout=20).stdout, self._end)
 

@@ -11,7 +11,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import re
-import struct
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -21,12 +20,11 @@ from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import pgdata
 from .model import Control, History, Lsn, Position, State, TimelineSwitch
+from .wal_files import is_written, segment_name, waldump
 
 WINDOWS = (2, 8, 32)
 """How many of the last segments to search for a commit, in successive attempts."""
 READ_SECONDS = 60.0
-PAGE_HEADER = struct.Struct("=HHIQ")
-"""XLogPageHeaderData up to xlp_pageaddr. A recycled segment still has the address of its former use there."""
 RECORD = re.compile(r"lsn: ([0-9A-F]+/[0-9A-F]+), prev \S+ desc: (COMMIT|PREPARE|CHECKPOINT_SHUTDOWN)")
 READ_RANGE = re.compile(r"WAL statistics between \S+ and ([0-9A-F]+/[0-9A-F]+):")
 
@@ -110,13 +108,8 @@ class _Reader:
                 yield history
 
     def is_written(self, timeline: int, start: int) -> bool:
-        path = self.data / "pg_wal" / f"{timeline:08X}{Lsn(start).file_name(self.control.segment_bytes)}"
-        try:
-            with path.open("rb") as segment:
-                magic, _flags, _timeline, address = PAGE_HEADER.unpack(segment.read(PAGE_HEADER.size))
-        except (FileNotFoundError, struct.error):
-            return False
-        return bool(magic) and address == start
+        size = self.control.segment_bytes
+        return is_written(self.data / "pg_wal" / segment_name(timeline, Lsn(start), size), size)
 
     def segments(self, history: History) -> list[int]:
         """Return the start positions of the last contiguous segments of a timeline."""
@@ -131,9 +124,8 @@ class _Reader:
 
     def dump(self, timeline: int, start: int, stop: int, *options: str) -> str:
         """Return what pg_waldump prints. It always ends with an error, at the first invalid record."""
-        # With --end, it does not wait five seconds for another segment.
-        where = [f"--path={self.data / 'pg_wal'}", f"--timeline={timeline}", f"--start={Lsn(start)}"]
-        argv = [str(self.binaries / "pg_waldump"), *where, f"--end={Lsn(stop)}", *options]
+        size = self.control.segment_bytes
+        argv = [*waldump(self.binaries, self.data, timeline, Lsn(start), Lsn(stop), segment_bytes=size), *options]
         return self.runner(argv, timeout=READ_SECONDS, env={"TZ": "UTC"}).stdout
 
     def extent(self, history: History) -> Extent | None:

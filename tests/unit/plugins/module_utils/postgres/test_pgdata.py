@@ -157,7 +157,7 @@ def test_the_wal_that_was_received_is_read_to_its_end(data: Path) -> None:
     end = pgdata.wal_end(data, Path("/bin"), stopped, None, tool)
     assert end == Position(1, Lsn(0x4012E98), is_end=False)
     # Only up to the gap: beyond it pg_waldump would wait five seconds for the missing segment.
-    assert tool.calls[0][-3:] == ["--timeline=1", f"--start={stopped.redo_lsn}", "--end=0/5000000"]
+    assert tool.calls[0][2:5] == [f"--start={stopped.redo_lsn}", "000000010000000000000003", "000000010000000000000004"]
     assert pgdata.wal_end(data, Path("/bin"), stopped, None, Tool(0)) == Position(1, Lsn(0x5000000))
 
 

@@ -24,6 +24,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rewind import Rewinder
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_files import PAGE_HEADER
 
 FIXTURES = Path(__file__).resolve().parents[4] / "fixtures" / "postgres" / "15"
 LABEL = (FIXTURES / "backup_label-rewound.txt").read_text()
@@ -110,6 +111,9 @@ def _rewinder(tmp_path: Path, tools: Tools, wal: bytes) -> Rewinder:
     (data / "global" / "pg_control").touch()
     for name in ("000000010000000000000002", "000000010000000000000003", "000000010000000000000004"):
         (data / "pg_wal" / name).write_bytes(wal + name.encode())
+    (data / "pg_wal" / "000000010000000000000004").write_bytes(PAGE_HEADER.pack(0xD110, 0, 1, 4 * SEGMENT))
+    # Recycled: it still has the page address of its former use.
+    (data / "pg_wal" / "000000010000000000000005").write_bytes(PAGE_HEADER.pack(0xD110, 0, 1, SEGMENT))
     (binaries / "pg_controldata").touch()
     script(binaries, 0)
     login = {"host": "10.0.1.100", "user": "pgha_rewind", "password": "s3cret"}

@@ -119,7 +119,7 @@ def test_the_wal_is_read_from_before_the_last_observed_position() -> None:
     one, ran = candidate(session, SHUTDOWN)
     assert [one.has_shutdown_checkpoint() for _poll in range(4)] == [False, False, False, True]
     segments = ["000000010000000000000003"] * 2
-    assert ran == [["/bin/pg_waldump", "--path", "/data/pg_wal", "--timeline", "1", "--start", "0/30001D0", *segments]]
+    assert ran == [["/bin/pg_waldump", "--path=/data/pg_wal", "--start=0/30001D0", *segments]]
 
 
 def test_a_stream_that_was_never_seen_has_not_ended() -> None:

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import newest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info, pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_extent import Extent
 from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
@@ -146,3 +146,15 @@ def test_two_promotions_to_the_same_number_have_diverged(pair: Pair) -> None:
         one.stop()
     assert seen(n2)["wal"]["history"] == seen(n3)["wal"]["history"]
     assert named(n2, n3) is None
+
+
+def test_zero_filled_segments_do_not_hide_the_end_of_the_wal(pair: Pair) -> None:
+    primary, standby = pair
+    before, end = write(primary), write(primary)
+    catch_up(standby, end)
+    standby.stop()
+    for number in range(0x100, 0x500):
+        with (standby.data / "pg_wal" / f"00000001{number:08X}00000000").open("wb") as unused:
+            unused.truncate(16 * 1024**2)
+    assert Extent.of(seen(standby)["wal"]).end >= end
+    assert pgdata.target(standby.data, standby.bin).wal_end.lsn >= before

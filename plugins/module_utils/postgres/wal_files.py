@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""WAL segment files: their names, whether they hold WAL, and the pg_waldump command that reads them.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import struct
+from pathlib import Path
+
+from .model import Lsn
+
+PAGE_HEADER = struct.Struct("=HHIQ")
+"""XLogPageHeaderData up to xlp_pageaddr. A recycled segment still has the address of its former use there."""
+
+
+def segment_name(timeline: int, position: Lsn, segment_bytes: int) -> str:
+    """Return the name of the segment that contains a position."""
+    return f"{timeline:08X}{position.file_name(segment_bytes)}"
+
+
+def is_written(path: Path, segment_bytes: int) -> bool:
+    """Return whether a segment exists and holds WAL, as opposed to being preallocated or recycled."""
+    try:
+        with path.open("rb") as segment:
+            magic, _flags, _timeline, address = PAGE_HEADER.unpack(segment.read(PAGE_HEADER.size))
+    except (FileNotFoundError, struct.error):
+        return False
+    return bool(magic) and address == (int(path.name[8:16], 16) << 32) + int(path.name[16:24], 16) * segment_bytes
+
+
+def waldump(binaries: Path, data: Path, timeline: int, start: Lsn, end: Lsn, *, segment_bytes: int) -> list[str]:
+    """Return the command that reads the WAL from ``start`` to the end of the segment in which ``end`` ends.
+
+    It names the segments. Otherwise pg_waldump takes the segment size from any file in the directory and fails on a
+    zero-filled one, and waits five seconds for the segment after the last.
+    """
+    last = max(start, Lsn(end.value - 1))
+    names = [segment_name(timeline, one, segment_bytes) for one in (start, last)]
+    return [str(binaries / "pg_waldump"), f"--path={data / 'pg_wal'}", f"--start={start}", *names]
