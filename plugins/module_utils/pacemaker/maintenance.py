@@ -19,6 +19,7 @@ from ..common.errors import PghaError
 from ..common.runner import Runner
 from . import cib
 from .gateway import Gateway
+from .model import TRUE
 
 WINDOW = "pgha-switchover"
 CLOCK_SKEW = datetime.timedelta(seconds=30)
@@ -26,8 +27,6 @@ CLOCK_SKEW = datetime.timedelta(seconds=30)
 MAX_WINDOW = datetime.timedelta(hours=1)
 SETTLE_SECONDS = 60.0
 COMMAND_SECONDS = 20.0
-TRUE = ("true", "on", "yes", "y", "1")
-"""The spellings that Pacemaker reads as true."""
 
 
 def window_xml(until: datetime.datetime) -> str:

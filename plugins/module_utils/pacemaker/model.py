@@ -12,6 +12,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+TRUE = frozenset({"true", "on", "yes", "y", "1"})
+"""The spellings that Pacemaker reads as true, in lower case."""
 PRIMARY = frozenset({"postgresql", "disk"})
 """The primary is the node on which one of these is promoted. Other promotable resources do not count."""
 

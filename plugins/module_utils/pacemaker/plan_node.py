@@ -13,12 +13,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from ..common.errors import PghaError
-from .model import Failure, Monitor, Resource
+from .model import TRUE, Failure, Monitor, Resource
 
 Attributes = Mapping[str, tuple[Mapping[str, str], Mapping[str, str]]]
 
 FOREVER, REBOOT = "forever", "reboot"
-_TRUE = frozenset({"on", "true", "yes", "y", "1"})
 _STATES = {"standby": "on", "maintenance": "true"}
 _FAIL_COUNT = "fail-count-"
 
@@ -71,13 +70,13 @@ def _state_steps(current: tuple[Mapping[str, str], Mapping[str, str]], wanted: W
     by_lifetime = dict(zip((FOREVER, REBOOT), current, strict=True))
     if wanted.state in _STATES:
         old = by_lifetime[wanted.lifetime].get(wanted.state)
-        if (old or "").lower() not in _TRUE:
+        if (old or "").lower() not in TRUE:
             yield Step(wanted.state, _STATES[wanted.state], wanted.lifetime, old)
     elif wanted.state == "online":
         # The attribute takes effect with either lifetime, so delete both.
         for lifetime, values in by_lifetime.items():
             for name in _STATES:
-                if values.get(name, "").lower() in _TRUE:
+                if values.get(name, "").lower() in TRUE:
                     yield Step(name, None, lifetime, values[name])
 
 
