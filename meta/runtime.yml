@@ -9,6 +9,10 @@ plugin_routing:
       action_plugin: pgha.cluster.cluster_check
     cluster_deploy_check:
       action_plugin: pgha.cluster.cluster_check
+    cluster_drill_check:
+      action_plugin: pgha.cluster.cluster_check
+    cluster_drill_report:
+      action_plugin: pgha.cluster.cluster_check
     cluster_failover_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_rebuild_check:

@@ -59,6 +59,12 @@
         tasks_from: release
       when: inventory_hostname == pgha_removal.primary
 
+    - name: Stop the health endpoints and the alerts
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_node
+        tasks_from: leave
+      when: inventory_hostname == __pgha_target
+
     - name: Take the node out of the cluster
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"

@@ -85,6 +85,10 @@
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: deploy
 
+    - name: Install the health endpoints, the alerts and the automatic rejoin
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_node
+
     # The primary must load its new pg_hba.conf before a new node can clone it.
     - name: Run pending reloads
       ansible.builtin.meta: flush_handlers
@@ -95,6 +99,18 @@
         tasks_from: start
       # In check mode before the first deploy, there is no cluster to compare with.
       when: not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ __pgha_stack ~ '_discovered'].crm.cluster_running
+
+    - name: Install or remove the Prometheus exporters
+      ansible.builtin.include_role:
+        name: pgha.cluster.monitoring
+        tasks_from: "{{ 'main' if __pgha_monitoring else 'disable' }}"
+      vars:
+        monitoring_postgresql: "{{ not __pgha_service }}"
+        monitoring_postgresql_port: "{{ postgresql_port | default(5432) }}"
+        monitoring_postgresql_user: "{{ postgresql_monitor_user | default('') }}"
+        monitoring_postgresql_password: "{{ postgresql_monitor_password }}"
+        monitoring_pacemaker: "{{ __pgha_manager == 'pacemaker' }}"
+      when: __pgha_monitoring or 'prometheus-node-exporter.service' in host_running.split()
 
     - name: Delete the removed node from the cluster configuration
       ansible.builtin.include_role:

@@ -8,6 +8,8 @@
   vars:
     # The idempotence step must find nothing to change without relying on the deploy record.
     pgha_thorough: true
+    # These tests recover with the playbooks. The scenario unattended has the default.
+    pgha_rejoin: manual
     # The observers must reach a node over any remaining network.
     pgha_client_networks: "{{ pgha_networks.values() | list }}"
     # A rebuild must restore these, too.

@@ -52,6 +52,19 @@ postgresql_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
 postgresql_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
 postgresql_tls_names: "{{ pgha_topology.certificate_names[inventory_hostname] }}"
 
+# The health endpoints and the exporters.
+__pgha_manager: "{{ 'agent' if (__pgha_stack | pgha.cluster.capabilities).agent else 'pacemaker' }}"
+pgha_health_sources: "{{ pgha_topology | pgha.cluster.health_sources(__pgha_client_networks + __pgha_monitors, __pgha_poolers) }}"
+__pgha_monitoring_ports: >-
+  {{ ([__pgha_health_port] if __pgha_health_port else []) + ([9100, 9187, 9664] if __pgha_monitoring else []) }}
+host_further_firewall: >-
+  {{ [{'name': 'monitoring', 'protocol': 'tcp', 'ports': __pgha_monitoring_ports | map('string') | list, 'sources': pgha_health_sources}]
+  if __pgha_monitoring_ports and inventory_hostname in pgha_topology.database else [] }}
+failover_agent_cluster_name: "{{ __pgha_cluster_name }}"
+
+# Relative to the current directory: a module would resolve it from the playbook's directory.
+__pgha_output_path: "{{ __pgha_output_directory | expanduser | realpath }}"
+
 # The expected state that the status compares the cluster with.
 pgha_expected:
   cluster: "{{ __pgha_cluster_name }}"
@@ -59,7 +72,7 @@ pgha_expected:
   mode: "{{ __pgha_replication_mode }}"
   virtual: "{{ __pgha_virtual_addresses }}"
   vote: "{{ pgha_topology.vote or '' }}"
-  fenced: "{{ pgha_topology.fence_devices | map(attribute='server') | unique }}"
+  fenced: "{{ pgha_topology.database if __pgha_watchdog else pgha_topology.fence_devices | map(attribute='server') | unique }}"
   accept_split_brain: "{{ __pgha_accept_split_brain }}"
   command: >-
     {{ playbook_dir | pgha.cluster.how_to_call(ansible_playbook_python | dirname ~ '/ansible-playbook',
@@ -74,17 +87,29 @@ __pgha_addresses: "{{ pgha_addresses | pgha.cluster.normalise('addresses') }}"
 __pgha_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
 __pgha_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
 __pgha_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
+__pgha_confirm: "{{ pgha_confirm | pgha.cluster.normalise('confirm') }}"
+__pgha_drill_client: "{{ pgha_drill_client | pgha.cluster.normalise('drill_client') }}"
+__pgha_drill_faults: "{{ pgha_drill_faults | pgha.cluster.normalise('drill_faults') }}"
 __pgha_fence_test: "{{ pgha_fence_test | pgha.cluster.normalise('fence_test') }}"
+__pgha_health_port: "{{ pgha_health_port | pgha.cluster.normalise('health_port') }}"
+__pgha_maintenance: "{{ pgha_maintenance | pgha.cluster.normalise('maintenance') }}"
+__pgha_monitoring: "{{ pgha_monitoring | pgha.cluster.normalise('monitoring') }}"
+__pgha_monitors: "{{ pgha_monitors | pgha.cluster.normalise('monitors') }}"
+__pgha_output_directory: "{{ pgha_output_directory | pgha.cluster.normalise('output_directory') }}"
 __pgha_playbook_options: "{{ pgha_playbook_options | pgha.cluster.normalise('playbook_options') }}"
+__pgha_poolers: "{{ pgha_poolers | pgha.cluster.normalise('poolers') }}"
 __pgha_postgresql_settings: "{{ pgha_postgresql_settings | pgha.cluster.normalise('postgresql_settings') }}"
 __pgha_primary: "{{ pgha_primary | pgha.cluster.normalise('primary') }}"
 __pgha_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
 __pgha_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
 __pgha_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
+__pgha_service: "{{ pgha_service | pgha.cluster.normalise('service') }}"
 __pgha_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
 __pgha_status_file: "{{ pgha_status_file | pgha.cluster.normalise('status_file') }}"
+__pgha_status_html: "{{ pgha_status_html | pgha.cluster.normalise('status_html') }}"
 __pgha_status_query: "{{ pgha_status_query | pgha.cluster.normalise('status_query') }}"
 __pgha_target: "{{ pgha_target | pgha.cluster.normalise('target') }}"
 __pgha_thorough: "{{ pgha_thorough | pgha.cluster.normalise('thorough') }}"
 __pgha_victim: "{{ pgha_victim | pgha.cluster.normalise('victim') }}"
 __pgha_virtual_addresses: "{{ pgha_virtual_addresses | pgha.cluster.normalise('virtual_addresses') }}"
+__pgha_watchdog: "{{ pgha_watchdog | pgha.cluster.normalise('watchdog') }}"

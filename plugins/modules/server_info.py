@@ -73,6 +73,11 @@ options:
     description: The fence devices of all nodes, as for M(pgha.cluster.fence_check). The other nodes' are queried.
     type: list
     elements: dict
+  watchdog:
+    description: Also judge this node's watchdog fencing.
+    type: bool
+    default: false
+    version_added: 0.2.0
   drift:
     description: Also look for changes to what the safety rules depend on.
     type: dict
@@ -126,6 +131,8 @@ server:
     - C(disk), if requested, is the result of M(pgha.cluster.drbd_info) or M(pgha.cluster.shared_disk_info). Its
       C(owner) holds the service's C(user) and C(group), and the IDs of all C(users) and C(groups) by name.
     - C(unheard) lists the addresses on which the running PostgreSQL does not listen.
+    - C(watchdog), if requested, is a C(verdict) with C(reasons).
+    - C(rejoin), if an automatic rejoin is due, has its C(state) and the C(reason).
     - C(fencing), if requested, is the result of M(pgha.cluster.fence_check).
   returned: success
   type: dict
@@ -135,6 +142,8 @@ import grp
 import json
 import os
 import pwd
+import time
+from dataclasses import asdict
 from pathlib import Path
 from shutil import which
 from typing import Any
@@ -146,6 +155,8 @@ from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.systemd import show
+from ..module_utils.fencing import watchdog
+from ..module_utils.node import snapshot
 from ..module_utils.pacemaker import state as pacemaker
 from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
 from ..module_utils.postgres import info as postgres
@@ -195,6 +206,12 @@ def owner(user: str, group: str) -> dict[str, Any]:
     return {"user": user, "group": group or user, "users": users, "groups": groups} if user else {}
 
 
+def rejoin() -> dict[str, Any]:
+    """Return the state of the automatic rejoin, if it has anything to do."""
+    state = snapshot.read(time.monotonic())
+    return {"rejoin": asdict(state.rejoin)} if state is not None and state.rejoin.reason else {}
+
+
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Read."""
     name = params["name"]
@@ -216,7 +233,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
             found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
     if params.get("drift"):
         data = Path(params["postgres"]["data_directory"]) if params["postgres"] else None
-        cib, fenced = observed.cib if observed else None, bool(params["fence_devices"])
+        cib, fenced = observed.cib if observed else None, bool(params["fence_devices"] or params.get("watchdog"))
         changes = drift.look(runner, params["drift"], name=name, data_directory=data, cib=cib, fenced=fenced)
         found["crm"] = {**found["crm"], "drift": changes}
     # PostgreSQL responds on its Unix socket even if it listens on no client address.
@@ -233,7 +250,10 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
         found["disk"]["owner"] = owner(place.get("owner") or service.get("user", ""), service.get("group", ""))
     if params["fence_devices"] is not None:
         found["fencing"] = fence_probe.look(runner, params["fence_devices"], name, cluster)
-    return {"changed": False, "server": found}
+    if params.get("watchdog"):
+        properties = cluster.properties if cluster else None
+        found["watchdog"] = watchdog.verdict(name, watchdog.read(runner), properties).as_result()
+    return {"changed": False, "server": found | rejoin()}
 
 
 def main() -> None:
@@ -253,6 +273,7 @@ def main() -> None:
             "drbd": {"type": "str"},
             "shared_disk": {"type": "path"},
             "fence_devices": {"type": "list", "elements": "dict"},
+            "watchdog": {"type": "bool", "default": False},
             "drift": {"type": "dict", "options": drift.OPTIONS},
         },
         supports_check_mode=True,

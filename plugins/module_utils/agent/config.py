@@ -92,6 +92,7 @@ class Config:
     relay: Endpoint | None = None
     addresses: tuple[Address, ...] = ()
     hooks: Hooks = field(default_factory=Hooks)
+    cluster: str = ""
     lag_limit_bytes: int = 64 * 1024 * 1024
     off_means_no_power: bool = False
     timing: Timing = field(default_factory=Timing)
@@ -223,6 +224,7 @@ _READ: dict[str, Callable[[Any], Any]] = {
     "relay": _maybe(_endpoint),
     "addresses": _each(_address),
     "hooks": _hooks,
+    "cluster": _text,
     "lag_limit_bytes": _number,
     "tolerance": _tolerance,
     "timing": _timing,

@@ -23,6 +23,7 @@ from ..common.wait import wait_until
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
 
+ADDED_IN_FORMAT_2 = ("forced", "was_primary", "may_rejoin")
 KERNEL_BOOT = Path("/proc/sys/kernel/random/boot_id")
 
 
@@ -45,7 +46,7 @@ def load_record(path: Path) -> StateRecord:
     except FileNotFoundError:
         return StateRecord()
     try:
-        values = json.loads(text)
+        values = {**dict.fromkeys(ADDED_IN_FORMAT_2, False), **json.loads(text)}
         known = {one.name: values[json_key(one.name)] for one in fields(StateRecord)}
         return StateRecord(**{**known, "role": Role(known["role"])})
     except (ValueError, KeyError, TypeError) as error:

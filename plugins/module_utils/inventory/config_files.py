@@ -10,6 +10,8 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import re
+import shlex
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
@@ -27,6 +29,13 @@ def _hooks(written: Any) -> None:
         name in VARIABLES["hooks"].keys and isinstance(value, str) for name, value in hooks.items()
     ):
         raise PghaError("pgha_hooks: must be a mapping with a command, one webhook and mail addresses, each optional")
+    try:
+        shlex.split(hooks.get("command", ""))
+    except ValueError as error:
+        raise PghaError(f"pgha_hooks: the command cannot be split into words: {error}") from error
+    # The message does not quote the URL, which is often a password.
+    if hooks.get("webhook") and not re.match(r"https?://[^/\s]+", hooks["webhook"], re.IGNORECASE):
+        raise PghaError("pgha_hooks: the webhook must be a URL that starts with http:// or https://")
 
 
 SERIALISERS: dict[str, Callable[[Any], object]] = {

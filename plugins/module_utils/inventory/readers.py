@@ -18,6 +18,8 @@ from typing import Any
 from ..common import spellings
 from ..postgres.conf_file import canonical_settings
 
+WATCHDOG_DEFAULTS = {"device": "/dev/watchdog", "module": ""}
+
 
 def _fields(value: Any, **readers: Callable[[Any], Any]) -> Any:
     """Normalise a mapping, and the named keys of it."""
@@ -80,6 +82,27 @@ def _recipients(value: Any) -> str:
 def hooks(value: Any) -> Any:
     """Read the notification hooks."""
     return _fields(value, command=_command, webhook=spellings.text, mail=_recipients)
+
+
+def _seconds(value: Any) -> Any:
+    found = re.fullmatch(r"([0-9]{1,9}) ?s(ec(ond)?s?)?", str(value).strip())
+    return int(found[1]) if found else spellings.integer(value)
+
+
+def watchdog(value: Any) -> Any:
+    """Read the settings of watchdog fencing; an empty mapping if it is off."""
+    if isinstance(switched := spellings.boolean(value), bool):
+        return dict(WATCHDOG_DEFAULTS) if switched else {}
+    found = _fields(value, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
+    return {**WATCHDOG_DEFAULTS, **found} if found and isinstance(found, Mapping) else found
+
+
+def switch(value: Any) -> Any:
+    """Read ``on`` or ``off``, which YAML delivers as booleans."""
+    word = spellings.boolean(value)
+    if isinstance(word, bool):
+        return "on" if word else "off"
+    return {"pause": "on", "resume": "off"}.get(str(spellings.keyword(value)), value)
 
 
 def _unit(value: Any) -> Any:

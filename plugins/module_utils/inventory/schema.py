@@ -243,7 +243,7 @@ _CLUSTER = {
     "hooks": Variable(
         "dict",
         Scope.CLUSTER,
-        "Where `pgha-agent` sends notifications of events such as a failover.",
+        "Where the nodes send [alerts](../guides/alerts.md), such as for a failover.",
         readers.hooks,
         default={},
         keys={
@@ -251,7 +251,61 @@ _CLUSTER = {
             "webhook": Key("str", "A URL that receives the event as JSON."),
             "mail": Key("str", "One or more addresses, reached through the local MTA."),
         },
-        stacks=("keepalived", "vote"),
+    ),
+    "rejoin": Variable(
+        "str",
+        Scope.CLUSTER,
+        "What a former primary does after a failover. It acts only if its diverged WAL provably holds no acknowledged "
+        "commit, so never in `async` mode or after `failover.yml`.",
+        spellings.keyword,
+        default="rewind",
+        choices={
+            "rewind": "It rewinds itself and becomes a standby. If that is impossible, it waits for the operator.",
+            "clone": "The same, but if it cannot be rewound, it copies all data from the primary.",
+            "manual": "It stays stopped until the operator runs `rebuild_standby.yml`.",
+        },
+        stacks=("pacemaker", "keepalived", "vote"),
+        uniform=True,
+    ),
+    "watchdog": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Turns on [watchdog fencing](../guides/watchdog.md), as the last fencing level or as the only one. `true` "
+        "selects the defaults. Needs a witness or three nodes. Refused in `async` mode and on a shared disk.",
+        readers.watchdog,
+        default={},
+        keys={
+            "device": Key("path", "The watchdog device.", default=readers.WATCHDOG_DEFAULTS["device"]),
+            "module": Key("str", "A kernel module to load for it, such as `iTCO_wdt`, `i6300esb` or `softdog`."),
+            "timeout_seconds": Key("int", "Raises the timeout above the one that the failure tolerance requires."),
+        },
+        stacks=("pacemaker", "drbd"),
+        uniform=True,
+    ),
+    "health_port": Variable(
+        "int",
+        Scope.CLUSTER,
+        "The port of the [health endpoints](../guides/health.md), from 1024 to 65535; 0 turns them off.",
+        spellings.integer,
+        default=8008,
+        uniform=True,
+    ),
+    "monitors": Variable(
+        "list",
+        Scope.CLUSTER,
+        "The addresses or networks of monitoring servers and load balancers. They may use the health endpoints and the "
+        "exporters, as may the cluster's hosts, `pgha_client_networks` and `pgha_poolers`.",
+        readers.network_list,
+        default=[],
+        uniform=True,
+    ),
+    "monitoring": Variable(
+        "bool",
+        Scope.CLUSTER,
+        "Install the [Prometheus exporters](../guides/prometheus.md) on the nodes.",
+        spellings.boolean,
+        default=False,
+        uniform=True,
     ),
     "relay_port": Variable(
         "int",
@@ -308,8 +362,8 @@ _HOST = {
     "fence_devices": Variable(
         "list",
         Scope.HOST,
-        "The devices with which another node fences this one. Required unless `pgha_replication_mode` is `strict` or "
-        "`pgha_accept_split_brain` is set.",
+        "The devices with which another node fences this one. Required unless `pgha_replication_mode` is `strict`, or "
+        "`pgha_watchdog` or `pgha_accept_split_brain` is set.",
         readers.fence_devices,
         default=[],
         keys={
@@ -360,8 +414,9 @@ _RUN = {
             "backup_running": "A running base backup is interrupted.",
             "slot_left_behind": "Replication slots that exist only on the old primary are lost.",
             "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
+            "data_loss": "In `async` mode, a drill may crash the primary, which can lose your own latest commits.",
         },
-        playbooks=("deploy", "switchover", "rolling_restart"),
+        playbooks=("deploy", "switchover", "rolling_restart", "drill"),
     ),
     "accept_loss": Variable(
         "str",
@@ -448,6 +503,63 @@ _RUN = {
         default="",
         playbooks=("status",),
     ),
+    "status_html": Variable(
+        "path",
+        Scope.RUN,
+        "A file on the controller to which the status is written as an HTML page.",
+        spellings.text,
+        default="",
+        playbooks=("status",),
+    ),
+    "maintenance": Variable(
+        "str",
+        Scope.RUN,
+        "Whether to pause or resume automatic failover. Booleans, `pause` and `resume` are accepted too.",
+        readers.switch,
+        default="",
+        choices={"on": "Pause.", "off": "Resume."},
+        playbooks=("maintenance",),
+    ),
+    "confirm": Variable(
+        "str",
+        Scope.RUN,
+        "The name of the cluster, as confirmation. Without it, the playbook asks.",
+        spellings.keyword,
+        default="",
+        playbooks=("drill",),
+    ),
+    "drill_faults": Variable(
+        "list",
+        Scope.RUN,
+        "The faults of a drill, in order. By default, all that the cluster's fencing allows.",
+        readers.risks,
+        default=[],
+        choices={
+            "switchover": "A planned switchover.",
+            "kill": "SIGKILL for the primary's postmaster.",
+            "stall": "PostgreSQL and the cluster manager stop on the primary for 40 % of the failure tolerance.",
+            "fence_standby": "The primary fences a standby.",
+            "fence_primary": "A standby fences the primary.",
+        },
+        playbooks=("drill",),
+    ),
+    "drill_client": Variable(
+        "str",
+        Scope.RUN,
+        "The inventory host that writes during a drill. It must be in `pgha_client_networks`, have psycopg2, and not "
+        "be a database node.",
+        spellings.text,
+        default="localhost",
+        playbooks=("drill",),
+    ),
+    "output_directory": Variable(
+        "path",
+        Scope.RUN,
+        "The directory on the controller that receives the files.",
+        spellings.text,
+        default=".",
+        playbooks=("drill", "monitoring_config"),
+    ),
     "status_query": Variable(
         "str",
         Scope.RUN,
@@ -474,9 +586,10 @@ RUN_OPTIONS = frozenset(VARIABLES) - INVENTORY
 
 INTERNAL = frozenset(
     {
-        "addition", "checked", "compared", "data_plan", "due", "expected", "failover", "leaving", "leaving_slot",
-        "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal", "restart_order", "secrets",
-        "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology", "verify",
+        "addition", "checked", "compared", "data_plan", "drill", "due", "expected", "failover", "health_sources",
+        "leaving", "leaving_slot", "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal",
+        "restart_order", "secrets", "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology",
+        "verify",
     }
 )  # fmt: skip
 """The variables that the playbooks set themselves and pass between plays, without the prefix."""

@@ -20,12 +20,14 @@ from ..model.inventory import Inventory, Problem, addresses_of, mapping
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
 from .fencing_rules import devices, fence_devices, reservations, shared_devices
+from .node_service_rules import node_services
 from .parsing import NO_RATE, clone_rate
 from .schema import VARIABLES
 from .service_rules import service
 from .setting_rules import settings
 from .timeout_rules import timing, timing_warnings
 from .variables import with_defaults
+from .watchdog_rules import watchdog_problems
 
 if TYPE_CHECKING:
     import netaddr
@@ -185,6 +187,8 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     if values["storage"] == "shared" and not stack.inventory_rules.has_shared_disk(inventory):
         yield Problem("pgha_storage", f"shared is for the stack drbd; on {values['stack']} each node has its own disk")
     yield from service(values)
+    yield from node_services(values)
+    yield from watchdog_problems(inventory, stack)
     yield from _ping_targets(inventory, stack)
     if clone_rate(values["clone_max_rate"]) is None:
         yield Problem("pgha_clone_max_rate", f"{values['clone_max_rate']!r} {NO_RATE}")
@@ -231,6 +235,8 @@ def summary(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> 
     inventory, rules = Inventory(servers, with_defaults(values)), stack_named(values["stack"]).inventory_rules
     nodes = ", ".join(str(node["name"]) for node in inventory.nodes)
     fenced = ", ".join(str(server["name"]) for server in servers if server.get("fence_devices"))
+    if inventory.values["watchdog"]:
+        fenced = f"{fenced}, then the watchdogs" if fenced else "the watchdogs"
     data = rules.describe_data(inventory)
     if unit := inventory.values["service"]:
         data += f" on {unit['directory']}, for {unit['unit']}"

@@ -55,7 +55,8 @@ def normalise(name: str, value: Any) -> Any:
     if name not in VARIABLES:
         raise PghaError(f"Unknown variable pgha_{name}.")
     found, choices = canonical(name, value), VARIABLES[name].allowed
-    if choices and found not in choices:
+    # A keyword whose default is empty may be left out.
+    if choices and found not in choices and not found == VARIABLES[name].default == "":
         raise PghaError(
             f"Invalid value {value!r} for pgha_{name}.",
             expected=" or ".join(str(one).lower() for one in choices),

@@ -70,6 +70,17 @@ class FenceCheck:
 
 
 @dataclass(frozen=True)
+class Rejoin:
+    """The automatic rejoin of a former primary.
+
+    :ivar text: how far it is, or why it needs the operator.
+    """
+
+    needs_operator: bool
+    text: str
+
+
+@dataclass(frozen=True)
 class NodeState:
     """One database node of the inventory.
 
@@ -79,6 +90,7 @@ class NodeState:
     :ivar never_joined: this machine was never a member, although the cluster may know its name.
     :ivar not_listening: those of its addresses on which the running PostgreSQL does not listen.
     :ivar fence_checks: its checks of the other nodes' fence devices, by node.
+    :ivar watchdog: its check of its own watchdog; None without watchdog fencing.
     :ivar package_version: the PostgreSQL version and distribution release that a deploy would install.
     :ivar updates_available: newer PostgreSQL packages are available.
     """
@@ -97,6 +109,8 @@ class NodeState:
     addresses: tuple[str, ...] = ()
     not_listening: tuple[str, ...] = ()
     fence_checks: Mapping[str, FenceCheck] = field(default_factory=dict)
+    watchdog: FenceCheck | None = None
+    rejoin: Rejoin | None = None
     package_version: str = ""
     updates_available: bool = False
 

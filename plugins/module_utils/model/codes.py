@@ -89,6 +89,8 @@ class Code(enum.Enum):
         "A standby is banned because its WAL may be ahead of the primary's.",
     )
     DATA_NOT_VERIFIED = (Topic.NODES, _PROBLEM, "The cluster has not verified a node's data, and does not start it.")
+    REJOIN_IN_PROGRESS = (Topic.NODES, _PROBLEM, "A former primary is becoming a standby by itself.")
+    REJOIN_WAITING = (Topic.NODES, _PROBLEM, "A former primary does not rejoin by itself; the message says why.")
     START_WITHHELD = (Topic.NODES, _PROBLEM, "The cluster manager keeps PostgreSQL stopped until the operator decides.")
     SERVICE_STOPPED = (Topic.NODES, _PROBLEM, "The service is not running on a node.")
     SERVICE_UNMANAGED = (Topic.NODES, _PROBLEM, "The service's systemd unit is running on a node without its disk.")

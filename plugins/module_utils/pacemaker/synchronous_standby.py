@@ -14,11 +14,19 @@ import re
 from pathlib import Path
 
 
-def last_synchronous_standby(directory: Path = Path("/var/lib/pgha")) -> str | None:
-    """Return its name; empty if commits were acknowledged without one, None if that is not known."""
+def named_standby(directory: Path) -> str | None:
+    """Return the standby that commits waited for; empty if there was none, None if that is not known."""
     try:
         named = re.search(r'"([^"]+)"', (directory / "rep_mode.in_force").read_text(encoding="utf-8"))
-        complete = directory / "complete"
-        return named[1] if named and complete.exists() and complete.read_text(encoding="utf-8").strip() == "yes" else ""
+    except OSError:
+        return None
+    return named[1] if named else ""
+
+
+def last_synchronous_standby(directory: Path = Path("/var/lib/pgha")) -> str | None:
+    """Return its name; empty if commits were acknowledged without one, None if that is not known."""
+    named, complete = named_standby(directory), directory / "complete"
+    try:
+        return named and (named if complete.exists() and complete.read_text(encoding="utf-8").strip() == "yes" else "")
     except OSError:
         return None

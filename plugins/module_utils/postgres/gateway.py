@@ -47,7 +47,8 @@ SELECT coalesce((SELECT sum(pg_database_size(oid)) FROM pg_database
 """
 
 
-def _driver() -> Any:
+def load_driver() -> Any:
+    """Import psycopg2 and return it."""
     try:
         import psycopg2  # noqa: PLC0415  # not yet installed before the first deploy
         import psycopg2.errors  # noqa: PLC0415
@@ -55,7 +56,7 @@ def _driver() -> Any:
         import psycopg2.extras  # noqa: PLC0415
     except ImportError as missing:
         raise PghaError(
-            "The Python library psycopg2 is not installed on the node.",
+            "The Python library psycopg2 is not installed on this host.",
             next_step="run the deploy playbook, or install it (python3-psycopg2 on Debian)",
         ) from missing
     return psycopg2
@@ -76,7 +77,7 @@ _limits = _Limits()
 
 def _wait(opened: Any) -> None:
     """Wait for psycopg2 with a deadline: a frozen server never closes the connection, and libpq would wait forever."""
-    extensions = _driver().extensions
+    extensions = load_driver().extensions
     while (state := opened.poll()) != extensions.POLL_OK:
         remaining = None if _limits.deadline is None else max(_limits.deadline - time.monotonic(), 0)
         reading, writing = state == extensions.POLL_READ, state == extensions.POLL_WRITE
@@ -90,7 +91,7 @@ def _wait(opened: Any) -> None:
 def _limited(seconds: float) -> Iterator[None]:
     """Set a deadline for this thread's queries."""
     before = _limits.deadline, _limits.seconds
-    _driver().extensions.set_wait_callback(_wait)
+    load_driver().extensions.set_wait_callback(_wait)
     _limits.deadline, _limits.seconds = time.monotonic() + seconds, seconds
     try:
         yield
@@ -106,7 +107,7 @@ def _connect(parameters: dict[str, Any], unpinned: Collection[str] = ()) -> Any:
     superuser = parameters.get("user") == SUPERUSER
     early = pinned(superuser=superuser)
     own = options({name: value for name, value in early.items() if name not in unpinned})
-    opened = _driver().connect(**{**KEEPALIVE, **parameters, "options": f"{own} {parameters.get('options', '')}"})
+    opened = load_driver().connect(**{**KEEPALIVE, **parameters, "options": f"{own} {parameters.get('options', '')}"})
     if "connection_factory" in parameters:
         # Physical replication runs no transaction.
         return opened
@@ -129,7 +130,7 @@ def connection(seconds: float, *, owner: str = "", unpinned: Collection[str] = (
     :param seconds: the timeout for connecting and all queries together.
     :param owner: the operating system user for a socket connection; empty for the current user.
     """
-    driver = _driver()
+    driver = load_driver()
     opened = None
     try:
         with _limited(seconds):
@@ -154,7 +155,7 @@ class Session:
     """
 
     def __init__(self, *, owner: str = "", patience: float = QUERY_SECONDS, **parameters: Any) -> None:
-        self._driver = _driver()
+        self._driver = load_driver()
         with acting_as(owner), self._guarded(patience):
             self._opened = self._open({"dbname": "postgres", **parameters})
 
@@ -214,7 +215,7 @@ def acting_as(user: str) -> Iterator[None]:
 
 @contextlib.contextmanager
 def _replication(parameters: dict[str, Any]) -> Iterator[Any]:
-    factory = _driver().extras.PhysicalReplicationConnection
+    factory = load_driver().extras.PhysicalReplicationConnection
     with connection(COPY_QUERY_SECONDS, connection_factory=factory, **parameters) as opened:
         yield opened
 
@@ -257,7 +258,7 @@ def query(parameters: dict[str, Any], statements: list[str], seconds: float) -> 
     # These statements only read, and one of them reports whether the server's transactions are read-only.
     unpinned = ("default_transaction_read_only",)
     with connection(seconds, dbname="postgres", options=limit, unpinned=unpinned, **parameters) as opened:
-        cursor = opened.cursor(cursor_factory=_driver().extras.RealDictCursor)
+        cursor = opened.cursor(cursor_factory=load_driver().extras.RealDictCursor)
         results = []
         for statement in statements:
             cursor.execute(statement)
@@ -316,7 +317,7 @@ def missing_wal(parameters: dict[str, Any], place: Position, segment_bytes: int,
     first = place.lsn.segment_start(segment_bytes)
     if not first < source_position:
         return ""
-    driver = _driver()
+    driver = load_driver()
     with _replication(parameters) as opened:
         # The loop below has its own deadline.
         driver.extensions.set_wait_callback(None)

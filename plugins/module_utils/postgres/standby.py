@@ -52,6 +52,10 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 """The options of pg_basebackup and pg_standby, documented in the fragment C(standby)."""
 
 
+class CloneNotAllowedError(PghaError):
+    """The data directory needs a clone, and the argument ``clone`` is false. The message is the reason."""
+
+
 def check_options(given: Mapping[str, Any], data: Path) -> None:
     """Refuse options that would fail late, or produce an unusable clone."""
     if given["slot"] and not re.fullmatch("[a-z0-9_]{1,63}", given["slot"]):
@@ -70,7 +74,7 @@ def check_options(given: Mapping[str, Any], data: Path) -> None:
 class Job:
     """One run of pg_basebackup or pg_standby.
 
-    :ivar given: the module's arguments.
+    :ivar given: the module's arguments. The automatic rejoin adds ``clone``, whether a clone is allowed.
     :ivar log: writes a line to the node's system log, for the operator to watch during a long clone.
     :ivar estimate: report the size of a rewind, if it can be known in advance.
     """
@@ -129,6 +133,8 @@ class Job:
             step = decide(replace(target, rewind_blocker=blocker))
             if cost is not None:
                 step = replace(step, reason=f"{step.reason}; {round(cost / 2**20)} MB to copy")
+        if step.decision is Decision.CLONE and not self.given.get("clone", True):
+            raise CloneNotAllowedError(step.reason)
         return step, source, target
 
     def _assess_rewind(self, control: Control, source: Source) -> tuple[str, int | None]:

@@ -28,7 +28,9 @@ OPTIONS: dict[str, dict[str, Any]] = {
     "record": {"type": "path", "required": True},
     "config_directory": {"type": "path"},
 }
-PROGRAMS = "disk-lost disk-watch fence-peer guard is-followed is-superseded pg-ctl psql recall start-permit watch"
+PROGRAMS = (
+    "disk-lost disk-watch fence-peer guard is-followed is-overtaken is-superseded pg-ctl psql recall start-permit watch"
+)
 FILES = (
     *(f"/usr/local/sbin/pgha-{name}" for name in PROGRAMS.split()),
     "/usr/local/lib/pgha/ocf-shellfuncs",
@@ -42,6 +44,7 @@ FILES = (
     "/usr/bin/pgha-agent",
     "/etc/pgha/agent.json",
     "/etc/pgha/fence.json",
+    "/etc/pgha/node.json",
     "/etc/pgha/standby.conninfo",
     "/etc/sudoers.d/pgha-agent",
     "/etc/systemd/system/pgha-*.service",
@@ -60,6 +63,8 @@ SERVICES = {
     "/etc/systemd/system/pgha-watch.service": "pgha-watch.service",
     "/etc/systemd/system/pgha-disk-watch.service": "pgha-disk-watch.service",
     "/etc/systemd/system/pgha-recall.service": "pgha-recall.service",
+    "/etc/systemd/system/pgha-observer.service": "pgha-observer.service",
+    "/etc/systemd/system/multi-user.target.wants/pgha-health.service": "pgha-health.service",
     "/etc/systemd/system/keepalived.service.d/pgha.conf": "keepalived.service",
 }
 """The service that must be running and enabled if the deploy installed that file."""

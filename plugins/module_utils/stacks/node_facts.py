@@ -13,7 +13,7 @@ from typing import Any
 
 from ..common.verdict import Value
 from ..fencing.check import WRONG_TARGET_CODES
-from ..model.cluster import FenceCheck, FenceReason, NodeState
+from ..model.cluster import FenceCheck, FenceReason, NodeState, Rejoin
 from ..model.manager import Member
 from ..model.replication import Replica, ReplicationState, Slot
 from ..model.service import (
@@ -27,6 +27,7 @@ from ..model.service import (
 )
 from ..model.settings import Assignment, Origin, Settings
 from ..model.wal import Position, Wal
+from ..node.rejoin import plan
 from ..postgres.model import HALF_REWOUND, REPLAYS, UPDATE, Lsn, State
 from ..postgres.wal_extent import Extent
 from .disks import read_disk
@@ -156,6 +157,13 @@ def _fence_check(check: Facts) -> FenceCheck:
     )
 
 
+def _rejoin(rejoin: Facts) -> Rejoin | None:
+    state, reason = rejoin.get("state"), str(rejoin.get("reason"))
+    if state not in (plan.PENDING, plan.RUNNING, plan.FAILED, plan.WAITING) or reason.startswith(plan.MANUAL):
+        return None
+    return Rejoin(needs_operator=state == plan.WAITING, text=reason if state == plan.WAITING else f"{state}, {reason}")
+
+
 def read_node(server: Facts, member: Member) -> NodeState:
     """Parse one element of the result of the filter ``observed`` or ``discovered``."""
     postgres = server.get("postgres") or {}
@@ -172,6 +180,8 @@ def read_node(server: Facts, member: Member) -> NodeState:
         addresses=tuple(server.get("addresses") or ()),
         not_listening=tuple(server.get("unheard") or ()),
         fence_checks={name: _fence_check(check) for name, check in (server.get("fencing") or {}).items()},
+        watchdog=_fence_check(server["watchdog"]) if server.get("watchdog") else None,
+        rejoin=_rejoin(server.get("rejoin") or {}),
         package_version=str(server.get("version") or ""),
         updates_available=bool(server.get("updates")),
     )

@@ -11,8 +11,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..common.ip import comparable
 from ..model.cluster import ClusterState
-from ..model.config import ClusterConfig
+from ..model.config import ClusterConfig, Mode
 from .agent import KeepalivedStack, VoteStack
 from .base import Stack
 from .drbd import DrbdStack
@@ -25,6 +26,23 @@ STACKS: Mapping[str, Stack] = {one.name: one for one in (DEFAULT, KeepalivedStac
 def stack_named(name: object) -> Stack:
     """Return a stack's adapter, or the default one for an unknown name, which inventory validation reports."""
     return STACKS.get(name, DEFAULT) if isinstance(name, str) else DEFAULT
+
+
+def read_observed(servers: Sequence[Mapping[str, Any]], expected: Mapping[str, Any]) -> ClusterState:
+    """Parse the result of the filter ``observed``.
+
+    :param expected: the option of that name of the module cluster_status.
+    """
+    config = ClusterConfig(
+        name=expected["cluster"],
+        mode=Mode(expected["mode"]),
+        vips={kind: comparable(address) for kind, address in expected["virtual"].items()},
+        witness=expected["vote"] or "",
+        fenced=frozenset(expected["fenced"]),
+        accept_split_brain=bool(expected["accept_split_brain"]),
+        command=expected["command"],
+    )
+    return stack_named(expected["stack"]).read_observed(servers, config)
 
 
 def read_discovered(servers: Sequence[Mapping[str, Any]], config: ClusterConfig | None = None) -> ClusterState:

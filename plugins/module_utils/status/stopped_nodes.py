@@ -131,5 +131,11 @@ def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:
 
 def findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     """Report the most likely cause. An inaccessible shared disk is a storage finding, and no rebuild would help."""
-    if node.role is not Role.DISK_NOT_SEEN:
+    rejoin = node.rejoin if cluster.primaries else None
+    if rejoin and not rejoin.needs_operator:
+        action = f"{RECHECK}; or, if it persists: {cluster.config.play('rebuild_standby', node.name)}"
+        yield Finding(Code.REJOIN_IN_PROGRESS, f"{node.name} is rejoining by itself ({rejoin.text})", action)
+    elif node.role is not Role.DISK_NOT_SEEN:
         yield _diagnose(cluster, node)
+    if rejoin and rejoin.needs_operator:
+        yield Finding(Code.REJOIN_WAITING, f"{node.name} does not rejoin by itself: {rejoin.text}")

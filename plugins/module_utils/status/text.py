@@ -30,7 +30,8 @@ SUMMARIES = {
 }
 
 
-def _headline(status: Status) -> str:
+def headline(status: Status) -> str:
+    """Return the verdict in one line."""
     cluster, primary = status.cluster, status.primary
     summary, redundancy = SUMMARIES[status.health], "redundant" if status.redundant else "NOT REDUNDANT"
     if primary and status.health is Health.DOWN:
@@ -46,7 +47,8 @@ def _headline(status: Status) -> str:
     )
 
 
-def _row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
+def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
+    """Return the cells of a node, in the order of :data:`COLUMNS`."""
     replica, fencing = cluster.replica(node.name), check_of(cluster, node.name).verdict
     return (
         node.name,
@@ -60,9 +62,10 @@ def _row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
     )
 
 
-def _table(rows: Sequence[Sequence[str]]) -> list[str]:
-    widths = [max(len(row[number]) for row in rows) for number in range(len(rows[0]))]
-    return ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]
+def table(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return rows as aligned lines."""
+    widths = [max(len(cells[number]) for cells in rows) for number in range(len(rows[0]))]
+    return ["  ".join(cell.ljust(width) for cell, width in zip(one, widths, strict=True)).rstrip() for one in rows]
 
 
 def disk_lines(cluster: ClusterState) -> list[str]:
@@ -70,7 +73,8 @@ def disk_lines(cluster: ClusterState) -> list[str]:
     return [f"disk of {node.name}: {node.disk.summary}" for node in cluster.nodes if node.disk]
 
 
-def _details(cluster: ClusterState) -> Iterator[str]:
+def details(cluster: ClusterState) -> Iterator[str]:
+    """Describe the VIPs, the disks and the quorum."""
     nowhere = "NOT ASSIGNED" if all(node.reached for node in cluster.nodes) else "on no reachable node"
     for vip in vips_of(cluster):
         yield f"{vip.kind} VIP {vip.address}: {' and '.join(vip.holders) or nowhere}"
@@ -104,8 +108,8 @@ def _section(title: str, items: Sequence[str]) -> list[str]:
 def lines(status: Status) -> list[str]:
     """Return the status as lines of text."""
     cluster = status.cluster
-    out = [_headline(status), "", *_table([COLUMNS, *(_row(cluster, node) for node in cluster.nodes)]), ""]
-    out += _details(cluster)
+    out = [headline(status), "", *table([COLUMNS, *(row(cluster, node) for node in cluster.nodes)]), ""]
+    out += details(cluster)
     out += _section("Problems", problems(status.findings))
     out += _section("What to do", actions(status.findings))
     out += _section("Warnings", warnings(status.findings))

@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Makes this node a standby by rewinding or cloning it. pgha-agent treats the node as out of the cluster from the first task to
 # the last, so after an interruption PostgreSQL is not started and the next run repeats every step (S2, S4).
+- name: Wait for an automatic rejoin, and prevent another
+  pgha.cluster.rejoin_hold:
+
 - name: Take the node out of the cluster
   ansible.builtin.command:
     argv: [/usr/bin/pgha-agent, leave]

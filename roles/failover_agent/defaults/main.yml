@@ -18,6 +18,7 @@ failover_agent_fence_devices: []
 # The GID that may see other users' processes where /proc is mounted with hidepid.
 failover_agent_process_group: ""
 failover_agent_hooks: {}
+failover_agent_cluster_name: ""
 failover_agent_lag_limit_bytes: 67108864
 failover_agent_timing: {}
 failover_agent_fence_delay_seconds: 3

@@ -121,6 +121,10 @@ argument_specs:
         type: str
         default: ""
         description: The GID that may see other users' processes where C(/proc) is mounted with C(hidepid).
+      failover_agent_cluster_name:
+        type: str
+        default: ""
+        description: The name of the cluster, for the alerts.
       failover_agent_hooks:
         type: dict
         default: {}

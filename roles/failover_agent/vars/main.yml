@@ -35,6 +35,7 @@ __failover_agent_config:
   conninfo: "{{ failover_agent_conninfo }}"
   slot: "{{ failover_agent_slot }}"
   peer_slot: "{{ failover_agent_peer_slot }}"
+  cluster: "{{ failover_agent_cluster_name }}"
   hooks: "{{ failover_agent_hooks }}"
   lag_limit_bytes: "{{ failover_agent_lag_limit_bytes }}"
   off_means_no_power: >-

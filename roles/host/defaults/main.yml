@@ -6,6 +6,8 @@ host_sysctl: {}
 host_time_sync: auto
 # [{name, protocol, ports, sources}]: ports that only these sources may reach. Empty disables the rules.
 host_firewall: []
+# More of the same, which apply only if host_firewall is not empty.
+host_further_firewall: []
 # The VIPs. A node that does not hold one resets connections to it, so that clients retry at once.
 host_moving_addresses: []
 host_rules_file: /etc/pgha-rules.nft

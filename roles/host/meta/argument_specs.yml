@@ -22,6 +22,11 @@ argument_specs:
         description:
           - Whether to synchronise the time. V(auto) does so except in containers.
           - Uses the installed time service, or installs chrony if there is none.
+      host_further_firewall:
+        type: list
+        elements: dict
+        default: []
+        description: More entries like those of O(host_firewall), which apply only if that is not empty.
       host_firewall:
         type: list
         elements: dict

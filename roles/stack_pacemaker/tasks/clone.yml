@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Makes this node a standby by rewinding or cloning it. `pgha-data` is removed first and set last, so after an interruption
 # PostgreSQL is not started and the next run repeats every step (S2, S4).
+- name: Wait for an automatic rejoin, and prevent another
+  pgha.cluster.rejoin_hold:
+
 - name: Check that the node is not the primary
   ansible.builtin.include_tasks: assert_not_primary.yml
 

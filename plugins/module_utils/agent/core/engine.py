@@ -73,6 +73,7 @@ class Engine:
     :ivar stuck: PostgreSQL cannot be killed. The agent stops sending heartbeats, so that the peer fences this node.
     :ivar write_failed: the state file cannot be written. The agent sends no heartbeats until it can, so that the peer
         treats it as failed.
+    :ivar switchover_term: the term that the peer has offered to this node at the operator's request, or 0.
     """
 
     def __init__(
@@ -95,6 +96,7 @@ class Engine:
         self._was_isolated, self._ticked_at, self._isolated_for = True, now, 0.0
         self._last_heartbeat_at = now
         self.record = record
+        self.switchover_term = 0
         self.peer_state: PeerState | None = None
         self.observation: Observation | None = None
         self.decision: Decision = no_action("begins", "pgha-agent has just started")
@@ -127,6 +129,8 @@ class Engine:
             False,
             False,
         )
+        if peer_state.role is Role.PRIMARY:
+            self.switchover_term = peer_state.term + 1 if peer_state.switchover else 0
         self._save(after_heartbeat(self.record, peer_state, self._boot))
         return True
 
@@ -180,6 +184,8 @@ class Engine:
             received=o.received,
             clean=o.clean,
             strict=o.strict,
+            forced=record.forced,
+            switchover=o.requested == SWITCHOVER and (record.offered or record.yielded),
         )
         return self._session.encode(state, now)
 

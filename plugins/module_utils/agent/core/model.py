@@ -120,6 +120,9 @@ class StateRecord:
         written: after a reboot the node needs a new grant.
     :ivar offered: on a primary: PostgreSQL is stopped or stopping, and the peer may request the takeover.
     :ivar yielded: this term was handed to the peer irrevocably, whether or not the peer has started it.
+    :ivar forced: on a primary: the operator started this term.
+    :ivar was_primary: on a node that is out: it is a former primary, and no playbook has taken charge of it.
+    :ivar may_rejoin: on such a node: the primary of this term has every commit that this node acknowledged.
     """
 
     term: int = 0
@@ -129,6 +132,9 @@ class StateRecord:
     eligible: bool = False
     offered: bool = False
     yielded: bool = False
+    forced: bool = False
+    was_primary: bool = False
+    may_rejoin: bool = False
 
 
 @dataclass(frozen=True)
@@ -145,6 +151,8 @@ class PeerState:
     :ivar received: its WAL position in bytes; for a stopped primary, the location of its last checkpoint.
     :ivar clean: its PostgreSQL was shut down cleanly.
     :ivar strict: it never commits without its standby. A mode change reaches the nodes one after the other.
+    :ivar forced: the operator started its term.
+    :ivar switchover: it is handing over at the operator's request.
     """
 
     term: int
@@ -163,6 +171,8 @@ class PeerState:
     received: int = 0
     clean: bool = False
     strict: bool = False
+    forced: bool = False
+    switchover: bool = False
 
 
 @dataclass(frozen=True)

@@ -29,7 +29,7 @@ def after_decision(record: StateRecord, decision: Decision, o: Observation) -> S
     """Return the record after a decision."""
     if decision.proof is Proof.OPERATOR:
         known = max(record.term, o.peer_state.term if o.peer_state is not None else 0)
-        return StateRecord(known + MANUAL_FAILOVER_STEP, Role.PRIMARY, o.boot)
+        return StateRecord(known + MANUAL_FAILOVER_STEP, Role.PRIMARY, o.boot, forced=True)
     if decision.action in (Action.ENABLE_SYNC, Action.DISABLE_SYNC):
         return replace(record, sync_required=decision.action is Action.ENABLE_SYNC)
     if decision.action in (Action.OFFER, Action.CANCEL_OFFER):
@@ -41,17 +41,28 @@ def after_decision(record: StateRecord, decision: Decision, o: Observation) -> S
     if decision.action is Action.YIELD:
         return _yielded(record, o)
     if decision.action is Action.ADOPT_TERM and o.peer_state is not None:
-        role = Role.STANDBY if record.role is Role.STANDBY else Role.OUT
-        return StateRecord(o.peer_state.term, role, o.boot)
+        return _adopted(record, o.peer_state, o.boot)
     if decision.action is Action.STOP and record.role is Role.STANDBY and o.postgres is Postgres.PRIMARY:
         return replace(record, role=Role.OUT, eligible=False)
     return record
 
 
+def _adopted(record: StateRecord, peer_state: PeerState, boot: str) -> StateRecord:
+    """A primary may rejoin by itself only if its commits waited for the peer, and the peer took over by the rules."""
+    if record.role is Role.STANDBY:
+        return StateRecord(peer_state.term, Role.STANDBY, boot)
+    primary = record.role is Role.PRIMARY
+    automatic = peer_state.term == record.term + 1 and not peer_state.forced
+    proven = primary and record.sync_required and automatic
+    return StateRecord(peer_state.term, Role.OUT, boot, was_primary=primary or record.was_primary, may_rejoin=proven)
+
+
 def _yielded(record: StateRecord, o: Observation) -> StateRecord:
     """The old primary is a valid standby only if the peer has received its shutdown checkpoint."""
     has_all_wal = o.clean and o.peer_state is not None and o.peer_state.received > o.received
-    return StateRecord(record.term + 1, Role.STANDBY if has_all_wal else Role.OUT, o.boot, yielded=True)
+    if has_all_wal:
+        return StateRecord(record.term + 1, Role.STANDBY, o.boot, yielded=True)
+    return StateRecord(record.term + 1, Role.OUT, o.boot, yielded=True, was_primary=True, may_rejoin=True)
 
 
 def may_hold_write_vip(record: StateRecord, postgres: Postgres) -> bool:

@@ -88,7 +88,9 @@ def build(
     def store(changed: StateRecord) -> None:
         state_files.store_record(path, changed)
 
-    alerts = Alerts(config.hooks, config.name, lambda text: writer(WARNING, format_line("hook", text, {})))
+    alerts = Alerts(
+        config.hooks, config.name, lambda text: writer(WARNING, format_line("hook", text, {})), cluster=config.cluster
+    )
     event_log = EventLog(writer, alerts)
     known = state_files.load_record(path)
     engine = Engine(

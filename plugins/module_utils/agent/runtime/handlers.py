@@ -145,6 +145,7 @@ class Handlers:
             "decision": report.of_decision(engine.decision, now - self._event_log.decided_at),
             "paused": self._pause.on,
             "wanted": self.requested,
+            "switched_over": engine.record.role is Role.PRIMARY and engine.record.term == engine.switchover_term,
             "running": self._scheduler.running,
             "error": self.error,
             "missing_addresses": self._transport.missing(),

@@ -67,6 +67,8 @@ def of_server(record: StateRecord, o: Observation) -> dict[str, Any]:
         "eligible": record.eligible and record.boot == o.boot,
         "offered": record.offered,
         "yielded": record.yielded,
+        "was_primary": record.was_primary,
+        "may_rejoin": record.may_rejoin,
         "postgres": o.postgres.value,
         "healthy": o.healthy,
         "reach": o.clients_reachable,

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import http.server
 import json
+import os
 import queue
 import threading
 from email import message_from_string
@@ -15,8 +16,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions import hooks
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.hooks import Alerts, mail_of
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.hooks import Alerts
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import Hooks
+from ansible_collections.pgha.cluster.plugins.module_utils.common import hooks as delivery
+from ansible_collections.pgha.cluster.plugins.module_utils.common.hooks import mail_of
 from ansible_collections.pgha.cluster.tests.support.agents import wait_until
 
 EVENT: dict[str, Any] = {"number": 1, "time": 1700000000.0, "kind": "decided", "action": "fence", "text": "it is lost"}
@@ -32,9 +35,9 @@ def test_a_command_receives_the_event_on_stdin(tmp_path: Path) -> None:
     out = tmp_path / "out"
     failed: list[str] = []
     command = program(tmp_path / "hook", f'echo "$1" > {out}.argument; cat > {out}.new; mv {out}.new {out}\n')
-    Alerts(Hooks(command=f"{command} 'two words'"), "n1", failed.append)(EVENT)
+    Alerts(Hooks(command=f"{command} 'two words'"), "n1", failed.append, cluster="shop")(EVENT)
     wait_until(out.exists, "the program has run")
-    assert json.loads(out.read_text()) == {"server": "n1", **EVENT}
+    assert json.loads(out.read_text()) == {"cluster": "shop", "server": "n1", "node": "n1", "severity": "info", **EVENT}
     assert (tmp_path / "out.argument").read_text() == "two words\n"
     assert failed == []
 
@@ -84,12 +87,12 @@ def test_a_failed_hook_is_reported_and_the_next_event_is_delivered(tmp_path: Pat
     alerts(EVENT)
     alerts(EVENT)
     wait_until(lambda: len(failed) == 4, "both hooks have failed twice")
-    assert failed[0] == "the alert hook command failed: exit status 3, no use"
-    assert failed[1].startswith("the alert hook webhook failed: ")
+    assert min(failed) == "the alert hook command failed: exit status 3, no use"
+    assert max(failed).startswith("the alert hook webhook failed: ")
 
 
 def test_a_hanging_hook_does_not_block(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(hooks, "COMMAND_SECONDS", 0.5)
+    monkeypatch.setattr(delivery, "COMMAND_SECONDS", 0.5)
     failed: list[str] = []
     hangs, ended = tmp_path / "hangs", tmp_path / "ended"
     ended.touch()
@@ -112,3 +115,14 @@ def test_no_thread_is_started_without_hooks() -> None:
     before = threading.active_count()
     Alerts(Hooks(), "n1", pytest.fail)(EVENT)
     assert threading.active_count() == before
+
+
+def test_a_hanging_hook_does_not_delay_another(tmp_path: Path) -> None:
+    pipe, out = tmp_path / "pipe", tmp_path / "out"
+    os.mkfifo(pipe)
+    sendmail = program(tmp_path / "sendmail", f"touch {out}\n")
+    failed: list[str] = []
+    Alerts(Hooks(command=f"cat {pipe}", mail="dba@example.org"), "n1", failed.append, sendmail=sendmail)(EVENT)
+    wait_until(out.exists, "the mail was handed over")
+    assert failed == []
+    pipe.write_text("")

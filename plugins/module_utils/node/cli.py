@@ -1,0 +1,118 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The command ``pgha``, which is the same on the nodes of every stack.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+from ..agent.control.nagios import UNKNOWN
+from ..common.errors import PghaError
+from . import config, events, nagios, snapshot
+from .endpoints import size_in_bytes
+from .manager import manager_of
+from .snapshot import Snapshot
+
+FAILED, DENIED, STALE = 1, 3, 4
+"""Exit statuses, as those of pgha-agent. 2 is a usage error, and ``check`` has those of a Nagios plugin."""
+HELP = {
+    "status": "show the state of this node and the cluster",
+    "check": "run a monitoring check (Nagios plugin conventions)",
+    "events": "list the latest events that this node has recorded",
+    "pause": "suspend automatic failover and rejoin",
+    "resume": "resume them",
+}
+
+
+def size(text: str) -> int:
+    """Read a size; argparse names this function in its error."""
+    return size_in_bytes(text)
+
+
+def count(text: str) -> int:
+    """Read a positive number."""
+    if int(text) < 1:
+        raise ValueError(text)
+    return int(text)
+
+
+def parser() -> argparse.ArgumentParser:
+    """Return the argument parser."""
+    top = argparse.ArgumentParser(prog="pgha", description="The state of this node of a pgha.cluster cluster.")
+    verbs = top.add_subparsers(dest="verb", required=True, metavar="COMMAND")
+    commands = {name: verbs.add_parser(name, help=text) for name, text in HELP.items()}
+    for name in ("status", "events"):
+        commands[name].add_argument("--json", action="store_true", help="print JSON")
+    commands["events"].add_argument("-n", "--last", type=count, default=20, metavar="COUNT", help="how many to list")
+    for level, default in (("warning", "64MB"), ("critical", "256MB")):
+        text = f"the {level} threshold for the replication lag"
+        commands["check"].add_argument(f"--lag-{level}", type=size, default=default, metavar="SIZE", help=text)
+    return top
+
+
+def status_lines(state: Snapshot, *, streaming: bool) -> Iterator[str]:
+    """Describe a state."""
+    manager, service = state.manager, state.service
+    redundancy = "redundant" if state.redundant else "NOT REDUNDANT"
+    yield f"{state.cluster} ({state.stack}): primary {manager.primary or 'NONE'}; {redundancy}"
+    details = [f"timeline {service.timeline}"] * (service.timeline is not None)
+    details += [f"LSN {service.lsn}"] * (service.lsn is not None)
+    details += [f"{service.lag_bytes} bytes behind"] * service.streaming + ["synchronous"] * state.synchronous
+    yield ", ".join([f"{state.name} (this node): {service.state}", *details])
+    for one in service.replicas:
+        yield f"{one['name']}: {one['state']}, {one['sync_state']}, {one['lag_bytes']} bytes behind"
+    members = ", ".join(f"{name} {membership}" for name, membership in sorted(manager.members.items()))
+    yield f"members: {members or 'unknown'}; quorum: {'yes' if manager.quorum else 'NO'}"
+    yield from (f"problem: {text}" for _level, text in nagios.findings(state, streaming=streaming))
+
+
+def event_line(event: dict[str, Any]) -> str:
+    """Describe an event."""
+    when = time.strftime("%Y-%m-%d %H:%M:%S %z", time.localtime(event["time"]))
+    return f"{when}  {event['severity']:8}  {event['kind']}: {event['text']}"
+
+
+def _run(options: argparse.Namespace, node: config.NodeConfig, published: Path, log: Path) -> tuple[int, str]:
+    if options.verb == "events":
+        found = events.read_log(log)[-options.last :]
+        return 0, json.dumps(found, indent=2) if options.json else "\n".join(map(event_line, found)) or "No events."
+    if options.verb in ("pause", "resume"):
+        if os.geteuid() != 0:
+            return DENIED, f"Only root may run 'pgha {options.verb}'."
+        return 0, manager_of(node).set_paused(options.verb == "pause")
+    state = snapshot.read(time.monotonic(), published)
+    if options.verb == "check":
+        return nagios.check(state, options.lag_warning, options.lag_critical, streaming=node.streaming)
+    if state is None:
+        return STALE, nagios.STALE
+    if options.json:
+        return 0, json.dumps(state.report(), indent=2)
+    return 0, "\n".join(status_lines(state, streaming=node.streaming))
+
+
+def main(
+    arguments: Sequence[str], path: Path = config.PATH, published: Path = snapshot.PATH, log: Path = events.LOG
+) -> int:
+    """Run a command line and return the exit status."""
+    checking = list(arguments[:1]) == ["check"]
+    try:
+        options = parser().parse_args(arguments)
+        status, text = _run(options, config.load(path), published, log)
+    except SystemExit as ended:
+        # For Nagios, the 2 of a usage error would mean CRITICAL.
+        return UNKNOWN if checking and ended.code else int(ended.code or 0)
+    except PghaError as error:
+        status, text = (UNKNOWN, f"PGHA UNKNOWN - {error}") if checking else (FAILED, error.as_result()["msg"])
+    (sys.stdout if checking or not status else sys.stderr).write(text + "\n")
+    return status

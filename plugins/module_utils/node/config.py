@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The configuration and the paths that the services on a database node share.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field, fields
+from pathlib import Path
+
+from ..common.errors import PghaError
+
+PATH = Path("/etc/pgha/node.json")
+RUN_DIRECTORY = Path("/run/pgha-node")
+STATE_DIRECTORY = Path("/var/lib/pgha-node")
+
+
+@dataclass(frozen=True)
+class NodeConfig:
+    """The content of ``node.json``. It holds no secret, so every user may read it.
+
+    :ivar agent: pgha-agent is the cluster manager; otherwise Pacemaker is.
+    :ivar streaming: the data is replicated by PostgreSQL, and not on a disk that moves.
+    :ivar tolerance: the failure tolerance in seconds. An answer that is this much overdue makes the state stale.
+    :ivar unit: the systemd service that runs instead of PostgreSQL; empty if there is none.
+    :ivar rejoin: the value of ``pgha_rejoin``.
+    :ivar standby: the arguments of the module pg_standby for this node.
+    :ivar allowed: the addresses and networks that the health service answers.
+    :ivar hook_user: the user that the alert hooks run as.
+    """
+
+    cluster: str
+    name: str
+    stack: str
+    mode: str = "sync"
+    agent: bool = False
+    streaming: bool = True
+    tolerance: float = 5.0
+    unit: str = ""
+    data_directory: str = ""
+    port: int = 5432
+    socket_directory: str = "/var/run/postgresql"
+    rejoin: str = "manual"
+    standby: dict[str, object] = field(default_factory=dict)
+    health_port: int = 0
+    allowed: list[str] = field(default_factory=list)
+    hook_user: str = ""
+
+
+def load(path: Path = PATH) -> NodeConfig:
+    """Read the configuration. Unknown keys are ignored, because a newer release may have written them."""
+    try:
+        data = json.loads(path.read_text(encoding="utf-8"))
+        return NodeConfig(**{one.name: data[one.name] for one in fields(NodeConfig) if one.name in data})
+    except (OSError, ValueError, TypeError) as error:
+        raise PghaError(
+            f"{path} cannot be read: {error}.", next_step="run the deploy playbook, which writes it"
+        ) from error

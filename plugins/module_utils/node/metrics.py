@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A node's state in Prometheus's text format.
+
+Pure. This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+
+from .events import Kind
+from .rejoin import plan
+from .snapshot import PRIMARY, STANDBY, Snapshot
+
+FRESH = ("pgha_state_fresh", "1 if pgha-observer has published a current state. Otherwise there is no other metric.")
+EVENTS = ("pgha_events_total", "The events that this node has recorded, by kind.")
+GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], int | None]]] = {
+    "pgha_is_primary": ("1 if the node answers /primary.", lambda state: state.role == PRIMARY),
+    "pgha_is_standby": ("1 if the node answers /replica.", lambda state: state.role == STANDBY),
+    "pgha_is_sync_standby": ("1 if the node answers /sync.", lambda state: state.synchronous),
+    "pgha_service_running": ("1 if the node answers /health.", lambda state: state.service.state in (PRIMARY, STANDBY)),
+    "pgha_manager_running": ("1 if Pacemaker or pgha-agent answers.", lambda state: state.manager.running),
+    "pgha_quorum": ("1 if the node has quorum.", lambda state: state.manager.quorum),
+    "pgha_paused": ("1 if maintenance mode is on.", lambda state: state.manager.paused),
+    "pgha_redundant": ("1 if a node could take over from the primary.", lambda state: state.redundant),
+    "pgha_fencing_failed": (
+        "1 if the last fencing of an absent node failed.",
+        lambda state: "failed" in state.manager.fencing.values(),
+    ),
+    "pgha_rejoin_waiting": (
+        "1 if this former primary needs the operator.",
+        lambda state: state.rejoin.state == plan.WAITING,
+    ),
+    "pgha_timeline": ("The PostgreSQL timeline.", lambda state: state.service.timeline),
+    "pgha_replication_lag_bytes": (
+        "The WAL that this standby, or the slowest standby of this primary, has not replayed.",
+        lambda state: state.lag_bytes,
+    ),
+}
+
+
+def _header(name: str, meaning: str, kind: str = "gauge") -> str:
+    return f"# HELP {name} {meaning}\n# TYPE {name} {kind}"
+
+
+def _lines(state: Snapshot | None) -> Iterator[str]:
+    yield _header(*FRESH)
+    yield f"{FRESH[0]} {int(state is not None)}"
+    if state is None:
+        return
+    for name, (meaning, read) in GAUGES.items():
+        if (value := read(state)) is not None:
+            yield _header(name, meaning)
+            yield f"{name} {int(value)}"
+    yield _header(*EVENTS, "counter")
+    # Every kind, even at 0: increase() misses the first event of a series that appears with it.
+    yield from (f'{EVENTS[0]}{{kind="{kind.code}"}} {state.events.get(kind.code, 0)}' for kind in Kind)
+
+
+def render(state: Snapshot | None) -> str:
+    """Return the body of ``/metrics``. The scrape configuration adds the labels ``cluster`` and ``node``."""
+    return "\n".join(_lines(state)) + "\n"

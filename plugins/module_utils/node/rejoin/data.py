@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part of the automatic rejoin that runs as postgres: the plan of the module pg_standby, with stricter limits.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import logging
+import shutil
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ...common.errors import PghaError
+from ...postgres import standby
+from ...postgres.plan import Decision, Source, Target
+
+LOG = logging.getLogger("pgha-rejoin")
+RESERVE_BYTES, RESERVE_SHARE = 2**30, 0.05
+"""The smaller of these stays free, for the copy and for the WAL that the standby then receives."""
+
+
+class NeedsOperatorError(PghaError):
+    """The node cannot rejoin until the operator has acted. Nothing was changed."""
+
+
+def _job(given: Mapping[str, Any]) -> standby.Job:
+    defaults = {name: option.get("default") for name, option in standby.ARGUMENTS.items()}
+    # No earlier copy is deleted: it may be the last trace of commits whose loss was accepted.
+    arguments = {**defaults, "config_file": None, **given, "rewind": True, "keep": sys.maxsize}
+    data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
+    return standby.Job(arguments, data, binaries, LOG.warning)
+
+
+def _needed_bytes(job: standby.Job, decision: Decision, source: Source, target: Target) -> int:
+    if decision is Decision.CLONE:
+        return 0 if source.tablespaces else source.size_bytes or 0
+    divergence = source.history.switch_point(target.control.reached_timeline) if target.control else None
+    if target.control is None or divergence is None:
+        return 0
+    return len(job.rewinder.diverged_segments(target.control, divergence)) * target.control.segment_bytes
+
+
+def check(given: Mapping[str, Any]) -> str:
+    """Return what the data directory needs, without changing anything.
+
+    :param given: the arguments of pg_standby, and whether a ``clone`` is allowed.
+    :raises NeedsOperatorError: it needs a clone that is not allowed, or more disk space.
+    """
+    job = _job(given)
+    try:
+        step, source, target = job.plan(force=False)
+    except standby.CloneNotAllowedError as error:
+        advice = "run rebuild_standby.yml, or set pgha_rejoin: clone"
+        raise NeedsOperatorError(f"a full clone is needed, because {error}; {advice}") from error
+    if step.decision in (Decision.REWIND, Decision.CLONE):
+        usage = shutil.disk_usage(job.data.parent)
+        reserve = min(RESERVE_BYTES, int(usage.total * RESERVE_SHARE))
+        if (missing := _needed_bytes(job, step.decision, source, target) + reserve - usage.free) > 0:
+            raise NeedsOperatorError(
+                f"{job.data.parent} needs {missing // 2**20 + 1} MB more free space; remove the copies "
+                f"{job.data.name}.pgha-diverged-* and {job.data.name}.pgha-old-* that you no longer need"
+            )
+    return f"{step.decision.value}: {step.reason}"
+
+
+def converge(given: Mapping[str, Any]) -> str:
+    """Rewind or clone, and return what was done and what was kept."""
+    result = _job(given).converge()
+    if result.get("moved_aside"):
+        return f"it was cloned, and its old data is in {result['moved_aside']}"
+    if result.get("diverged_wal"):
+        return f"it was rewound in {result['seconds']} s, and its diverged WAL is in {result['diverged_wal']}"
+    return "its data needed no change"

@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stores the attempts of the automatic rejoin, and holds the lock that keeps it and rebuild_standby.yml apart.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import time
+from collections.abc import Iterator
+from dataclasses import asdict
+from pathlib import Path
+
+from ...common.files import write_atomically
+from ..config import STATE_DIRECTORY
+from .plan import HELD, Ledger
+
+
+class LedgerFile:
+    """The ledger of one node. Only the holder of the lock changes it."""
+
+    def __init__(self, directory: Path = STATE_DIRECTORY) -> None:
+        self._path, self._lock = directory / "rejoin.json", directory / "rejoin.lock"
+
+    def read(self) -> Ledger:
+        """Return the ledger. One that cannot be parsed leaves the node to the operator."""
+        try:
+            return Ledger(**json.loads(self._path.read_text(encoding="utf-8")))
+        except FileNotFoundError:
+            return Ledger()
+        except (ValueError, TypeError):
+            return Ledger(outcome=HELD)
+
+    def write(self, attempts: int, outcome: str, message: str = "") -> None:
+        """Replace the ledger durably."""
+        write_atomically(self._path, json.dumps(asdict(Ledger(attempts, outcome, message, time.time()))), 0o644)
+
+    @contextlib.contextmanager
+    def locked(self, *, wait: bool = True) -> Iterator[None]:
+        """Hold the lock.
+
+        :raises BlockingIOError: another process has it, and ``wait`` is false.
+        """
+        # Mode 0600, because any process that can open the file can lock it.
+        descriptor = os.open(self._lock, os.O_RDWR | os.O_CREAT, 0o600)
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
+            yield
+        finally:
+            os.close(descriptor)
+
+    def is_locked(self) -> bool:
+        """Return whether a run is in progress."""
+        with contextlib.suppress(BlockingIOError), self.locked(wait=False):
+            return False
+        return True
+
+    def clear(self) -> None:
+        """Forget the attempts, unless a run is in progress."""
+        with contextlib.suppress(BlockingIOError), self.locked(wait=False):
+            self._path.unlink(missing_ok=True)

@@ -1,0 +1,15 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# A cluster that an earlier release deployed has neither service.
+- name: Find the node's services
+  ansible.builtin.find:
+    paths: /etc/systemd/system
+    patterns: [pgha-observer.service, pgha-health.service]
+  register: __common_node_units
+
+- name: Stop and disable them
+  ansible.builtin.systemd_service:
+    name: "{{ item }}"
+    state: stopped
+    enabled: false
+  loop: "{{ __common_node_units.files | map(attribute='path') | map('basename') }}"
