@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Restarts PostgreSQL on the nodes with a pending restart, one at a time: the standbys, then a switchover, then the old primary.
 # Clients see the pause of one switchover. `updates` also restarts nodes with a minor PostgreSQL update, and installs it while
-# PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup.
+# PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup, and starts sbd.
 #
 #   ansible-playbook -i <inventory> playbooks/rolling_restart.yml [-e pgha_restart=updates|all|corosync]
 - name: Validate the inventory

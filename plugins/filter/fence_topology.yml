@@ -16,6 +16,11 @@ DOCUMENTATION:
       type: list
       elements: dict
       required: true
+    watchdog:
+      description: The nodes whose last level is the device C(watchdog).
+      type: list
+      elements: str
+      version_added: 0.2.0
 EXAMPLES: |
   levels: "{{ fencing_primitives | pgha.cluster.fence_topology }}"
 RETURN:

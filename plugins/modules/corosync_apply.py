@@ -43,6 +43,12 @@ options:
     type: list
     elements: path
     default: []
+  restart_files:
+    description: Files of services that start with Corosync. If one has changed since its start, Corosync is restarted.
+    type: list
+    elements: path
+    default: []
+    version_added: 0.2.0
   node:
     description:
       - This node's name, if only this node restarts. Resources on other nodes are then ignored.
@@ -96,7 +102,7 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.corosync.gateway import CorosyncGateway
 from ..module_utils.corosync.parse import ignored_ringnumbers, node_ids, parse_config
-from ..module_utils.corosync.plan import ConfigPlan, Effort, plan_config
+from ..module_utils.corosync.plan import Change, ConfigPlan, Effort, plan_config
 from ..module_utils.pacemaker.gateway import Gateway as PacemakerGateway
 from ..module_utils.pacemaker.parse import parse_monitor
 
@@ -164,6 +170,9 @@ def _apply(module: AnsibleModule, gateway: CorosyncGateway) -> dict[str, Any]:
     if not gateway.is_active("corosync"):
         return result
     plan = plan_config(gateway.settings(), desired)
+    if files := module.params.get("restart_files"):
+        unread = (Change(path, "outdated", "current") for path in gateway.older_than("corosync", files))
+        plan = ConfigPlan((*plan.changes, *unread))
     _refuse_split(plan)
     _refuse_to_stop(plan, gateway, module.params["node"])
     key = module.params["key_file"]
@@ -197,6 +206,7 @@ def main() -> None:
             "content": {"type": "str", "required": True},
             "key_file": {"type": "path", "default": "/etc/corosync/authkey", "no_log": False},
             "qdevice_files": {"type": "list", "elements": "path", "default": []},
+            "restart_files": {"type": "list", "elements": "path", "default": []},
             "node": {"type": "str", "default": ""},
             "complete": {"type": "bool", "default": False},
             "wait": {"type": "int", "default": 120},

@@ -18,7 +18,7 @@ description:
   - A device's target is verified by the system GUID that a BMC reports, by the plug name on a multi-plug device, or by
     a recorded fence test.
   - Runs as root on a cluster node. Secrets stay in the files that the C(fencing) role installed.
-  - With O(test), fences one node, which must not be the primary, and waits until it has rejoined.
+  - With O(test), fences one node and waits until it has rejoined.
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -55,6 +55,11 @@ options:
         do this before clients use the cluster.
     type: bool
     default: false
+  primary:
+    description: Allow O(test) to name the primary, which causes a failover.
+    type: bool
+    default: false
+    version_added: 0.2.0
   wait:
     description: Seconds that the fenced node may take to rejoin the cluster.
     type: int
@@ -91,6 +96,7 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.common.wait import wait_until
 from ..module_utils.fencing import gateway
+from ..module_utils.fencing.watchdog import assumed_after
 from ..module_utils.stacks.fence_probe import ask, look
 from ..module_utils.stacks.fencing_state import Cluster
 
@@ -106,10 +112,13 @@ def _must_ask(manager: str) -> Cluster:
     return cluster
 
 
-def _refuse(target: str, found: dict[str, Any], cluster: Cluster, unproven: bool) -> None:
+def _refuse(target: str, found: dict[str, Any], cluster: Cluster, unproven: bool, primary: bool = False) -> None:
     """Refuse a test that would fence the primary, or might fence the wrong node."""
-    if target in cluster.promoted:
+    if target in cluster.promoted and not primary:
         raise PghaError(f"{target} is the primary and is not fenced for a test.", next_step="name a standby")
+    if target not in found and assumed_after(cluster.properties):
+        # Only its own watchdog resets it, so no other node is at risk.
+        return
     if target not in found:
         raise PghaError(f"{target} is not fenced for a test: it has no fence device.")
     if any(one["code"] == "off_or_suspended" for one in found[target]["reasons"]):
@@ -148,7 +157,7 @@ def _check(module: AnsibleModule) -> dict[str, Any]:
     devices, manager = given["devices"], given["manager"]
     found = look(run, devices, given["self"], ask(manager, run))
     if target:
-        _refuse(target, found, _must_ask(manager), given["unproven"])
+        _refuse(target, found, _must_ask(manager), given["unproven"], given.get("primary", False))
     tested = bool(target) and not module.check_mode
     if tested:
         _test(target, devices, manager, given["wait"])
@@ -165,6 +174,7 @@ def main() -> None:
             "manager": {"type": "str", "choices": ["pacemaker", "agent"], "default": "pacemaker"},
             "test": {"type": "str", "default": ""},
             "unproven": {"type": "bool", "default": False},
+            "primary": {"type": "bool", "default": False},
             "wait": {"type": "int", "default": 600},
         },
         supports_check_mode=True,

@@ -31,6 +31,16 @@ def power_cut(*servers: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
+def power_cut_with_bmc(server: Server) -> Iterator[None]:
+    """Cut the power of a node and of its BMC, as when its rack loses power; afterwards both are back."""
+    with contextlib.ExitStack() as undo:
+        undo.callback(server.wait_booted)
+        undo.callback(server.plug_in)
+        server.unplug()
+        yield
+
+
+@contextlib.contextmanager
 def shut_down(server: Server) -> Iterator[None]:
     """Shut a node down cleanly, as for a reboot; afterwards it is powered on and has booted."""
     with contextlib.ExitStack() as undo:

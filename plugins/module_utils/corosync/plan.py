@@ -31,6 +31,8 @@ class Effort(enum.IntEnum):
 _RESTART = re.compile(
     r"quorum\.(provider|wait_for_all|auto_tie_breaker.*|last_man_standing.*|allow_downscale|expected_votes_tracking)"
     r"|totem\.ip_version|system\..*"
+    # The path of a file that a service reads when it starts with Corosync.
+    r"|/.*"
 )
 # Nodes with different values would not find each other, or would appear to the witness as two clusters. A rolling
 # restart would split the cluster into two partitions that fence each other.

@@ -35,6 +35,8 @@ COMMAND_SECONDS, ANSWER_SECONDS, CIB_WRITE_SECONDS = 10.0, 5.0, 2.0
 # This node's copy of the CIB on disk; every configuration change increments its version.
 CIB_FILE = Path("/var/lib/pacemaker/cib/cib.xml")
 VERSION = re.compile(r'<cib(?=[^>]*\sadmin_epoch="(\d+)")(?=[^>]*\sepoch="(\d+)")')
+JOINED = re.compile(r"S_(IDLE|NOT_DC|POLICY_ENGINE|TRANSITION_ENGINE)")
+"""The states of a controller that is in no election and has the cluster's CIB."""
 USAGE = "usage: pgha-guard serve SOCKET RESOURCE SERVER MODE_FILE, or pgha-guard ask SOCKET"
 
 
@@ -68,6 +70,7 @@ class View:
     :ivar needs_fencing: quorum is not enough for that permission. Two nodes without a witness both keep quorum in a
         partition, and one of them is fenced. (Without fence devices, the operator has accepted that risk.)
     :ivar rank: ``admin_epoch``. The CIB with the highest value wins, regardless of which has more changes.
+    :ivar watchdog: a lost node is only assumed to have reset itself, so this node may have outlived its fencing.
     """
 
     quorate: bool
@@ -75,6 +78,7 @@ class View:
     synchronous: bool
     needs_fencing: bool
     rank: int = 0
+    watchdog: bool = False
 
     def named(self, name: str) -> Node | None:
         """Return the node with this name."""
@@ -127,7 +131,9 @@ def view_of(text: str, resource: str, quorum: str) -> View:
     each_has_quorum = re.search(r"^Flags:.*\b2Node\b", quorum, re.MULTILINE) is not None
     needs_fencing = each_has_quorum and resources.find(".//primitive[@class='stonith']") is not None
     synchronous = parameters.get("rep_mode") == "sync"
-    return View(is_quorate(quorum), tuple(found), synchronous, needs_fencing, int(root.get("admin_epoch", "0")))
+    watchdog = resources.find(".//primitive[@type='fence_watchdog']") is not None
+    rank = int(root.get("admin_epoch", "0"))
+    return View(is_quorate(quorum), tuple(found), synchronous, needs_fencing, rank, watchdog)
 
 
 def is_quorate(text: str) -> bool:
@@ -225,8 +231,14 @@ class Guard:
             self._command(["attrd_updater", "--name", CURRENT, "--update", "yes"])
         members = {one.name for one in view.servers if one.member}
         self._due, self._members = self._due or not self._members <= members, members
-        if mine.primary and (self._due or mine.rank != str(view.rank)) and not denial_reason(view, self._me):
+        if mine.primary and (self._due or mine.rank != str(view.rank)) and not self._denial(view):
             self._raise_admin_epoch(view)
+
+    def _denial(self, view: View) -> str:
+        """As :func:`denial_reason`. After a freeze the quorum is stale until Corosync notices that members are gone."""
+        peers = [one.name for one in view.servers if view.watchdog and one.member and one.name != self._me]
+        silent = [name for name in peers if not JOINED.search(self._command(["crmadmin", f"-S{name}", "--timeout=2s"]))]
+        return denial_reason(view, self._me) or (f"{silent[0]} is a member but does not answer" if silent else "")
 
     def _raise_admin_epoch(self, view: View) -> None:
         """Raise ``admin_epoch`` so that this CIB wins. Pacemaker writes it to disk with the next change."""
@@ -238,7 +250,7 @@ class Guard:
         """Return ``yes`` if the local primary may drop its synchronous standby, or else the reason."""
         if (view := self.view()) is None:
             why = "Pacemaker or Corosync is not responding"
-        elif not (why := denial_reason(view, self._me)):
+        elif not (why := self._denial(view)):
             self._raise_admin_epoch(view)
             if not self._cib_is_on_disk():
                 why = f"Pacemaker no longer writes {self.copy}: free disk space, then run 'pkill -PIPE pacemaker-based'"

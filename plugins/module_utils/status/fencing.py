@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ..common.verdict import Value
 from ..model.cluster import ClusterState, FenceCheck, FenceReason, NodeState
@@ -20,13 +21,23 @@ from ..model.manager import Membership
 _BEST_FIRST = (Value.SAFE, Value.UNKNOWN, Value.UNSAFE)
 
 
-def check_of(cluster: ClusterState, target: str) -> FenceCheck:
+def _check_of_devices(cluster: ClusterState, target: str) -> FenceCheck | None:
     """Return the best check of a node's fence devices, unless any node has found that they control another machine."""
     checks = [node.fence_checks[target] for node in cluster.nodes if target in node.fence_checks]
-    if not checks:
-        return FenceCheck(Value.UNKNOWN, (FenceReason("no other node could query its fence device"),))
     wrong = [check for check in checks if check.wrong_target]
-    return wrong[0] if wrong else min(checks, key=lambda check: _BEST_FIRST.index(check.verdict))
+    return wrong[0] if wrong else min(checks, key=lambda check: _BEST_FIRST.index(check.verdict), default=None)
+
+
+def check_of(cluster: ClusterState, target: str) -> FenceCheck:
+    """Return the check of a node's fencing. With both a device and a watchdog, the worse of the two counts."""
+    node, devices = cluster.node(target), _check_of_devices(cluster, target)
+    watchdog = node.watchdog if node else None
+    if devices and watchdog:
+        worse = max(devices.verdict, watchdog.verdict, key=_BEST_FIRST.index)
+        return replace(devices, verdict=worse, reasons=devices.reasons + watchdog.reasons)
+    return (
+        devices or watchdog or FenceCheck(Value.UNKNOWN, (FenceReason("no other node could query its fence device"),))
+    )
 
 
 def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -> str:

@@ -47,7 +47,8 @@
     name: "{{ __common_pacemaker_input_fence_test }}"
     attributes:
       pgha-fence-tested: "{{ __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint }}"
-  when: __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint | length > 0
+  # A node that has only a watchdog has no fingerprint.
+  when: __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint | default('') | length > 0
 
 - name: Show the result of the fence test
   ansible.builtin.debug:

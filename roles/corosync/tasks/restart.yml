@@ -19,5 +19,6 @@
   pgha.cluster.corosync_apply:
     content: "{{ __corosync_file.content }}"
     node: "{{ inventory_hostname }}"
+    restart_files: [/etc/default/sbd]
     wait: "{{ corosync_wait }}"
   when: not ansible_check_mode

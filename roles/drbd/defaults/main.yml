@@ -11,6 +11,8 @@ drbd_cluster: ""
 drbd_overwrite_signature: ""
 # Whether a node that has lost its peer outdates or fences it before it resumes writing. Needs Pacemaker with fencing.
 drbd_fencing: true
+# Pacemaker uses watchdog fencing.
+drbd_watchdog: false
 # The maximum resync rate, the minimum under client writes, and the amount in flight. Client writes of a third of a megabyte per
 # second already hold it at the minimum, and no failover is possible until the resync has finished.
 drbd_resync_max: 100M

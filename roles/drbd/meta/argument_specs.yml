@@ -56,6 +56,10 @@ argument_specs:
         description: The one type of signature, as C(wipefs) names it, that may be overwritten. Empty for none.
         type: str
         default: ""
+      drbd_watchdog:
+        type: bool
+        default: false
+        description: Whether Pacemaker uses watchdog fencing. The fence-peer handler then first makes sure that its CIB is current.
       drbd_fencing:
         description: >-
           Whether a node that has lost its peer outdates or fences it through Pacemaker before it resumes writing.

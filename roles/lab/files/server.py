@@ -4,6 +4,7 @@
 """Controls the power and the network cables of one lab server.
 
 ``server NAME on | off | reset | status``          power control; ``off`` is a power cut, not a shutdown
+``server NAME unplug | plug-in``                   a power cut that takes the BMC with it, and its end
 ``server NAME freeze | thaw``                      suspend or resume every process of the server
 ``server NAME cut NETWORK | plug NETWORK``         disconnect or reconnect a network cable
 ``server NAME get power``, ``set power 0|1``, ``set reset 1``, ``set shutdown 1``: how ipmi_sim calls this program
@@ -247,6 +248,12 @@ def power(server: Server, wanted: str) -> None:
             server.shut_down()
 
 
+def mains(server: Server, *, connected: bool) -> None:
+    """Cut or restore the power of a server and its BMC. The BMC goes first, so it never reports the power as off."""
+    run(os.path.join(LAB, "bmc"), server.name, "start" if connected else "stop")
+    power(server, "on" if connected else "off")
+
+
 def describe(server: Server) -> str:
     """Return one line on the state of a server."""
     words = ["on" if server.is_on() else "off"]
@@ -271,6 +278,8 @@ def dispatch(server: Server, words: Sequence[str]) -> None:
             power(server, wanted)
         case ["on" | "off" | "reset" as wanted]:
             power(server, wanted)
+        case ["unplug" | "plug-in" as wanted]:
+            mains(server, connected=wanted == "plug-in")
         case ["status"]:
             print(describe(server))
         case ["freeze" | "thaw" as wanted]:

@@ -39,6 +39,12 @@
   ansible.builtin.include_tasks: compare_disks.yml
   when: not (__stack_drbd_shared | bool or ansible_check_mode)
 
+- name: Set up watchdog fencing
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: watchdog
+  when: __stack_drbd_input_watchdog | length > 0
+
 - name: Set up Corosync
   ansible.builtin.include_role:
     name: pgha.cluster.common_pacemaker

@@ -49,7 +49,8 @@
     drbd_servers: "{{ __stack_drbd_topology.disks }}"
     drbd_secret: "{{ pgha_secrets.drbd_secret }}"
     drbd_cluster: "{{ __stack_drbd_new_cluster }}"
-    drbd_fencing: "{{ __stack_drbd_topology.fence_devices | length > 0 }}"
+    drbd_fencing: "{{ __stack_drbd_fenced }}"
+    drbd_watchdog: "{{ __stack_drbd_input_watchdog | length > 0 }}"
   when: not (__stack_drbd_shared | bool)
 
 # An existing directory is left unchanged: its content, owner and mode are copied to the disk.

@@ -25,6 +25,7 @@
     drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
     shared_disk: "{{ __stack_drbd_input_disk if __stack_drbd_shared | bool else omit }}"
     fence_devices: "{{ fencing_primitives }}"
+    watchdog: "{{ __stack_drbd_input_watchdog | length > 0 }}"
     drift:
       stack: drbd
       record: "/var/lib/pgha-deploy-{{ __stack_drbd_input_cluster_name }}.json"

@@ -5,6 +5,12 @@
   ansible.builtin.include_tasks: "{{ 'bootstrap_shared.yml' if __stack_drbd_shared | bool else 'bootstrap_drbd.yml' }}"
   when: not (__stack_drbd_configured | bool) and not ansible_check_mode
 
+- name: Check the watchdogs
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: watchdog_wait
+  when: __stack_drbd_input_watchdog | length > 0
+
 - name: Configure the cluster
   pgha.cluster.crm_config:
     name: pgha
@@ -23,6 +29,12 @@
     msg: "{{ __stack_drbd_cib.lines | default(['Check mode does not install the fence agents, so the CIB changes cannot be simulated.']) }}"
   run_once: true
   when: ansible_check_mode and __stack_drbd_cib.lines | default('unknown') | length > 0
+
+- name: Disable sbd if watchdog fencing is turned off
+  ansible.builtin.include_role:
+    name: pgha.cluster.sbd
+    tasks_from: disable
+  when: not __stack_drbd_input_watchdog and 'sbd.service' in host_running.split()
 
 - name: Apply the ping dampening
   ansible.builtin.include_role:

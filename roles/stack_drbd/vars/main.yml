@@ -70,6 +70,10 @@ __stack_drbd_foreign_resources: "{{ stack_drbd_discovered.disk.others | default(
 __stack_drbd_hardware: "{{ stack_drbd_discovered.crm.hardware | default('') }}"
 __stack_drbd_attributes: "{{ stack_drbd_discovered.crm.node_attributes[inventory_hostname] | default({}) }}"
 
+# After how many seconds a lost node counts as reset by its watchdog; 0 if Pacemaker must not assume that.
+__stack_drbd_watchdog_wait: "{{ common_pacemaker_watchdog_wait | default(0) if __stack_drbd_input_watchdog else 0 }}"
+__stack_drbd_fenced: "{{ __stack_drbd_topology.fence_devices | length > 0 or __stack_drbd_input_watchdog | length > 0 }}"
+
 # Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
 __stack_drbd_input_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
 __stack_drbd_input_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
@@ -84,3 +88,4 @@ __stack_drbd_input_restart: "{{ pgha_restart | pgha.cluster.normalise('restart')
 __stack_drbd_input_service: "{{ pgha_service | pgha.cluster.normalise('service') }}"
 __stack_drbd_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
 __stack_drbd_input_storage: "{{ pgha_storage | pgha.cluster.normalise('storage') }}"
+__stack_drbd_input_watchdog: "{{ pgha_watchdog | pgha.cluster.normalise('watchdog') }}"

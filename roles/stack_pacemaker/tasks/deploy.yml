@@ -27,6 +27,12 @@
   ansible.builtin.include_tasks: raise_replication_timeouts.yml
   when: stack_pacemaker_discovered.crm.cluster_running | default(false)
 
+- name: Set up watchdog fencing
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: watchdog
+  when: __stack_pacemaker_input_watchdog | length > 0
+
 - name: Set up Corosync
   ansible.builtin.include_role:
     name: pgha.cluster.common_pacemaker

@@ -21,6 +21,7 @@
     manager: pacemaker
     postgres: "{{ __postgresql_place }}"
     fence_devices: "{{ fencing_primitives }}"
+    watchdog: "{{ __stack_pacemaker_input_watchdog | length > 0 }}"
     drift:
       stack: pacemaker
       mode: "{{ __stack_pacemaker_input_replication_mode }}"

@@ -24,6 +24,12 @@
     name: pgha.cluster.postgresql
     tasks_from: start_guard
 
+- name: Check the watchdogs
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_pacemaker
+    tasks_from: watchdog_wait
+  when: __stack_pacemaker_input_watchdog | length > 0
+
 - name: Configure the cluster
   pgha.cluster.crm_config:
     name: pgha
@@ -44,6 +50,12 @@
     msg: "{{ __stack_pacemaker_cib.lines | default(['Check mode does not install the fence agents, so the CIB changes cannot be simulated.']) }}"
   run_once: true
   when: ansible_check_mode and __stack_pacemaker_cib.lines | default('unknown') | length > 0
+
+- name: Disable sbd if watchdog fencing is turned off
+  ansible.builtin.include_role:
+    name: pgha.cluster.sbd
+    tasks_from: disable
+  when: not __stack_pacemaker_input_watchdog and 'sbd.service' in host_running.split()
 
 - name: Apply the ping dampening
   ansible.builtin.include_role:

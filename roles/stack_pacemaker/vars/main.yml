@@ -12,6 +12,10 @@ __stack_pacemaker_agent_files:
   - path: /usr/local/sbin/pgha-is-superseded
     mode: "0755"
     content: "{{ lookup('ansible.builtin.template', 'pgha-is-superseded.j2') }}"
+  # The path that files/pgsql and pgha-pg-ctl call.
+  - path: /usr/local/sbin/pgha-is-overtaken
+    mode: "0755"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-is-overtaken.j2') }}"
   - {path: "{{ __stack_pacemaker_state }}", state: directory, owner: postgres, group: postgres, mode: "0700"}
   - {path: "{{ __stack_pacemaker_agents }}", state: directory, mode: "0755"}
   - path: "{{ __stack_pacemaker_agents }}/pgsql"
@@ -125,6 +129,10 @@ __stack_pacemaker_changed_attributes: >-
   {{ ({} if __stack_pacemaker_hardware in ['', __stack_pacemaker_attributes['pgha-hardware'] | default('')]
   else {'pgha-hardware': __stack_pacemaker_hardware}) | combine({'pgha-data': 'ready'} if __stack_pacemaker_first_primary else {}) }}
 
+# After how many seconds a lost node counts as reset by its watchdog; 0 if Pacemaker must not assume that.
+__stack_pacemaker_watchdog_wait: "{{ common_pacemaker_watchdog_wait | default(0) if __stack_pacemaker_input_watchdog else 0 }}"
+__stack_pacemaker_fenced: "{{ __stack_pacemaker_topology.fence_devices | length > 0 or __stack_pacemaker_input_watchdog | length > 0 }}"
+
 # Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
 __stack_pacemaker_input_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
 __stack_pacemaker_input_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
@@ -138,3 +146,4 @@ __stack_pacemaker_input_replication_mode: "{{ pgha_replication_mode | pgha.clust
 __stack_pacemaker_input_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
 __stack_pacemaker_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
 __stack_pacemaker_input_target: "{{ pgha_target | pgha.cluster.normalise('target') }}"
+__stack_pacemaker_input_watchdog: "{{ pgha_watchdog | pgha.cluster.normalise('watchdog') }}"

@@ -35,12 +35,13 @@ class CorosyncRules(InventoryRules):
         accept = inventory.values["accept_split_brain"]
         if not isinstance(accept, bool):
             yield Problem("pgha_accept_split_brain", f"{accept!r} is neither true nor false")
-        elif inventory.unfenced and not accept:
+        elif inventory.unfenced and not accept and not inventory.values.get("watchdog"):
             yield Problem(
                 "pgha_fence_devices",
                 f"{', '.join(inventory.unfenced)} cannot be powered off by another node, so after a network partition "
                 "two nodes could accept writes. Add a fence device to each node; for a virtual machine, use its "
-                "hypervisor. Without fence devices, the stacks keepalived and vote with pgha_replication_mode: strict "
+                "hypervisor. Without fence devices, pgha_watchdog lets a lost node reset itself; the stacks keepalived "
+                "and vote with pgha_replication_mode: strict "
                 "lose no commit, but block writes while either node is down; pgha_accept_split_brain: true risks "
                 "losing commits",
             )
