@@ -1,0 +1,118 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Prometheus alert rules for any number of clusters. The scrape configuration adds the labels cluster and node.
+groups:
+  - name: pgha
+    interval: 10s
+    rules:
+      - alert: PghaNoPrimary
+        expr: sum by (cluster) (pgha_is_primary) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of {{ $labels.cluster }} is the primary."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/failover.md
+      - alert: PghaTwoPrimaries
+        expr: sum by (cluster) (pgha_is_primary) > 1
+        for: 20s
+        labels: {severity: critical}
+        annotations:
+          summary: "More than one node of {{ $labels.cluster }} is the primary."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/two_primaries.md
+      - alert: PghaClusterUnreachable
+        expr: max by (cluster) (up{job="pgha"}) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of {{ $labels.cluster }} answers."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/both_servers_lost.md
+      - alert: PghaNodeDown
+        expr: up{job="pgha"} == 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} does not answer."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaStateStale
+        expr: pgha_state_fresh == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "pgha-observer publishes no state on {{ $labels.node }} of {{ $labels.cluster }}."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaManagerDown
+        expr: pgha_manager_running == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster manager does not answer on {{ $labels.node }} of {{ $labels.cluster }}."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaNoQuorum
+        expr: pgha_quorum == 0 and pgha_manager_running == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has no quorum."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/both_servers_lost.md
+      - alert: PghaNotRedundant
+        expr: pgha_redundant == 0 and pgha_is_primary == 1 and pgha_paused == 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "No node could take over from {{ $labels.node }} in {{ $labels.cluster }}."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/rebuild_standby.md
+      - alert: PghaFailover
+        expr: increase(pgha_events_total{kind="failover"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} has failed over to {{ $labels.node }}."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaFencingFailed
+        expr: max by (cluster) (pgha_fencing_failed) == 1
+        for: 20s
+        labels: {severity: critical}
+        annotations:
+          summary: "A lost node of {{ $labels.cluster }} cannot be fenced."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/fencing_failed.md
+      - alert: PghaRejoinWaiting
+        expr: pgha_rejoin_waiting == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} does not rejoin by itself."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/rebuild_standby.md
+      - alert: PghaMaintenanceLeftOn
+        expr: max by (cluster) (pgha_paused) == 1
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "Failover of {{ $labels.cluster }} has been paused for two hours."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaReplicationLag
+        expr: pgha_replication_lag_bytes > 268435456 and pgha_is_primary == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A standby of {{ $labels.cluster }} is more than 256 MB behind."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaDiskNearlyFull
+        expr: node_filesystem_avail_bytes{job="pgha-node", fstype!="tmpfs"} < 0.05 * node_filesystem_size_bytes < 10 * 2^30
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.mountpoint }} on {{ $labels.node }} of {{ $labels.cluster }} is nearly full."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaArchivingFailing
+        expr: increase(pg_stat_archiver_failed_count{job="pgha-postgres"}[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "WAL archiving is failing on {{ $labels.node }} of {{ $labels.cluster }}."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaExporterDown
+        expr: up{job=~"pgha-.+"} == 0 unless on (cluster, node) up{job="pgha"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} does not answer on {{ $labels.node }} of {{ $labels.cluster }}."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
