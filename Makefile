@@ -52,8 +52,13 @@ demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pac
 	@echo
 	@echo 'Status:      .venv/bin/ansible-playbook -i $(WHERE) playbooks/status.yml'
 	@echo 'Switch over: .venv/bin/ansible-playbook -i $(WHERE) playbooks/switchover.yml'
+	@echo 'Drill:       make drill STACK=$(STACK)$(if $(PREFIX), PREFIX=$(PREFIX))'
 	@echo 'Power cut:   /var/lib/pgha-lab/$(LAB)/server n1 off      (and: on)'
 	@echo 'Clean up:    make demo-down STACK=$(STACK)$(if $(filter file,$(origin INVENTORY)),, INVENTORY=$(INVENTORY))'
+
+.PHONY: drill
+drill: venv ## Run a failover drill on the demo's cluster; the report is in build/drill (STACK= FAULTS=switchover,kill)
+	$(PLAY) playbooks/drill.yml -e pgha_confirm=$(LAB) -e pgha_output_directory=build/drill $(if $(FAULTS),-e pgha_drill_faults=$(FAULTS))
 
 .PHONY: demo-down
 demo-down: venv ## Remove the demo's lab and its data
@@ -131,6 +136,8 @@ STACK_OF_drbd_operations = drbd
 STACK_OF_web = drbd
 STACK_OF_shared_disk = shared
 STACK_OF_upgrade = $(STACK)
+STACK_OF_unattended = $(STACK)
+STACK_OF_watchdog = $(if $(filter drbd,$(STACK)),drbd,watchdog)
 STACK_OF_take_over = $(STACK)
 
 molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Shows the primary, the VIPs, replication lag, the state of fencing, and each problem with its next command. Read-only.
 #
-#   ansible-playbook -i <inventory> playbooks/status.yml [-e pgha_status_file=status.json] [-e pgha_status_query=primary]
+#   ansible-playbook -i <inventory> playbooks/status.yml [-e pgha_status_file=status.json] [-e pgha_status_html=status.html] [-e pgha_status_query=primary]
 - name: Collect the status of the nodes
   hosts: pgha_database
   gather_facts: false
@@ -50,6 +50,7 @@
         expected: "{{ pgha_expected }}"
         # Relative to the current directory: a module would resolve it from the playbook's directory.
         path: "{{ __pgha_status_file | expanduser | realpath if __pgha_status_file else '' }}"
+        html: "{{ __pgha_status_html | expanduser | realpath if __pgha_status_html else '' }}"
       register: pgha_status
 
     # A list, because most callbacks print a string on one line.

@@ -15,7 +15,7 @@ author:
 description:
   - Runs on the controller. Combines the facts from each node, and reports the primary, the VIPs, replication lag,
     redundancy, fencing, the problems and what to do about them.
-  - Changes nothing, except that it writes the report to O(path).
+  - Changes nothing, except that it writes the report to O(path) and O(html).
 extends_documentation_fragment:
   - pgha.cluster.attributes
 attributes:
@@ -42,6 +42,11 @@ options:
     description: A file that receives the report as JSON. Empty for none.
     type: str
     default: ""
+  html:
+    description: A file that receives the report as an HTML page. Empty for none.
+    type: str
+    default: ""
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""
@@ -182,15 +187,15 @@ lines:
 """
 
 import json
+import time
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.ip import comparable
-from ..module_utils.model.config import ClusterConfig, Mode
-from ..module_utils.stacks.registry import stack_named
+from ..module_utils.stacks.registry import read_observed
+from ..module_utils.status.html import as_html
 from ..module_utils.status.json_report import as_json
 from ..module_utils.status.report import assess
 from ..module_utils.status.text import lines
@@ -198,20 +203,13 @@ from ..module_utils.status.text import lines
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
-    expected = params["expected"]
-    config = ClusterConfig(
-        name=expected["cluster"],
-        mode=Mode(expected["mode"]),
-        vips={kind: comparable(address) for kind, address in expected["virtual"].items()},
-        witness=expected["vote"] or "",
-        fenced=frozenset(expected["fenced"]),
-        accept_split_brain=bool(expected["accept_split_brain"]),
-        command=expected["command"],
-    )
-    status = assess(stack_named(expected["stack"]).read_observed(params["servers"], config))
+    status = assess(read_observed(params["servers"], params["expected"]))
     report = as_json(status)
     if params["path"]:
         Path(params["path"]).write_text(json.dumps(report, indent=2) + "\n", encoding="utf-8")
+    if params.get("html"):
+        page = as_html(status, time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime()))
+        Path(params["html"]).write_text(page, encoding="utf-8")
     return {"changed": False, "report": report, "lines": lines(status)}
 
 
@@ -219,6 +217,7 @@ ARGUMENTS: dict[str, Any] = {
     "servers": {"type": "list", "elements": "dict", "required": True},
     "expected": {"type": "dict", "required": True},
     "path": {"type": "str", "default": ""},
+    "html": {"type": "str", "default": ""},
 }
 
 

@@ -15,11 +15,11 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.observer import TABLE as OBSERVED
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE as WRITTEN
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.observer import TABLE as OBSERVED
-from ansible_collections.pgha.cluster.tests.support.writer import TABLE as WRITTEN
 
 PLACE = {"PGHA_LAB": "bench", "PGHA_PREFIX": "10.84"}
 """The benchmarks' default lab; no other lab of this project uses this name or prefix."""

@@ -23,6 +23,8 @@ OPERATIONS = (
     "reload",
     "rolling_restart",
     "fence_check",
+    "maintenance",
+    "drill",
 )
 """The core tier fails unless each of these playbooks succeeded on a streaming stack."""
 
@@ -75,6 +77,11 @@ ALL = (
     Part("pacemaker-trixie", "pacemaker", "pacemaker", "tpacemak13", "10.108", "trixie", "short"),
     Part("san", "san", "san", "tsan", "10.109"),
     Part("vote-trixie", "vote", "vote", "tvote13", "10.110", "trixie", "short"),
+    Part("watchdog", "watchdog", "watchdog", "twatchdog", "10.117"),
+    Part("watchdog-drbd", "watchdog", "drbd", "twatchdrbd", "10.118"),
+    Part("unattended-pacemaker", "unattended", "pacemaker", "tunpacemak", "10.119"),
+    Part("unattended-keepalived", "unattended", "keepalived", "tunkeep", "10.120"),
+    Part("unattended-vote", "unattended", "vote", "tunvote", "10.123", "trixie"),
     Part("web", "web", "drbd", "tweb", "10.111"),
     Part("upgrade-pacemaker", "upgrade", "pacemaker", "tuppacemak", "10.112"),
     Part("upgrade-vote", "upgrade", "vote", "tupvote", "10.113"),

@@ -17,13 +17,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.observer import TABLE as OBSERVED
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE as WRITTEN
+
 from .client import DATABASE, USER
 from .lab import Answer, Lab, Server, wait_until
-from .observer import TABLE as OBSERVED
 from .playbooks import PROJECT, Playbooks
+from .scenarios import scenario_variables
 from .stacks import STACKS, Stack, chosen_stack
 from .traffic import Endpoints, Traffic
-from .writer import TABLE as WRITTEN
 
 DATABASE_SERVERS = ("n1", "n2")
 HEALTHY_SECONDS = 90.0
@@ -85,13 +87,16 @@ class Cluster:
     def chosen(cls, work: Path, environment: Mapping[str, str] | None = None) -> Cluster:
         """Return the cluster that the environment selects, as the Molecule scenarios do."""
         environment = os.environ if environment is None else environment
-        return cls(
+        cluster = cls(
             environment.get("PGHA_LAB", "molecule"),
             environment.get("PGHA_PREFIX", "10.86"),
             environment.get("PGHA_RELEASE", "bookworm"),
             work,
             stack=chosen_stack(environment),
         )
+        scenario = scenario_variables(environment.get("MOLECULE_SCENARIO_NAME", ""), cluster.stack.name, cluster.prefix)
+        cluster.playbooks.variables = {**cluster.playbooks.variables, **scenario}
+        return cluster
 
     @property
     def lab(self) -> Lab:

@@ -13,8 +13,9 @@ from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import State
+
 from .cluster import Cluster
-from .history import State
 from .lab import Server, wait_until
 from .traffic import Traffic
 

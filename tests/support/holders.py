@@ -21,7 +21,7 @@ from ipaddress import IPv4Address
 from pathlib import Path
 from types import FrameType
 
-from .history import Holding, to_line
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Holding, to_line
 
 ETHERTYPE_ARP = 0x0806
 REQUEST, REPLY = 1, 2

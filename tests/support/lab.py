@@ -140,6 +140,14 @@ class Server:
         """Power on. Returns when the node starts to boot; see :meth:`wait_booted`."""
         self._do("server", "on")
 
+    def unplug(self) -> None:
+        """Cut the power of the node and of its BMC."""
+        self._do("server", "unplug")
+
+    def plug_in(self) -> None:
+        """Restore the power of both."""
+        self._do("server", "plug-in")
+
     def shutdown(self) -> None:
         """Shut the operating system down cleanly, and wait until the node is off."""
         self._do("server", "set", "shutdown", "1")

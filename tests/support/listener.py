@@ -17,7 +17,7 @@ class Listener:
     :ivar bodies: what was posted so far.
     """
 
-    def __init__(self, host: str) -> None:
+    def __init__(self, host: str, port: int = 0) -> None:
         self.bodies: list[str] = []
         bodies = self.bodies
 
@@ -30,7 +30,7 @@ class Listener:
             def log_message(self, format: str, *words: object) -> None:
                 """Keep the test output clean."""
 
-        self._server = ThreadingHTTPServer((host, 0), Handler)
+        self._server = ThreadingHTTPServer((host, port), Handler)
         self._thread = threading.Thread(target=self._server.serve_forever, daemon=True)
 
     @property

@@ -14,10 +14,10 @@ import time
 from pathlib import Path
 from types import FrameType
 
-import psycopg2
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Client, Timeouts, reason_of
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Reading, to_line
 
-from .client import Client, NoAnswerError, Timeouts, reason_of
-from .history import Reading, to_line
+from .client import login
 
 QUERY = "SELECT pg_is_in_recovery(), (SELECT coalesce(max(id), 0) FROM written)"
 
@@ -29,7 +29,7 @@ def read(client: Client) -> Reading:
         if not client.connected:
             client.connect()
         ((in_recovery, rows),) = client.execute(QUERY)
-    except (psycopg2.Error, NoAnswerError) as problem:
+    except client.errors as problem:
         client.close()
         return Reading(started, time.monotonic(), False, reason=reason_of(problem))
     return Reading(started, time.monotonic(), True, in_recovery, rows)
@@ -51,7 +51,7 @@ def main() -> None:
         stopped = True
 
     signal.signal(signal.SIGTERM, stop)
-    client = Client(arguments.address, arguments.port, Timeouts(), "reader")
+    client = Client(arguments.address, login(arguments.port), Timeouts(), "reader")
     end = time.monotonic() + arguments.seconds
     with arguments.record.open("x", encoding="utf-8") as record:
         while not stopped and time.monotonic() < end:

@@ -140,6 +140,14 @@ class Pacemaker(Stack):
         return "failed" in asker.ssh(f"stonith_admin --history {target.name} --verbose").stdout
 
 
+class Watchdog(Pacemaker):
+    """The pacemaker stack on nodes with their own kernel, and so with a watchdog."""
+
+    name = "watchdog"
+    variables: ClassVar[Mapping[str, Any]] = {}
+    tablespace = ()
+
+
 class Drbd(Pacemaker):
     """PostgreSQL on a DRBD device that Pacemaker promotes."""
 
@@ -267,7 +275,7 @@ class Vote(Agents):
 
 
 NOTHING = "nothing"
-ALL = (Pacemaker(), Keepalived(), Vote(), Drbd(), Shared(), San())
+ALL = (Pacemaker(), Watchdog(), Keepalived(), Vote(), Drbd(), Shared(), San())
 STACKS: Mapping[str, Stack] = {stack.name: stack for stack in ALL}
 
 

@@ -17,8 +17,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Generic, TypeVar
 
-from . import history
-from .history import Attempt, Holding, Outcome, Reading, Sample, State
+from ansible_collections.pgha.cluster.plugins.module_utils.drill import history
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import (
+    Attempt,
+    Holding,
+    Outcome,
+    Reading,
+    Sample,
+    State,
+)
+
 from .lab import patient, wait_until
 
 PACKAGE = __package__ or ""

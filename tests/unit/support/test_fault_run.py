@@ -10,9 +10,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Holding, Sample, State, to_line
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultRun, Measurement
-from ansible_collections.pgha.cluster.tests.support.history import Holding, Sample, State, to_line
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.labs import server
 from ansible_collections.pgha.cluster.tests.support.traffic import Endpoints, Traffic

@@ -7,10 +7,18 @@ from __future__ import annotations
 
 import psycopg2
 import pytest
-from ansible_collections.pgha.cluster.tests.support import history, holders
-from ansible_collections.pgha.cluster.tests.support.client import NoAnswerError
-from ansible_collections.pgha.cluster.tests.support.history import Attempt, Holding, Outcome, Reading, Sample, State
-from ansible_collections.pgha.cluster.tests.support.writer import classify
+from ansible_collections.pgha.cluster.plugins.module_utils.drill import history
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import NoAnswerError
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import (
+    Attempt,
+    Holding,
+    Outcome,
+    Reading,
+    Sample,
+    State,
+)
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import classify
+from ansible_collections.pgha.cluster.tests.support import holders
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What clients and observers recorded during a test, and the invariants on it. Pure: no clock, file or network.
+"""What clients and observers recorded during a drill or a test, and the invariants on it. Pure.
 
 Each record is one JSON line, so that a record truncated by the end of its process is detected and ignored.
 All times are seconds of this machine's monotonic clock, which all observers share.
+
+This module util is private to the collection.
 """
 
 from __future__ import annotations

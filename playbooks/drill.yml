@@ -1,0 +1,172 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Proves failover on your own cluster. It writes to a scratch database through the write VIP, injects each fault, waits until the
+# cluster is redundant again, and checks every acknowledged commit. It writes a JSON and an HTML report, and fails if a commit
+# was lost or two nodes accepted writes. Your clients are interrupted as in a real failover. With --check it only shows the plan.
+#
+#   ansible-playbook -i <inventory> playbooks/drill.yml [-e pgha_confirm=<cluster>] [-e pgha_drill_faults=switchover,kill]
+- name: Validate the inventory
+  ansible.builtin.import_playbook: refuse.yml
+
+- name: Show the status
+  ansible.builtin.import_playbook: status.yml
+
+- name: Plan the drill
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Check the preconditions
+      pgha.cluster.cluster_drill_check:
+        servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, __pgha_stack) }}"
+        expected: "{{ pgha_expected }}"
+        faults: "{{ __pgha_drill_faults }}"
+        accept: "{{ __pgha_accept }}"
+        client: "{{ __pgha_drill_client }}"
+      register: pgha_drill
+
+    - name: Check that the client is known
+      ansible.builtin.assert:
+        that: __pgha_drill_client == 'localhost' or __pgha_drill_client in groups['all']
+        fail_msg: "pgha_drill_client is {{ __pgha_drill_client }}, which is not a host of the inventory."
+        quiet: true
+
+    - name: Show the plan
+      ansible.builtin.debug:
+        msg: "{{ pgha_drill.lines }}"
+
+- name: Confirm the drill
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  vars_prompt:
+    - name: pgha_confirm
+      prompt: Type the name of the cluster to start the drill
+      private: false
+  tasks:
+    - name: Stop in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Check the confirmation
+      ansible.builtin.assert:
+        that: __pgha_confirm == __pgha_cluster_name
+        fail_msg: "The drill was not confirmed, and nothing was changed. Type {{ __pgha_cluster_name }}, or add -e pgha_confirm={{ __pgha_cluster_name }}."
+        quiet: true
+
+    # Now, so that a drill does not end without a place for its report.
+    - name: Create the directory for the report
+      ansible.builtin.file:  # noqa: risky-file-permissions - an existing directory keeps its mode
+        path: "{{ __pgha_output_path }}"
+        state: directory
+
+    - name: Check that it is writable
+      ansible.builtin.command:
+        argv: [test, -w, "{{ __pgha_output_path }}"]
+      changed_when: false
+
+    - name: Generate the password of the drill's role
+      ansible.builtin.set_fact:
+        __pgha_drill_password: "{{ lookup('ansible.builtin.password', '/dev/null', length=32, chars=['ascii_letters', 'digits']) }}"
+      no_log: true
+
+- name: Run the drill
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Run the faults
+      block:
+        - name: Wait until the cluster is steady
+          pgha.cluster.drill_wait:
+            until: redundant
+            steady: 0
+            timeout: 30
+          register: __pgha_drill_roles
+
+        - name: Create the scratch database
+          pgha.cluster.drill_database:
+            state: present
+            password: "{{ hostvars['localhost']['__pgha_drill_password'] }}"
+
+        - name: Start the client
+          ansible.builtin.import_tasks: tasks/drill_traffic.yml
+          vars:
+            __pgha_drill_state: started
+
+        - name: Run one fault after the other
+          ansible.builtin.include_tasks: tasks/drill_fault.yml
+          loop: "{{ hostvars['localhost']['pgha_drill']['faults'] }}"
+          loop_control:
+            loop_var: __pgha_drill_fault
+      rescue:
+        # The report contains it, and the playbook fails after writing that.
+        - name: Note why the drill was aborted
+          ansible.builtin.set_fact:
+            __pgha_drill_error: "{{ ansible_failed_task.name }}: {{ ansible_failed_result.msg | default('failed') }}"
+          when: ansible_failed_result is defined
+
+    - name: Check the commits and stop the client
+      ansible.builtin.import_tasks: tasks/drill_traffic.yml
+      vars:
+        __pgha_drill_state: stopped
+
+- name: Clean up after the drill
+  hosts: pgha_database
+  gather_facts: false
+  ignore_unreachable: true
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Read the events of the node
+      pgha.cluster.drill_wait:
+        until: now
+      register: __pgha_drill_log
+
+    - name: Drop the scratch database
+      pgha.cluster.drill_database:
+        state: absent
+
+- name: Report the drill
+  hosts: localhost
+  become: false
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Stop in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Write the reports
+      pgha.cluster.cluster_drill_report:
+        expected: "{{ pgha_expected }}"
+        faults: "{{ pgha_drill.faults }}"
+        figures: "{{ hostvars[groups['pgha_database'] | first]['__pgha_drill_traffic']['figures'] }}"
+        events: "{{ groups['pgha_database'] | map('extract', hostvars, ['__pgha_drill_log', 'events']) | select('defined') | flatten }}"
+        error: "{{ groups['pgha_database'] | map('extract', hostvars, '__pgha_drill_error') | select('defined') | unique | join('; ') }}"
+        directory: "{{ __pgha_output_path }}"
+      register: __pgha_drill_report
+
+    - name: Result of the drill
+      ansible.builtin.debug:
+        msg: "{{ __pgha_drill_report.lines }}"
+
+    - name: Fail unless the drill has passed
+      ansible.builtin.assert:
+        that: __pgha_drill_report.report.passed
+        fail_msg: "The drill has failed. {{ __pgha_drill_report.report.problems | join(' ') }} Run the status playbook."
+        quiet: true

@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Preconditions of ``drill.yml``: which faults it runs, and whether it may.
+
+A drill takes redundancy away on purpose, so it needs a cluster without any problem.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+
+from ..common.verdict import Reason, Verdict, judge, safe, unsafe
+from ..drill.faults import BY_CODE, Fault
+from ..model.cluster import ClusterState
+from ..model.config import Mode
+from ..model.findings import problems
+from ..status.report import Health, Status
+from .reasons import no_postgresql
+from .switchover import choose, switchover_verdict
+
+DATA_LOSS = "data_loss"
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The faults in order, and the verdict."""
+
+    faults: tuple[Fault, ...]
+    verdict: Verdict
+
+
+def _fault_reasons(cluster: ClusterState, faults: Sequence[Fault], accepted: Collection[str]) -> Iterator[Reason]:
+    if not cluster.config.fenced and (fencing := [one.code for one in faults if one.fences]):
+        yield unsafe("no_fencing", f"{' and '.join(fencing)} needs fence devices, and this cluster has none.")
+    crashes = " and ".join(dict.fromkeys(one.code for one in faults if one.crashes))
+    if crashes and cluster.config.mode is Mode.ASYNC:
+        if len(cluster.nodes) > 2:
+            yield unsafe("no_failover", f"In async mode, {len(cluster.nodes)} nodes do not fail over after {crashes}.")
+        risk = f"In async mode, {crashes} can lose the latest commits of your own clients."
+        yield safe(DATA_LOSS, f"{risk} That was accepted.") if DATA_LOSS in accepted else unsafe(DATA_LOSS, risk)
+    if any(one.moves for one in faults) and cluster.primary:
+        # What a switchover would interrupt or leave behind, a failover would too.
+        target = choose(cluster) or cluster.others(cluster.primary.name)[0].name
+        yield from switchover_verdict(cluster, target, accepted).reasons
+
+
+def drill_plan(status: Status, wanted: Sequence[str], accepted: Collection[str], client: str) -> Plan:
+    """Choose the faults and decide.
+
+    :param wanted: the codes of the faults; empty for all that the cluster's fencing allows.
+    :param client: the host that writes.
+    """
+    cluster = status.cluster
+    reasons = [
+        unsafe("unknown_fault", f"There is no fault {code}; pgha_drill_faults takes {', '.join(BY_CODE)}.")
+        for code in wanted
+        if code not in BY_CODE
+    ]
+    faults = [BY_CODE[code] for code in wanted if code in BY_CODE]
+    if not wanted:
+        faults = [one for one in Fault if cluster.config.fenced or not one.fences]
+    if cluster.node(client):
+        reasons.append(unsafe("client_is_node", f"pgha_drill_client is {client}, which the drill may power off."))
+    if cluster.units:
+        reasons.append(no_postgresql(cluster))
+    elif status.health is not Health.OK or not status.redundant:
+        found = "; ".join(problems(status.findings))
+        reasons.append(unsafe("not_healthy", f"The cluster is {status.health.value}: {found}."))
+    else:
+        reasons += [
+            safe("healthy", "The cluster is healthy and redundant."),
+            *_fault_reasons(cluster, faults, accepted),
+        ]
+    return Plan(tuple(faults), judge(reasons))
