@@ -10,6 +10,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres, Role
+from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.plan import WAITING
+from ansible_collections.pgha.cluster.tests.support.simulated_rejoin import Rejoin
 from ansible_collections.pgha.cluster.tests.support.simulation import LINKS, InvariantError, Server, World
 
 FAULT_SECONDS = 30.0
@@ -144,7 +146,7 @@ class Faults:
         self.later(lambda: setattr(self.world, "loss", 0.02))
 
 
-def _run_faults(world: World, rng: random.Random) -> None:
+def _run_faults(world: World, rng: random.Random, rejoins: list[Rejoin]) -> None:
     faults = Faults(world, rng)
     due = world.now
     for now in world.run(FAULT_SECONDS):
@@ -154,6 +156,8 @@ def _run_faults(world: World, rng: random.Random) -> None:
                 faults.inject()
         faults.repair(now)
         faults.cancel(now)
+        for rejoin in rejoins:
+            rejoin.step()
         if rng.random() < 0.005:
             world.rebuild(world.servers[rng.choice(["n1", "n2"])])
     faults.repair(now=float("inf"))
@@ -169,16 +173,24 @@ def _redundant(world: World) -> bool:
 
 
 def play(seed: int, *, strict: bool, fencing: bool, vote: bool) -> Outcome:
-    """Run one history. Odd seeds have the default failure tolerance, even ones the lowest."""
+    """Run one history.
+
+    Odd seeds have the default failure tolerance, even ones the lowest. Two in five have the automatic rejoin, and there
+    the operator ends up rebuilding a former primary only if it asks for that.
+    """
     world = World(seed, strict=strict, fencing=fencing, vote=vote, tolerance=5 if seed % 2 else 1)
+    rejoins = [Rejoin(world, server) for server in world.servers.values() if seed % 5 in (2, 3)]
     try:
         for _now in world.run(5):
             pass
-        _run_faults(world, random.Random(-seed - 1))
+        _run_faults(world, random.Random(-seed - 1), rejoins)
         world.events.append(f"{world.now:6.2f} REPAIRED")
         for _now in world.run(RECOVERY_SECONDS):
+            for rejoin in rejoins:
+                rejoin.step()
+            automatic = [one.server.name for one in rejoins if one.server.record.was_primary and one.state != WAITING]
             for server in world.servers.values():
-                if server.record.role is Role.OUT:
+                if server.record.role is Role.OUT and server.name not in automatic:
                     world.rebuild(server)
             if _redundant(world):
                 return Outcome(world)

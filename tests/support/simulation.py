@@ -121,6 +121,7 @@ class World:
 
     :param vote: the witness is a separate host; otherwise VRRP with a ping target.
     :ivar acknowledged: every commit that a client saw succeed.
+    :ivar given_up: the acknowledged commits whose loss the operator has accepted.
     :ivar loss: the share of heartbeats that are lost. ``slow`` is the share that is delayed, and ``sudden_deaths`` the
         share of state file writes just before or after which the agent dies.
     """
@@ -135,6 +136,7 @@ class World:
         }
         self.flying: list[tuple[float, str, bytes]] = []
         self.acknowledged: set[int] = set()
+        self.given_up: set[int] = set()
         self.written = 0
         self.events: list[str] = []
         self.servers["n1"].record = StateRecord(1, Role.PRIMARY, "1")
@@ -279,6 +281,7 @@ class World:
             self.events.append(f"{self.now:6.2f} {server.name} {decision.action.value} ({decision.reason})")
         if decision.proof is Proof.OPERATOR:
             # The operator accepts the loss of what only the peer has.
+            self.given_up |= self.acknowledged - set(server.log)
             self.acknowledged &= set(server.log)
         self.execute(server, decision.action)
         for _copy in range(2):

@@ -23,7 +23,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     Role,
     StateRecord,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.node import agent_manager
+from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import plan
 from ansible_collections.pgha.cluster.tests.support.histories import play
+from ansible_collections.pgha.cluster.tests.support.simulated_rejoin import Rejoin
 from ansible_collections.pgha.cluster.tests.support.simulation import LINKS, InvariantError, World
 
 HISTORIES = int(os.environ.get("PGHA_HISTORIES", "500"))
@@ -40,11 +43,12 @@ SETTINGS = {
 def test_no_history_violates_an_invariant(setting: str) -> None:
     for seed in range(HISTORIES):
         outcome = play(seed, **SETTINGS[setting])
-        assert not outcome.broken, f"seed {seed}: {outcome.scenario()}"
+        assert not outcome.broken, f"seed {seed}: {outcome.story()}"
 
 
 def test_the_histories_cover_every_kind_of_takeover() -> None:
     missing = {"yielded", "primary_off", "primary_gone", "standby_off", "withdrawn", "own_reign", "not_taken"}
+    missing.add("rejoined")
     for seed, setting in itertools.product(range(60), SETTINGS.values()):
         seen = "\n".join(play(seed, **setting).world.events)
         missing = {reason for reason in missing if f"({reason})" not in seen}
@@ -302,3 +306,46 @@ def test_a_power_cut_does_not_wait_for_the_tolerance(vote: bool) -> None:
     list(world.run(5))
     world.servers["n1"].lose_power()
     assert any(world.accepts_writes(world.servers["n2"]) for _now in world.run(5)), world.events
+
+
+@pytest.mark.parametrize("setting", SETTINGS)
+def test_ten_power_cuts_heal_without_the_operator(setting: str) -> None:
+    world = quiet(setting)
+    primary, standby = world.servers.values()
+    rejoins = [Rejoin(world, one) for one in (primary, standby)]
+
+    def healed() -> bool:
+        for one in rejoins:
+            one.step()
+        return world.accepts_writes(standby) and primary.record.eligible and primary.on
+
+    for _cut in range(10):
+        list(world.run(2))
+        primary.lose_power()
+        primary.on_at = world.now + 10
+        wait(world, healed, 40)
+        primary, standby = standby, primary
+    assert sum("(rejoined)" in one for one in world.events) == 10
+
+
+def an_accepted_loss(world: World) -> Rejoin:
+    """The primary commits without its standby and loses power. The operator promotes the standby."""
+    first, second = world.servers.values()
+    second.lose_power()
+    wait(world, lambda: not first.in_force and not first.pending)
+    list(world.run(2))
+    first.lose_power()
+    second.on_at, second.requested = world.now, "failover"
+    wait(world, lambda: world.accepts_writes(second))
+    first.on_at, rejoin = world.now, Rejoin(world, first)
+    for _now in world.run(20):
+        rejoin.step()
+    return rejoin
+
+
+def test_the_rejoin_discards_acknowledged_commits_only_without_its_proof(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert an_accepted_loss(quiet("sync, fencing, witness host")).state == plan.WAITING
+    real = agent_manager.situation_of
+    monkeypatch.setattr(agent_manager, "situation_of", lambda status: replace(real(status), doubt=""))
+    with pytest.raises(InvariantError, match="discards"):
+        an_accepted_loss(quiet("sync, fencing, witness host"))
