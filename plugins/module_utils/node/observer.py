@@ -223,9 +223,10 @@ class Observer:
         self._publish(state)
         found = []
         for node, result, detail in alerts.take_spool(self._spool):
-            # Pacemaker alerts every node.
+            # Pacemaker alerts every node. The first by name reports it; the DC may be the node that was fenced.
+            others = [name for name, one in self._view.members.items() if one == "online" and name != node]
             reported = self._detector.fencing_result(node, result, detail)
-            found += reported if self._view.coordinator else []
+            found += reported if min(others, default=state.name) == state.name else []
         found += self._detector.events(replace(state, manager=self._view), self._clock())
         try:
             self._report(found)

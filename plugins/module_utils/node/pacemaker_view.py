@@ -119,7 +119,6 @@ def view_of(cib: ET.Element, config: NodeConfig, now: datetime.datetime) -> Mana
         synchronous=quorum and own.attributes.get(DATA_STATUS) == "STREAMING|SYNC",
         candidates=[name for name, one in members.items() if quorum and _could_take_over(one, cib, config)],
         members={name: one.membership for name, one in members.items()},
-        coordinator=cib.get("dc-uuid") == own.state.get("id"),
     )
 
 

@@ -34,7 +34,6 @@ class ManagerView:
     :ivar synchronous: this standby has every acknowledged commit.
     :ivar candidates: the nodes that could take over.
     :ivar members: ``online``, ``offline`` or ``lost``, by node.
-    :ivar coordinator: this node reports the fencing events that Pacemaker sends to every node.
     :ivar fencing: the result of the last attempt to fence each absent node: ``fenced`` or ``failed``.
     """
 
@@ -48,7 +47,6 @@ class ManagerView:
     synchronous: bool = False
     candidates: list[str] = field(default_factory=list)
     members: dict[str, str] = field(default_factory=dict)
-    coordinator: bool = False
     fencing: dict[str, str] = field(default_factory=dict)
 
 
@@ -118,7 +116,7 @@ class Snapshot:
     def report(self) -> dict[str, Any]:
         """Return the public JSON of ``/status`` and ``pgha status --json``."""
         data = json.loads(self.as_json())
-        del data["valid_until"], data["manager"]["planned"], data["manager"]["coordinator"]
+        del data["valid_until"], data["manager"]["planned"]
         return {"stale": False, "role": self.role or None, **data}
 
 
