@@ -23,7 +23,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema impo
     Variable,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
-from ansible_collections.pgha.cluster.plugins.modules import cluster_status
+from ansible_collections.pgha.cluster.plugins.module_utils.node import cli as node_cli
+from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
+from ansible_collections.pgha.cluster.plugins.module_utils.node.events import Kind
+from ansible_collections.pgha.cluster.plugins.modules import cluster_drill_report, cluster_status
 
 ROOT = Path(__file__).resolve().parents[1]
 DIRECTORY = ROOT / "docs" / "reference"
@@ -132,10 +135,36 @@ def _arguments(parser: argparse.ArgumentParser) -> list[tuple[str, str]]:
     return rows
 
 
+def _verbs(top: argparse.ArgumentParser) -> dict[str, list[tuple[str, str]]]:
+    (verbs,) = (action for action in top._actions if isinstance(action, argparse._SubParsersAction))
+    return {verb: _arguments(parser) for verb, parser in verbs.choices.items()}
+
+
+def node_services() -> Iterator[str]:
+    """Describe the command pgha, the events and the metrics."""
+    arguments = _verbs(node_cli.parser())
+    yield "# pgha, events and metrics"
+    yield "## pgha"
+    yield table(("Command", "Purpose"), ((f"`pgha {verb}`", node_cli.HELP[verb]) for verb in arguments))
+    yield table(
+        ("Command", "Argument", "Meaning"), ((f"`{verb}`", *row) for verb in arguments for row in arguments[verb])
+    )
+    yield (
+        f"The exit status is {node_cli.FAILED} after a failure, 2 for a usage error, {node_cli.DENIED} if the command "
+        f"needs root, and {node_cli.STALE} without a current state. `check` returns 0 to 3 for OK, WARNING, CRITICAL "
+        "and UNKNOWN."
+    )
+    yield "## Events"
+    yield "See [alerts](../guides/alerts.md) for their format."
+    yield table(("Kind", "Severity", "Meaning"), ((f"`{kind.code}`", kind.severity, kind.meaning) for kind in Kind))
+    yield "## Metrics"
+    meanings = [metrics.FRESH, *((name, text) for name, (text, _read) in metrics.GAUGES.items()), metrics.EVENTS]
+    yield table(("Metric", "Meaning"), ((f"`{name}`", text) for name, text in meanings))
+
+
 def command_line() -> Iterator[str]:
     """Describe pgha-agent from its argument parser."""
-    (verbs,) = (action for action in cli.parser()._actions if isinstance(action, argparse._SubParsersAction))
-    arguments = {verb: _arguments(parser) for verb, parser in verbs.choices.items()}
+    arguments = _verbs(cli.parser())
     common = [row for row in arguments["status"] if all(row in rows for rows in arguments.values())]
     yield "# pgha-agent"
     yield (
@@ -182,6 +211,15 @@ def status_json() -> Iterator[str]:
     yield table(("Key", "Type", "Meaning"), json_keys(yaml.safe_load(cluster_status.RETURN)["report"]["contains"]))
 
 
+def drill_json() -> Iterator[str]:
+    """Describe the report of a drill."""
+    yield "# Drill JSON"
+    yield "The [drill](../guides/drill.md) writes this document beside its HTML report."
+    yield table(
+        ("Key", "Type", "Meaning"), json_keys(yaml.safe_load(cluster_drill_report.RETURN)["report"]["contains"])
+    )
+
+
 def finding_codes() -> Iterator[str]:
     """List the findings that status can report, by topic."""
     yield "# Finding codes"
@@ -224,8 +262,10 @@ def ports_and_files() -> Iterator[str]:
 PAGES: Mapping[str, Callable[[], Iterator[str]]] = {
     "variables.md": variables,
     "playbooks.md": playbooks,
+    "node-services.md": node_services,
     "cli.md": command_line,
     "status-json.md": status_json,
+    "drill-json.md": drill_json,
     "finding-codes.md": finding_codes,
     "ports-and-files.md": ports_and_files,
 }

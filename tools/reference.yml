@@ -4,6 +4,8 @@
 # tests/unit/meta/test_docs.py checks that the code mentions each file.
 ports:
   - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, `pgha_client_networks`"}
+  - {port: TCP, variable: pgha_health_port, to: nodes, from: "nodes, `pgha_client_networks`, `pgha_poolers`, `pgha_monitors`"}
+  - {port: "TCP 9100, 9187 and 9664 (exporters, with `pgha_monitoring`)", to: nodes, from: the same}
   - {stacks: [pacemaker, drbd], port: UDP 5405-5412 (Corosync), to: nodes, from: nodes}
   - {stacks: [pacemaker, drbd], port: TCP 5403 (qnetd), to: witness, from: nodes}
   - {stacks: [drbd], port: TCP, role: drbd, variable: drbd_port, to: nodes, from: nodes}
@@ -16,10 +18,12 @@ files:
   <config>/conf.d/50-pgha.conf: PostgreSQL settings, including `pgha_postgresql_settings`
   <config>/pgha-start-guard.conf: the start guard
   <config>/pgha-ca.crt: the cluster's CA certificate, for clients that verify the server
-  <data>.pgha-old-<time>: the data directory before the last clone; the next clone deletes it
-  <data>.pgha-diverged-<time>: the WAL that the last rewind undid; the next rewind deletes it
+  <data>.pgha-old-<time>: the data directory before a clone; a playbook's next clone deletes it
+  <data>.pgha-diverged-<time>: the WAL that a rewind undid; a playbook's next rewind deletes it
   <data>.pgha-progress: the progress of a running clone
   /etc/pgha/agent.json: the configuration and key of `pgha-agent`
+  /etc/pgha/node.json: the configuration of `pgha`, the observer, the health service and the rejoin
+  /etc/pgha/hooks.json: "`pgha_hooks`, readable only by root"
   /etc/pgha/fencing: the credentials of the other nodes' fence devices
   /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
   /etc/pgha/relays: the relay configurations, on the witness (`vote`)
@@ -31,13 +35,16 @@ files:
   /etc/needrestart/conf.d/pgha.conf: keeps `needrestart` from restarting the cluster's services
   /etc/sudoers.d/pgha-agent: the privileged actions of `pgha-agent`
   /usr/bin/pgha-agent: the [command](cli.md) and daemon
+  /usr/local/bin/pgha: the [command](node-services.md) on every node
   /usr/local/sbin/pgha-start-permit: permits one manual start of PostgreSQL
   /usr/lib/ocf/resource.d/pgha: the resource agent wrapper
   /usr/lib/pgha/releases: the collection's Python code, one directory per version
   /usr/lib/pgha/current: a symlink to the active version
   /var/lib/pgha/PGSQL.lock: marks a primary, or a former one that must be rebuilt (`pacemaker`)
   /var/lib/pgha-agent/record.json: the state file of `pgha-agent`, with the current term
+  /var/lib/pgha-node: the event log, and the attempts of the automatic rejoin
   /var/lib/pgha-copies: disk images saved when a DRBD split brain was resolved
   /var/lib/pgha-deploy-<cluster>.json: the deploy record
   /run/pgha-agent: the control socket of `pgha-agent`
+  /run/pgha-node: the state that `pgha-observer` publishes
   /var/log/postgresql: the PostgreSQL server log; everything else logs to the journal

@@ -54,8 +54,11 @@ pgha_ping_targets:
 # The port of the witness's relay to the primary. Clusters that share a witness need different ports.
 pgha_relay_port: 5433
 
-# Where pgha-agent sends notifications: a program (which receives JSON on standard input), a URL, a mail address.
+# Where the nodes send alerts: a program (which receives JSON on standard input), a URL, a mail address.
 # pgha_hooks: {command: /usr/local/bin/notify, webhook: "https://alerts.example.com/pgha", mail: dba@example.com}
+
+# Load balancers and monitoring servers that may use the health endpoints on port 8008.
+# pgha_monitors: [198.51.100.50]
 
 # The cluster's passwords and keys. The first deploy creates this file with mode 0600, and it is never regenerated: copy it to
 # every controller that you deploy from (git ignores it). To encrypt it:
