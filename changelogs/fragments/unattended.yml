@@ -11,3 +11,5 @@ minor_changes:
   - "``maintenance.yml`` pauses and resumes failover."
   - status - ``pgha_status_html`` writes the status as an HTML page.
   - lab - ``server <name> unplug`` cuts the power of a node together with its BMC.
+bugfixes:
+  - pacemaker, drbd - after ten failed attempts, fencing is retried every minute instead of every 15 minutes.

@@ -75,6 +75,9 @@ def test_failed_fencing_is_reported_once(clients: Cluster, fault_log: FaultLog, 
             check = run.standby.ssh("pgha check")
             assert (check.rc, f"fencing of {run.primary.name} failed" in check.stdout) == (2, True), check
             wait_until(lambda: ("no_primary", run.primary.name) in received(webhook), 60, "no primary is reported")
+            gave_up = "journalctl -u pacemaker --since -3min | grep -q 'Too many failures'"
+            if clients.stack.service == "pacemaker":
+                wait_until(lambda: run.standby.ssh(gave_up).rc == 0, 90, "Pacemaker has stopped its quick retries")
             run.primary.bmc_start()
             run.writes_return(120)
         clients.wait_healthy(120)
@@ -85,10 +88,12 @@ def test_failed_fencing_is_reported_once(clients: Cluster, fault_log: FaultLog, 
 def test_lost_quorum_is_reported(clients: Cluster, webhook: Listener) -> None:
     primary = clients.primary()
     standby = clients.other(primary)
-    with faults.bmc_blind(standby), faults.partitioned(standby, primary, clients.lab["v1"]):
-        wait_until(lambda: ("quorum_lost", standby.name) in received(webhook), 60, "the loss is reported")
-        assert health.code(standby, "/sync") == 503 or not health.state(standby)["manager"]["quorum"]
-    wait_until(lambda: ("quorum_restored", standby.name) in received(webhook), 60, "its return is reported")
+    # Fencing would end the node before it has reported either.
+    with faults.bmc_blind(standby):
+        with faults.partitioned(standby, primary, clients.lab["v1"]):
+            wait_until(lambda: ("quorum_lost", standby.name) in received(webhook), 60, "the loss is reported")
+            assert standby.ssh("pgha check").rc == 2
+        wait_until(lambda: ("quorum_restored", standby.name) in received(webhook), 60, "its return is reported")
     clients.wait_healthy(120)
 
 
