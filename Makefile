@@ -152,6 +152,10 @@ bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD re
 bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pacemaker|keepalived|vote)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench outages
 
+.PHONY: bench-unattended
+bench-unattended: venv ## Measure the automatic rejoin, the health endpoints and the alerts (STACK=pacemaker|keepalived|vote)
+	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.unattended
+
 .PHONY: bench-rebuild
 bench-rebuild: venv ## Measure rewind and clone time by database size (half an hour); the plot is in build/bench
 	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.rebuild

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The CPU and memory use of pgha-agent on an idle node.
+"""The CPU and memory use of a service on an idle node, by default pgha-agent.
 
 CPU time covers the main process and all its children; Linux adds those that have exited to their parent's child times.
 Memory covers only the main process, because the children are short-lived.
@@ -20,7 +20,7 @@ from ansible_collections.pgha.cluster.tests.support.lab import Server
 SECONDS = 60.0
 KILOBYTE = 2**10
 SAMPLE = """
-pid=$(systemctl show --property MainPID --value pgha-agent.service)
+pid=$(systemctl show --property MainPID --value $unit)
 echo $pid $(getconf CLK_TCK) $(cut -d ' ' -f 1 /proc/uptime) $(awk '$1 == "VmRSS:" {print $2}' /proc/$pid/status)
 cat /proc/[0-9]*/stat 2>/dev/null || true
 """
@@ -93,16 +93,16 @@ def between(before: Sample, after: Sample) -> Cost:
     return Cost(100 * (after.used - before.used) / (after.at - before.at), after.resident)
 
 
-def samples(servers: Sequence[Server]) -> dict[str, Sample]:
+def samples(servers: Sequence[Server], unit: str) -> dict[str, Sample]:
     """Sample all nodes in parallel."""
     with ThreadPoolExecutor() as pool:
-        answers = pool.map(lambda server: sample_of(server.must(SAMPLE)), servers)
+        answers = pool.map(lambda server: sample_of(server.must(f"unit={unit}.service{SAMPLE}")), servers)
         return {server.name: sample for server, sample in zip(servers, answers, strict=True)}
 
 
-def costs(servers: Sequence[Server], seconds: float = SECONDS) -> Mapping[str, Cost]:
-    """Return the cost of each node's agent over this many seconds."""
-    before = samples(servers)
+def costs(servers: Sequence[Server], seconds: float = SECONDS, unit: str = "pgha-agent") -> Mapping[str, Cost]:
+    """Return the cost of the service on each node over this many seconds."""
+    before = samples(servers, unit)
     time.sleep(seconds)
-    after = samples(servers)
+    after = samples(servers, unit)
     return {name: between(sample, after[name]) for name, sample in before.items()}
