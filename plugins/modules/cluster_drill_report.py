@@ -88,7 +88,9 @@ report:
         rto_seconds: {description: The longest time between two acknowledged commits., type: float}
         rpo_commits: {description: The acknowledged commits that were lost., type: int}
         rpo_seconds: {description: The time that those commits span., type: float}
-        marks: {description: "The seconds to C(detection), C(fencing), C(promotion) and C(rejoin), where they occurred.", type: dict}
+        marks:
+          description: The seconds to C(detection), C(fencing), C(promotion) and C(rejoin), where they occurred.
+          type: dict
         commits_per_second: {description: The rate in each half second., type: list, elements: float}
 files:
   description: The paths of the JSON file and the HTML file.

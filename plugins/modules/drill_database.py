@@ -13,8 +13,8 @@ version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Manages an empty database C(pgha_drill), and the unprivileged role of the same name that owns it. The role's password
-    expires after a day, in case the drill is interrupted.
+  - Manages an empty database C(pgha_drill), and the unprivileged role of the same name that owns it. The role's
+    password expires after a day, in case the drill is interrupted.
   - Run it as root on every node. It acts only on the primary.
 attributes:
   check_mode:

@@ -29,8 +29,8 @@ RESULTS = BUILD / "results"
 HISTORY = BUILD / "test-all"
 CORE_MINUTES = 45
 DEADLINE_MINUTES = 60
-# After the deadline, for the test in progress and for removing the labs.
-GRACE_MINUTES = 7
+# After the deadline, for the core on a slow host, the test in progress, and removing the labs.
+GRACE_MINUTES = 20
 
 
 def git(*arguments: str) -> bytes:

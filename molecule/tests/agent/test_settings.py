@@ -65,7 +65,7 @@ def test_strict_without_a_fence_device(clients: Cluster, fault_log: FaultLog) ->
             run.primary_is(run.primary)
         with fault_log.run(clients, "strict, primary's power cut") as run:
             run.mark_fault()
-            with faults.power_cut(run.primary):
+            with faults.power_cut_with_bmc(run.primary):
                 wait_until(
                     lambda: clients.roles()[run.standby.name] == "primary", 60, f"{run.standby.name} is promoted"
                 )

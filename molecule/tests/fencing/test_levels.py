@@ -28,7 +28,7 @@ def device(level: int, network: str) -> dict[str, Any]:
     }
 
 
-# Nothing responds at the first address; the second is the node's BMC.
+# Nothing responds at the first address, as with a BMC that has lost power. The lab's BMC stands in for a PDU.
 LEVELS = [device(1, ".2.2"), device(2, ".2.1")]
 
 

@@ -39,7 +39,7 @@ def test_a_drill_with_every_fault_passes_and_restores_the_cluster(clients: Clust
     moved = {name for name, one in by_name.items() if one["primary_before"] != one["primary_after"]}
     assert {"switchover", "fence_primary"} <= moved <= {"switchover", "kill", "fence_primary"}
     assert by_name["stall"]["rto_seconds"] >= 1.9, "the stall had no effect"
-    assert {"promotion", "rejoin"} <= by_name["fence_primary"]["marks"].keys()
+    assert {"fencing", "promotion", "rejoin"} <= by_name["fence_primary"]["marks"].keys()
     page = browser.shown(next(tmp_path.glob("drill-*.html")))
     assert ("PASSED" in page["text"], page["plots"]) == (True, 5)
     clients.wait_healthy()

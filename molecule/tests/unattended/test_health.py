@@ -68,7 +68,7 @@ def test_the_node_with_another_service_answers_as_primary(cluster: Cluster) -> N
 
 @unattended
 def test_no_endpoint_and_no_readable_file_shows_a_secret(cluster: Cluster) -> None:
-    secrets = yaml.safe_load((cluster.lab.directory / "secrets.yml").read_text(encoding="utf-8"))
+    secrets = yaml.safe_load((cluster.lab.directory / "secrets.yml").read_text(encoding="utf-8"))["pgha_secrets"]
     hidden = [one for one in secrets.values() if isinstance(one, str) and len(one) > 16] + [":8099/pgha"]
     assert len(hidden) > 4
     for server in cluster.servers():

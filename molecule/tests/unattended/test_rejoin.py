@@ -49,8 +49,8 @@ def held_at(server: Server, program: str, argument: str) -> Iterator[str]:
     """
     path = server.must(f"ls /usr/lib/postgresql/*/bin/{program}")
     script = (
-        f'#!/bin/sh\ncase " $* " in *" {argument} "*) touch /var/tmp/held; while [ -e /var/tmp/hold ]; do sleep 0.1; done;;'
-        f' esac\nexec {path}.real "$@"\n'
+        f'#!/bin/sh\ncase " $* " in *" {argument} "*) touch /var/tmp/held;'
+        f' while [ -e /var/tmp/hold ]; do sleep 0.1; done;; esac\nexec {path}.real "$@"\n'
     )
     server.must(f"rm -f /var/tmp/held && touch /var/tmp/hold && mv {path} {path}.real")
     try:
@@ -158,7 +158,8 @@ def test_without_space_it_waits_and_deletes_no_earlier_copy(clients: Cluster, fa
         create = (
             "import struct\n"
             f"for n in range({count}): open(f'{data}/pg_wal/{timeline}{{0x7000 + n // 256:08X}}{{n % 256:08X}}', 'w')\n"
-            f"open('{data}/pg_wal/{timeline}00007FFF00000000', 'wb').write(struct.pack('=HHIQ', 1, 0, 1, 0x7FFF << 32))\n"
+            "header = struct.pack('=HHIQ', 1, 0, 1, 0x7FFF << 32)\n"
+            f"open('{data}/pg_wal/{timeline}00007FFF00000000', 'wb').write(header)\n"
         )
         old.must(f"install -d -o postgres {earlier}")
         try:

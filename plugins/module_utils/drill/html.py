@@ -66,7 +66,7 @@ def plot(fault: Data, highest: int) -> ET.Element:
         parts.append(tag("text", f"{value}/s", x=LEFT - 6, y=y + 4, text_anchor="end", fill=SOFT))
     for tick in range(0, int(seconds) + 1, _tick_seconds(seconds)):
         parts.append(
-            tag("text", f"{tick} s", x=f"{LEFT + tick * scale:.1f}", y=BOTTOM + 16, text_anchor="middle", fill=SOFT)
+            tag("text", f"{tick} s", x=f"{LEFT + tick * scale:.1f}", y=BOTTOM + 19, text_anchor="middle", fill=SOFT)
         )
     label = f"Commits per second; the longest write outage was {fault['rto_seconds']} s"
     return tag("svg", *parts, *_marks(fault, scale), viewBox=f"0 0 {WIDTH} {HEIGHT}", role="img", aria_label=label)

@@ -27,7 +27,7 @@ Data = Mapping[str, Any]
 def violations(figures: Data) -> Iterator[str]:
     """Yield each way in which the promise was not kept, or could not be checked."""
     if not figures.get("verified"):
-        yield "The acknowledged commits could not be checked: no primary answered, or the drill's client was not running."
+        yield "The acknowledged commits could not be checked: no primary answered, or the client was not running."
     if lost := figures.get("lost"):
         yield f"{lost} of {figures['acknowledged']} acknowledged commits were lost."
     if phantoms := figures.get("phantom_rows"):

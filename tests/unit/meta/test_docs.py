@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
+from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
 
 from . import house
 
@@ -59,12 +60,13 @@ def test_links_playbooks_and_make_targets_exist() -> None:
 
 
 def test_variables_in_the_manual_exist() -> None:
-    groups_and_roles = {"database", "vote", "secrets", "replication", "rewind", "monitor"}
+    groups_and_roles = {"database", "vote", "secrets", "replication", "rewind", "monitor", "drill"}
+    series = {*metrics.GAUGES, metrics.FRESH[0], metrics.EVENTS[0]}
     unknown = [
         f"{house.name_of(page)}: pgha_{name}"
         for page in house.files("README.md", "docs/*.md")
         for name in re.findall(r"\bpgha_([a-z_]+)", page.read_text(encoding="utf-8"))
-        if name not in VARIABLES and name not in groups_and_roles
+        if name not in VARIABLES and name not in groups_and_roles and f"pgha_{name}" not in series
     ]
     assert not unknown
 

@@ -413,3 +413,15 @@ def test_a_denied_primary_does_not_raise_admin_epoch(tmp_path: Path) -> None:
     cluster.guard.step()
     assert cluster.guard.answer() != "yes"
     assert cluster.ranks == []
+
+
+@pytest.mark.parametrize(("peer", "answer"), [("S_NOT_DC", "yes"), ("S_ELECTION", "n2 is"), ("", "n2 is")])
+def test_with_a_watchdog_a_stale_membership_is_no_permission(tmp_path: Path, peer: str, answer: str) -> None:
+    """After a freeze, the CIB and the quorum still show the peer that has taken over."""
+    watchdog = '<primitive id="watchdog" class="stonith" type="fence_watchdog"/></resources>'
+    text = cib(BOTH, "LATEST").replace("</resources>", watchdog)
+    said = {"corosync-quorumtool": "Quorate:          Yes\n", "cibadmin": text, "crmadmin": peer}
+    guard = Guard("postgresql", "n1", tmp_path / "mode", command=lambda argv: said.get(argv[0], ""))
+    guard.copy = tmp_path / "cib.xml"
+    guard.copy.write_text('<cib admin_epoch="0" epoch="7" num_updates="0">')
+    assert guard.answer().startswith(answer)
