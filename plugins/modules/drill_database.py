@@ -66,7 +66,7 @@ def work(params: dict[str, Any], node: config.NodeConfig) -> dict[str, Any]:
     with contextlib.closing(PostgresProbe(node)) as probe:
         if probe.read([]).state != PRIMARY:
             return {"changed": False}
-    login = {"host": node.socket_directory, "port": node.port, "user": SUPERUSER}
+    login: dict[str, Any] = {"host": node.socket_directory, "port": node.port, "user": SUPERUSER}
     with contextlib.closing(Session(owner=SUPERUSER, options=session.options(session.PASSWORD), **login)) as local:
         owners = [owner for (owner,) in local.ask(OWNER, (NAME,))]
         if owners not in ([], [NAME]):

@@ -19,8 +19,8 @@ argument_specs:
       sbd_timeout_seconds:
         description: The timeout of the watchdog. It must exceed the C(sync_timeout) of corosync-qdevice.
         type: int
-        default: 18
+        default: 19
       sbd_boot_delay_seconds:
         description: Corosync starts no earlier than this after the boot, so that a node does not rejoin while it is being fenced.
         type: int
-        default: 46
+        default: 48
