@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -84,8 +85,8 @@ class _Node:
 
 
 class _Scenario:
-    def __init__(self, directory: Path) -> None:
-        self.directory, self.now = directory, 0.0
+    def __init__(self, directory: Path, delivered: Sequence[str]) -> None:
+        self.directory, self.now, self.delivered = directory, 0.0, iter(delivered)
         self.output: dict[str, list[str]] = {kind: [] for kind in KINDS}
         self.n1, self.n2 = _Node(self, "n1", "n2"), _Node(self, "n2", "n1")
 
@@ -101,13 +102,16 @@ class _Scenario:
                     node.event_log.decided(node.engine.tick(snapshot, self.now), node.engine.observation)
                     datagram = node.engine.message(self.now)
                     self.output["datagrams"].append(datagram.decode())
-                    other.engine.receive(datagram, self.now)
+                    other.engine.receive(next(self.delivered).encode(), self.now)
         self.n1.call("status")
 
 
-def record_formats(directory: Path) -> dict[str, list[str]]:
-    """Run a deploy, a switchover, a pause and a failover, and return the output by kind."""
-    scenario = _Scenario(directory)
+def record_formats(directory: Path, delivered: Sequence[str]) -> dict[str, list[str]]:
+    """Run a deploy, a switchover, a pause and a failover, and return the output by kind.
+
+    :param delivered: the datagrams that arrive in place of those that were sent.
+    """
+    scenario = _Scenario(directory, delivered)
     n1, n2 = scenario.n1, scenario.n2
     scenario.run(2, _DOWN, _DOWN)
     n1.call("init")

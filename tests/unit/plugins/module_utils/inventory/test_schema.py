@@ -10,6 +10,7 @@ import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES, Scope
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, normalise
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.drill import DATA_LOSS
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import ACCEPTABLE
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 from ansible_collections.pgha.cluster.plugins.modules import crm_switchover
@@ -33,7 +34,7 @@ def test_a_caller_cannot_modify_a_default() -> None:
 
 
 def test_the_risks_are_those_that_the_operations_accept() -> None:
-    assert set(VARIABLES["accept"].choices) == ACCEPTABLE | {"restart"}
+    assert set(VARIABLES["accept"].choices) == ACCEPTABLE | {"restart", DATA_LOSS}
 
 
 def test_the_keys_of_a_pooler_are_those_of_the_module() -> None:

@@ -49,7 +49,7 @@ def done(action: Action, proof: Proof | None = None) -> Decision:
         (
             ON_PRIMARY,
             done(Action.DISABLE_SYNC, Proof.OPERATOR),
-            StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b"),
+            StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b", forced=True),
         ),
         (ON_PRIMARY, done(Action.OFFER), OFFERING),
         (OFFERING, done(Action.CANCEL_OFFER), ON_PRIMARY),
@@ -58,10 +58,14 @@ def done(action: Action, proof: Proof | None = None) -> Decision:
         (
             ON_PRIMARY,
             done(Action.START_PRIMARY, Proof.OPERATOR),
-            StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b"),
+            StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b", forced=True),
         ),
         (ON_STANDBY, done(Action.PROMOTE, Proof.OFF), StateRecord(4, Role.PRIMARY, "b")),
-        (ON_STANDBY, done(Action.PROMOTE, Proof.OPERATOR), StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b")),
+        (
+            ON_STANDBY,
+            done(Action.PROMOTE, Proof.OPERATOR),
+            StateRecord(3 + MANUAL_FAILOVER_STEP, Role.PRIMARY, "b", forced=True),
+        ),
         (ON_PRIMARY, done(Action.PROMOTE), ON_PRIMARY),
         (ON_STANDBY, done(Action.STOP), ON_STANDBY),
         (ON_PRIMARY, done(Action.STOP), ON_PRIMARY),
@@ -85,13 +89,31 @@ def test_an_old_primary_becomes_a_standby_only_if_the_peer_has_all_its_wal(
     clean: bool, received: int, role: Role
 ) -> None:
     o = observation(OFFERING, clean=clean, received=received, peer_state=CANDIDATE)
-    assert after_decision(OFFERING, done(Action.YIELD), o) == StateRecord(4, role, "b", yielded=True)
+    expected = StateRecord(4, role, "b", yielded=True, was_primary=role is Role.OUT, may_rejoin=role is Role.OUT)
+    assert after_decision(OFFERING, done(Action.YIELD), o) == expected
 
 
 @pytest.mark.parametrize(("record", "role"), [(ON_PRIMARY, Role.OUT), (ON_STANDBY, Role.STANDBY)])
 def test_a_newer_term_is_adopted_and_an_old_primary_is_out(record: StateRecord, role: Role) -> None:
     o = observation(record, peer_state=PeerState(7, Role.PRIMARY, Postgres.PRIMARY))
-    assert after_decision(record, done(Action.ADOPT_TERM), o) == StateRecord(7, role, "b")
+    assert after_decision(record, done(Action.ADOPT_TERM), o) == StateRecord(7, role, "b", was_primary=role is Role.OUT)
+
+
+@pytest.mark.parametrize(
+    ("record", "term", "forced", "may_rejoin"),
+    [
+        (ON_PRIMARY, 4, False, True),
+        (ON_PRIMARY, 4, True, False),
+        (ON_PRIMARY, 5, False, False),
+        (replace(ON_PRIMARY, sync_required=False), 4, False, False),
+        (StateRecord(3, Role.OUT, "b", was_primary=True, may_rejoin=True), 4, False, False),
+    ],
+)
+def test_only_a_regular_takeover_from_a_synchronous_primary_permits_the_rejoin(
+    record: StateRecord, term: int, forced: bool, may_rejoin: bool
+) -> None:
+    o = observation(record, peer_state=PeerState(term, Role.PRIMARY, Postgres.PRIMARY, forced=forced))
+    assert after_decision(record, done(Action.ADOPT_TERM), o).may_rejoin is may_rejoin
 
 
 def test_a_standby_that_accepted_writes_is_out() -> None:
