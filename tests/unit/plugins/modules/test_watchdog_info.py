@@ -9,7 +9,7 @@ from ansible_collections.pgha.cluster.plugins.modules import watchdog_info
 
 
 def test_a_configured_sbd_that_does_not_run_is_not_current(tmp_path, monkeypatch):
-    shown = "".join(f"{name}={'inactive' if 'State' in name else 0}\n" for name in PROPERTIES)
+    shown = "".join(f"{name}={'inactive' if name.endswith('State') else 0}\n" for name in PROPERTIES)
 
     def read():
         return watchdog_info.work(lambda _argv, **_options: Completed(0, shown, ""))["watchdog"]
