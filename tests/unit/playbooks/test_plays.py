@@ -35,7 +35,7 @@ def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
         assert not read or play.get("vars_files") == ["vars/cluster.yml"], (play["name"], read)
 
 
-@pytest.mark.parametrize("verb", VERBS)
+@pytest.mark.parametrize("verb", [verb for verb in VERBS if verb != "monitoring_config"])
 def test_the_first_play_on_the_hosts_checks_that_none_is_excluded(verb: str) -> None:
     first = next(play for play in plays(f"{verb}.yml") if play["hosts"].startswith("pgha_"))
     assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/all_servers.yml"

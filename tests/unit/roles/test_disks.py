@@ -34,6 +34,7 @@ def test_a_joining_node_has_its_resources_before_pacemaker_probes_them() -> None
         "install",
         "install_resources.yml",
         "compare_disks.yml",
+        "watchdog",
         "corosync",
         "pgha.cluster.pacemaker",
     ]
