@@ -122,8 +122,8 @@ def test_a_freeze_longer_than_the_timeout_loses_no_commit(clients: Cluster, watc
                     old.power_on()
             must_have_reset(old, boot)
             assert direct.acknowledged_since(resumed) == 0
+            assert clients.primary().name == new.name
         traffic.wait_writes(time.monotonic(), 60, "clients commit")
-    assert clients.primary().name == new.name
     for one in (traffic, direct):
         assert not history.lost_commits(one.ledger(), clients.rows(one))
 

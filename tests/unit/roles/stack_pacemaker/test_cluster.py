@@ -48,7 +48,11 @@ def test_recovery_does_not_time_out() -> None:
 
 def rendered(template: str, **known: object) -> str:
     environment = Environment(undefined=ChainableUndefined, trim_blocks=True)
-    environment.filters |= {"bool": bool, "pgha.cluster.fence_topology": list, "pgha.cluster.fence_delay": len}
+    environment.filters |= {
+        "bool": bool,
+        "pgha.cluster.fence_topology": lambda *_given: [],
+        "pgha.cluster.fence_delay": len,
+    }
     return environment.from_string((PROJECT / "roles" / template).read_text("utf-8")).render(known)
 
 
