@@ -29,11 +29,11 @@ STANDBY = replace(
 )
 
 
-def with_manager(state: Snapshot, /, **changes: Any) -> Snapshot:
+def with_manager(given: Snapshot, **changes: Any) -> Snapshot:
     """Return the state with another report of the cluster manager."""
-    return replace(state, manager=replace(state.manager, **changes))
+    return replace(given, manager=replace(given.manager, **changes))
 
 
-def with_service(state: Snapshot, /, **changes: Any) -> Snapshot:
+def with_service(given: Snapshot, **changes: Any) -> Snapshot:
     """Return the state with another report of PostgreSQL."""
-    return replace(state, service=replace(state.service, **changes))
+    return replace(given, service=replace(given.service, **changes))

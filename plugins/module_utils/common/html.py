@@ -11,7 +11,6 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 from collections.abc import Iterable, Sequence
 
-Content = ET.Element | str
 STYLE = """
 :root { color-scheme: light; --ink: #1c2430; --soft: #5a6675; --rule: #d9dee5; --good: #17703a; --warn: #8f5a00;
         --bad: #b3261e; }
@@ -29,7 +28,7 @@ svg { width: 100%; height: auto; font-size: 12px; }
 """
 
 
-def tag(name: str, *content: Content, **attributes: object) -> ET.Element:
+def tag(name: str, *content: ET.Element | str, **attributes: object) -> ET.Element:
     """Return an element. In the name of an attribute, ``_`` stands for ``-``, and a trailing one is dropped."""
     element = ET.Element(name, {key.rstrip("_").replace("_", "-"): str(value) for key, value in attributes.items()})
     for part in content:
@@ -42,14 +41,14 @@ def tag(name: str, *content: Content, **attributes: object) -> ET.Element:
     return element
 
 
-def table(header: Sequence[str], rows: Iterable[Sequence[Content]]) -> ET.Element:
+def table(header: Sequence[str], rows: Iterable[Sequence[ET.Element | str]]) -> ET.Element:
     """Return a table that scrolls sideways on a narrow screen."""
     head = tag("thead", tag("tr", *(tag("th", name, scope="col") for name in header)))
     body = tag("tbody", *(tag("tr", *(tag("td", cell) for cell in row)) for row in rows))
     return tag("div", tag("table", head, body), class_="scroll")
 
 
-def section(title: str, items: Sequence[Content]) -> list[ET.Element]:
+def section(title: str, items: Sequence[ET.Element | str]) -> list[ET.Element]:
     """Return a heading and a list; nothing if there are no items."""
     return [tag("h2", title), tag("ul", *(tag("li", item) for item in items))] if items else []
 

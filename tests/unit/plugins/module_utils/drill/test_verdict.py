@@ -11,8 +11,8 @@ from ansible_collections.pgha.cluster.tests.support import browser
 # Ten commits a second for 20 s, except from 5 s to 8 s.
 TIMES = [tenth / 10 for tenth in range(200) if not 50 < tenth < 80]
 LEDGER = [Attempt(number, Outcome.ACKNOWLEDGED, at, at + 0.01) for number, at in enumerate(TIMES, 1)]
-ROWS = [one.number for one in LEDGER]
-SEEN = [Sample("n1", State.ACCEPTS, 1.0, 1.1), Sample("n2", State.ACCEPTS, 9.0, 9.1)]
+ROWS = tuple(one.number for one in LEDGER)
+SEEN = (Sample("n1", State.ACCEPTS, 1.0, 1.1), Sample("n2", State.ACCEPTS, 9.0, 9.1))
 KINDS = {"primary_unavailable": 5.2, "fenced": 7.7, "failover": 7.9, "rejoined": 19.9}
 EVENTS = [{"time": 1000 + at, "kind": kind} for kind, at in KINDS.items()]
 ABOUT = {"cluster": "<script>demo", "stack": "vote", "mode": "sync", "finished": "2026-01-01T00:00:00Z"}
