@@ -26,6 +26,7 @@ def test_a_witness_or_a_third_node_is_enough():
     ("given", "why"),
     [
         ({"replication_mode": "async"}, "refused in async mode"),
+        ({"stack": "drbd", "storage": "shared"}, "refused on a shared disk"),
         ({"witnesses": 0}, "needs a witness"),
         ({"stack": "keepalived"}, "add a second fence level"),
         ({"watchdog": "maybe"}, "neither true, false"),
