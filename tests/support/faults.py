@@ -11,10 +11,9 @@ commands, and verify that.
 from __future__ import annotations
 
 import contextlib
-import time
 from collections.abc import Callable, Iterator, Sequence
 
-from .lab import LabError, Server, wait_until
+from .lab import Server, wait_until
 
 
 @contextlib.contextmanager
@@ -62,17 +61,6 @@ def frozen(server: Server) -> Iterator[None]:
         undo.callback(thaw)
         server.freeze()
         yield
-
-
-def stall(server: Server, seconds: float) -> None:
-    """Freeze a node for at least this many seconds. The sleep is the fault itself."""
-    server.freeze()
-    try:
-        time.sleep(seconds)
-    finally:
-        # Without checking that it is still frozen, which would lengthen the stall. It fails on a fenced node.
-        with contextlib.suppress(LabError):
-            server.thaw()
 
 
 @contextlib.contextmanager

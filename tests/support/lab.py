@@ -175,6 +175,10 @@ class Server:
         """Resume a frozen node."""
         self._do("server", "thaw")
 
+    def stall(self, seconds: float) -> float:
+        """Freeze the node for this many seconds; return the time measured."""
+        return float(self._do("server", "stall", str(seconds)))
+
     def is_frozen(self) -> bool:
         """Return whether the node is frozen."""
         return "frozen" in self.status()

@@ -8,7 +8,6 @@ from __future__ import annotations
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.stalls import continuity, processes
@@ -26,7 +25,7 @@ def test_a_higher_tolerance_takes_effect_at_once_and_can_be_reverted(clients: Cl
         with clients.deployed(pgha_failure_tolerance_seconds="20"):
             before = continuity(clients, run.primary)
             for server in (run.primary, run.standby):
-                faults.stall(server, 18)
+                server.stall(18)
                 run.traffic.wait_writes(time.monotonic(), 30, "clients commit")
                 assert continuity(clients, run.primary) == before, clients.diagnostics()
         run.must_stay(2)

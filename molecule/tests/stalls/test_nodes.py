@@ -8,7 +8,6 @@ from __future__ import annotations
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.stalls import continuity
@@ -23,8 +22,9 @@ def test_ten_stalls_cause_no_fencing_and_no_promotion(clients: Cluster, fault_lo
         before = continuity(clients, run.primary)
         run.mark_fault()
         for number in range(1, STALLS + 1):
-            faults.stall(getattr(run, role), SECONDS)
+            took = getattr(run, role).stall(SECONDS)
             run.traffic.wait_writes(time.monotonic(), 30, f"clients commit after stall {number}")
-            assert continuity(clients, run.primary) == before, f"after stall {number}:\n{clients.diagnostics()}"
+            after = continuity(clients, run.primary)
+            assert after == before, f"stall {number} took {took} s:\n{before}\n{after}\n{clients.diagnostics()}"
         run.must_stay(2)
     assert not run.measured.commands

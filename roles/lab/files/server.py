@@ -6,6 +6,7 @@
 ``server NAME on | off | reset | status``          power control; ``off`` is a power cut, not a shutdown
 ``server NAME unplug | plug-in``                   a power cut that takes the BMC with it, and its end
 ``server NAME freeze | thaw``                      suspend or resume every process of the server
+``server NAME stall SECONDS``                      suspend them for this long, and print how long it really was
 ``server NAME cut NETWORK | plug NETWORK``         disconnect or reconnect a network cable
 ``server NAME get power``, ``set power 0|1``, ``set reset 1``, ``set shutdown 1``: how ipmi_sim calls this program
 
@@ -34,6 +35,12 @@ EXIT_SECONDS = 10.0
 FREEZE_SECONDS = 10.0
 SHUTDOWN_SIGNAL = signal.SIGRTMIN + 4
 """systemd as PID 1 treats this like the ACPI power button."""
+
+
+def write(path: str, text: str) -> None:
+    """Replace the content of a file."""
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(text)
 
 
 class Server:
@@ -92,8 +99,7 @@ class Server:
         if mode in ("refuse", "blind"):
             raise RefusedError(f"the BMC of {self.name} refuses the command")
         if mode == "lie" and what == "power":
-            with open(os.path.join(self.directory, "bmc", "claimed"), "w", encoding="utf-8") as file:
-                file.write(value)
+            write(os.path.join(self.directory, "bmc", "claimed"), value)
         return mode == "lie"
 
     def off(self) -> None:
@@ -106,8 +112,8 @@ class Server:
         freezer, _frozen, thawed = machine.freezer()
         signal.pidfd_send_signal(machine.pidfd, signal.SIGKILL)
         # A frozen process exits only once it is thawed.
-        with contextlib.suppress(FileNotFoundError), open(freezer, "w", encoding="utf-8") as file:
-            file.write(thawed)
+        with contextlib.suppress(FileNotFoundError):
+            write(freezer, thawed)
         if not machine.exited(EXIT_SECONDS):
             raise RefusedError(f"{self.name} did not stop within {EXIT_SECONDS:g} seconds")
 
@@ -171,13 +177,30 @@ class Server:
         machine = self.must_run()
         path, freeze, thaw = machine.freezer()
         wanted = freeze if frozen else thaw
-        with open(path, "w", encoding="utf-8") as file:
-            file.write(wanted)
+        write(path, wanted)
         deadline = time.monotonic() + FREEZE_SECONDS
         while read(path) != wanted:
             if time.monotonic() > deadline:
                 raise RefusedError(f"{self.name} is still {read(path)}")
             time.sleep(0.01)
+
+    def stall(self, seconds: float) -> float:
+        """Suspend every process for a time; return the time measured.
+
+        It counts from the request. Most processes stop at once, but one that waits for the disk can take seconds.
+        """
+        path, freeze, thaw = self.must_run().freezer()
+        with contextlib.suppress(PermissionError):
+            os.setpriority(os.PRIO_PROCESS, 0, -20)
+        began = time.monotonic()
+        try:
+            write(path, freeze)
+            time.sleep(seconds)
+        finally:
+            # A server that was fenced meanwhile has no cgroup.
+            with contextlib.suppress(FileNotFoundError):
+                write(path, thaw)
+        return time.monotonic() - began
 
     def is_frozen(self) -> bool:
         """Return whether the server is frozen."""
@@ -285,6 +308,8 @@ def dispatch(server: Server, words: Sequence[str]) -> None:
         case ["freeze" | "thaw" as wanted]:
             with server.lock():
                 server.freeze(wanted == "freeze")
+        case ["stall", seconds] if re.fullmatch(r"\d+(\.\d+)?", seconds):
+            print(f"{server.stall(float(seconds)):.2f}")
         case ["cut" | "plug" as wanted, network]:
             with server.lock():
                 (server.cut if wanted == "cut" else server.plug)(network)
