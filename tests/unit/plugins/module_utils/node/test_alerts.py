@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.listener import Listener
 
 EVENT = Event(Kind.FAILOVER, "n2", "$(reboot) 'é'\nBcc: someone").as_data("demo", "n2", 1, 1e9, 5.0)
-NOTIFY = (sys.executable, "-c", f"import {alerts.__name__} as alerts; alerts.main([])")
+NOTIFY = (sys.executable, "-c", f"import sys; sys.path = {sys.path}; import {alerts.__name__} as it; it.main([])")
 
 
 def test_a_dead_webhook_delays_no_other_hook(tmp_path):
