@@ -56,7 +56,8 @@ postgresql_tls_names: "{{ pgha_topology.certificate_names[inventory_hostname] }}
 __pgha_manager: "{{ 'agent' if (__pgha_stack | pgha.cluster.capabilities).agent else 'pacemaker' }}"
 pgha_health_sources: "{{ pgha_topology | pgha.cluster.health_sources(__pgha_client_networks + __pgha_monitors, __pgha_poolers) }}"
 __pgha_monitoring_ports: >-
-  {{ ([__pgha_health_port] if __pgha_health_port else []) + ([9100, 9187, 9664] if __pgha_monitoring else []) }}
+  {{ ([__pgha_health_port] if __pgha_health_port else [])
+  + (['node', 'postgres', 'hacluster'] | map('pgha.cluster.exporter_port') | list if __pgha_monitoring else []) }}
 host_further_firewall: >-
   {{ [{'name': 'monitoring', 'protocol': 'tcp', 'ports': __pgha_monitoring_ports | map('string') | list, 'sources': pgha_health_sources}]
   if __pgha_monitoring_ports and inventory_hostname in pgha_topology.database else [] }}

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The common attributes; ``INFO`` is for read-only modules."""
+    """The common attributes; ``INFO`` is for read-only modules, and ``DRILL`` for the steps of a drill."""
 
     DOCUMENTATION = r"""
 options: {}
@@ -39,4 +39,15 @@ attributes:
   idempotent:
     support: N/A
     description: The module is read-only and never reports a change.
+"""
+
+    DRILL = r"""
+options: {}
+attributes:
+  check_mode:
+    support: none
+    description: A drill does not run in check mode.
+  diff_mode:
+    support: none
+    description: It changes no configuration.
 """

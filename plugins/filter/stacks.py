@@ -10,6 +10,7 @@ from dataclasses import asdict
 from typing import Any
 
 from ..module_utils.common import spellings
+from ..module_utils.node.config import EXPORTER_PORTS
 from ..module_utils.stacks.registry import stack_named
 
 
@@ -28,9 +29,14 @@ def health_sources(
     return list(dict.fromkeys([*own, *proxies, *networks]))
 
 
+def exporter_port(job: str) -> int:
+    """Return the port of a Prometheus exporter."""
+    return EXPORTER_PORTS[job]
+
+
 class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {"capabilities": capabilities, "health_sources": health_sources}
+        return {"capabilities": capabilities, "exporter_port": exporter_port, "health_sources": health_sources}

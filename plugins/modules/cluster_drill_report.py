@@ -15,13 +15,8 @@ author:
 description:
   - Runs on the controller. Writes C(drill-<cluster>-<UTC time>.json) and the same name with C(.html).
   - A drill that has not passed is a result, and not a failure of this module.
-attributes:
-  check_mode:
-    support: none
-    description: A drill does not run in check mode.
-  diff_mode:
-    support: none
-    description: It only adds files.
+extends_documentation_fragment:
+  - pgha.cluster.attributes.drill
 options:
   expected:
     description: As for M(pgha.cluster.cluster_status).

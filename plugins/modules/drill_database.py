@@ -16,13 +16,8 @@ description:
   - Manages an empty database C(pgha_drill), and the unprivileged role of the same name that owns it. The role's
     password expires after a day, in case the drill is interrupted.
   - Run it as root on every node. It acts only on the primary.
-attributes:
-  check_mode:
-    support: none
-    description: A drill does not run in check mode.
-  diff_mode:
-    support: none
-    description: It changes no configuration.
+extends_documentation_fragment:
+  - pgha.cluster.attributes.drill
 options:
   state:
     description: V(present) replaces what an earlier drill has left.
@@ -66,7 +61,7 @@ def work(params: dict[str, Any], node: config.NodeConfig) -> dict[str, Any]:
     with contextlib.closing(PostgresProbe(node)) as probe:
         if probe.read([]).state != PRIMARY:
             return {"changed": False}
-    login: dict[str, Any] = {"host": node.socket_directory, "port": node.port, "user": SUPERUSER}
+    login = node.login(SUPERUSER)
     with contextlib.closing(Session(owner=SUPERUSER, options=session.options(session.PASSWORD), **login)) as local:
         owners = [owner for (owner,) in local.ask(OWNER, (NAME,))]
         if owners not in ([], [NAME]):

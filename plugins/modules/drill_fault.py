@@ -15,13 +15,8 @@ author:
 description:
   - Run it as root on the primary. Neither fault needs the controller to end. The cluster manager recovers from a kill,
     and a transient systemd unit ends a stall.
-attributes:
-  check_mode:
-    support: none
-    description: A drill does not run in check mode.
-  diff_mode:
-    support: none
-    description: It changes no configuration.
+extends_documentation_fragment:
+  - pgha.cluster.attributes.drill
 options:
   fault:
     description:

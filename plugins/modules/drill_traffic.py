@@ -18,13 +18,8 @@ description:
   - They end by themselves an hour after the last call.
 requirements:
   - psycopg2
-attributes:
-  check_mode:
-    support: none
-    description: A drill does not run in check mode.
-  diff_mode:
-    support: none
-    description: It changes no configuration.
+extends_documentation_fragment:
+  - pgha.cluster.attributes.drill
 options:
   state:
     description:

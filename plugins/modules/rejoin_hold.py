@@ -42,6 +42,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
+from ..module_utils.node.config import STATE_DIRECTORY
 from ..module_utils.node.rejoin.ledger import LedgerFile
 from ..module_utils.node.rejoin.plan import HELD
 
@@ -59,7 +60,7 @@ def work(directory: Path, *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    spec = {"state_directory": {"type": "path", "default": "/var/lib/pgha-node"}}
+    spec = {"state_directory": {"type": "path", "default": str(STATE_DIRECTORY)}}
     module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
     finish(module, lambda: work(Path(module.params["state_directory"]), check_mode=module.check_mode))
 

@@ -13,10 +13,11 @@ from typing import Any
 
 from ..common.ip import network
 from ..model.inventory import Problem
+from ..node.config import EXPORTER_PORTS
 from .schema import VARIABLES
 
 PORTS = range(1024, 65536)
-TAKEN = {5432: "PostgreSQL", 7788: "DRBD", 9100: "an exporter", 9187: "an exporter", 9664: "an exporter"}
+TAKEN = {5432: "PostgreSQL", 7788: "DRBD", **dict.fromkeys(EXPORTER_PORTS.values(), "an exporter")}
 
 
 def node_services(values: Mapping[str, Any]) -> Iterator[Problem]:

@@ -11,12 +11,14 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass, field, fields
 from pathlib import Path
+from typing import Any
 
 from ..common.errors import PghaError
 
 PATH = Path("/etc/pgha/node.json")
 RUN_DIRECTORY = Path("/run/pgha-node")
 STATE_DIRECTORY = Path("/var/lib/pgha-node")
+EXPORTER_PORTS = {"node": 9100, "postgres": 9187, "hacluster": 9664}
 
 
 @dataclass(frozen=True)
@@ -49,6 +51,10 @@ class NodeConfig:
     health_port: int = 0
     allowed: list[str] = field(default_factory=list)
     hook_user: str = ""
+
+    def login(self, user: str) -> dict[str, Any]:
+        """Return libpq's parameters for the local PostgreSQL."""
+        return {"host": self.socket_directory, "port": self.port, "user": user}
 
 
 def load(path: Path = PATH) -> NodeConfig:

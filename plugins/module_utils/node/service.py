@@ -43,7 +43,7 @@ class PostgresProbe:
 
     def __init__(self, config: NodeConfig, owner: str = SUPERUSER) -> None:
         self._data, self._owner = Path(config.data_directory), owner
-        self._login = {"host": config.socket_directory, "port": config.port, "user": SUPERUSER}
+        self._login = config.login(SUPERUSER)
         self._signal, self._pid_file = str(self._data / "standby.signal"), str(self._data / "postmaster.pid")
         self._session: Session | None = None
 

@@ -68,11 +68,15 @@ class ServiceView:
 
 @dataclass(frozen=True)
 class RejoinView:
-    """The state of the automatic rejoin; :mod:`.rejoin.plan` defines the values."""
+    """The state of the automatic rejoin; :mod:`.rejoin.plan` defines the values.
+
+    :ivar manual: it waits only because ``pgha_rejoin`` is ``manual``.
+    """
 
     state: str = "idle"
     reason: str = ""
     attempts: int = 0
+    manual: bool = False
 
 
 @dataclass(frozen=True)

@@ -159,7 +159,7 @@ def _fence_check(check: Facts) -> FenceCheck:
 
 def _rejoin(rejoin: Facts) -> Rejoin | None:
     state, reason = rejoin.get("state"), str(rejoin.get("reason"))
-    if state not in (plan.PENDING, plan.RUNNING, plan.FAILED, plan.WAITING) or reason.startswith(plan.MANUAL):
+    if state not in (plan.PENDING, plan.RUNNING, plan.FAILED, plan.WAITING) or rejoin.get("manual"):
         return None
     return Rejoin(needs_operator=state == plan.WAITING, text=reason if state == plan.WAITING else f"{state}, {reason}")
 

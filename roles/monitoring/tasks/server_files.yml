@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on the controller, or on the Prometheus server.
-- name: Load the ports of the exporters
+- name: Load the list of exporters
   ansible.builtin.include_vars: debian.yml
 
 - name: Create the directory

@@ -28,7 +28,6 @@ DELAYS = (0.0, 10.0, 30.0, 120.0, 600.0)
 """The seconds before each attempt. An attempt costs the primary a checkpoint and a copy, so there are no more."""
 RECHECK_SECONDS = 30.0
 """The interval of the read-only check while disk space is short or a clone would be needed."""
-MANUAL = "pgha_rejoin is manual"
 REBUILD = "run rebuild_standby.yml"
 
 
@@ -72,7 +71,7 @@ def _has_passed(seconds: float, ledger: Ledger, now: float) -> bool:
 
 def _for_operator(situation: Situation, mode: str, ledger: Ledger) -> str:
     if mode == "manual":
-        return MANUAL
+        return "pgha_rejoin is manual"
     if situation.doubt:
         return situation.doubt
     if ledger.attempts >= len(DELAYS):
@@ -102,7 +101,7 @@ def decide(
     if situation.obstacle:
         return view(PENDING, situation.obstacle), False
     if reason := _for_operator(situation, mode, ledger):
-        return view(WAITING, f"{reason}; {REBUILD}"), False
+        return RejoinView(WAITING, f"{reason}; {REBUILD}", ledger.attempts, manual=mode == "manual"), False
     if ledger.outcome == WAITING:
         return view(WAITING, ledger.message), not running and _has_passed(RECHECK_SECONDS, ledger, now)
     delay = DELAYS[max(ledger.attempts, ledger.outcome == FAILED)]

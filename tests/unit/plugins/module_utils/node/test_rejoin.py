@@ -39,7 +39,7 @@ NEEDED = Situation(needed=True)
 )
 def test_the_decision(situation, mode, ledger, state, due):
     view, found = plan.decide(situation, mode, ledger, 1000)
-    assert (view.state, found) == (state, due)
+    assert (view.state, found, view.manual) == (state, due, mode == "manual")
 
 
 def attempt(directory, situation=NEEDED, **errors):
