@@ -36,11 +36,26 @@ def _primary_at(seen: Sequence[Sample], moment: float) -> str | None:
     return max(accepted, key=lambda one: one.started).server if accepted else None
 
 
+def _lost_by(window: Window, end: float, ledger: Sequence[Attempt], lost: Collection[int]) -> list[Attempt]:
+    """Return the commits that a fault lost: those whose next surviving commit falls into its window.
+
+    A lagging standby also lacks commits from before the fault, so their own time does not identify it.
+    """
+    gone, resumed = [], ledger[-1].ended if ledger else end
+    for one in reversed(ledger):
+        if one.number in lost:
+            if window.start < resumed <= end:
+                gone.append(one)
+        elif one.outcome is Outcome.ACKNOWLEDGED:
+            resumed = one.ended
+    return gone[::-1]
+
+
 def _fault(
     window: Window, end: float, ledger: Sequence[Attempt], seen: Sequence[Sample], lost: Collection[int]
 ) -> dict[str, Any]:
     acknowledged = [one for one in ledger if one.outcome is Outcome.ACKNOWLEDGED and window.start < one.ended <= end]
-    gone = [one for one in acknowledged if one.number in lost]
+    gone = _lost_by(window, end, ledger, lost)
     bins = Counter(int((one.ended - window.start) / BIN_SECONDS) for one in acknowledged)
     return {
         "fault": window.fault,

@@ -30,6 +30,13 @@ def test_a_clean_failover_passes_with_its_figures():
     assert fault["marks"] == {"detection": 1.2, "fencing": 3.7, "promotion": 3.9, "rejoin": 15.9}
 
 
+@pytest.mark.parametrize("rows", [ROWS[:30] + ROWS[51:], ROWS[:30]], ids=["writes resume", "none survives"])
+def test_the_rpo_of_a_fault_includes_the_commits_from_before_it_that_it_lost(rows):
+    windows = [measure.Window("stall", "n1", 2.0), measure.Window("kill", "n1", 4.0)]
+    figures = measure.measure(windows, LEDGER, SEEN, rows, 1000.0)
+    assert [one["rpo_commits"] for one in figures["faults"]] == [0, len(ROWS) - len(rows)]
+
+
 @pytest.mark.parametrize(
     ("failed", "why"),
     [
