@@ -116,6 +116,10 @@
             __pgha_drill_error: "{{ ansible_failed_task.name }}: {{ ansible_failed_result.msg | default('failed') }}"
           when: ansible_failed_result is defined
 
+    # After an error on one node, the others would be left out of the clean-up and the report.
+    - name: Continue on all nodes
+      ansible.builtin.meta: clear_host_errors
+
     - name: Check the commits and stop the client
       ansible.builtin.import_tasks: tasks/drill_traffic.yml
       vars:

@@ -30,6 +30,8 @@
 
 - name: Check the health endpoints
   when: __common_node_health is changed and not ansible_check_mode
+  # Otherwise a warning on one node would end the deploy on the others.
+  any_errors_fatal: false
   block:
     - name: Request the metrics
       ansible.builtin.uri:

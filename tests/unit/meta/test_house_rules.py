@@ -44,6 +44,21 @@ def test_no_task_hides_its_failure_or_runs_a_shell() -> None:
     assert not found
 
 
+def test_a_rescue_on_one_host_does_not_drop_the_others() -> None:
+    """With any_errors_fatal, Ansible leaves the other hosts marked as failed, and skips them in all later plays."""
+    found = []
+    for path in house.files("roles/*.yml", "playbooks/*.yml"):
+        tasks = list(house.mappings(house.load(path)))
+        cleared = any(task.get("ansible.builtin.meta") == "clear_host_errors" for task in tasks)
+        found += [
+            f"{house.name_of(path)}: {task['name']}"
+            for task in tasks
+            if "rescue" in task and not cleared and task.get("any_errors_fatal") is not False
+            if not any("ansible.builtin.fail" in one for one in task["rescue"])
+        ]
+    assert not found
+
+
 def test_no_file_is_sent_as_one_user_and_placed_as_another() -> None:
     """That needs ACLs on the node unless root logs in; and with ACLs, no mode can be set."""
     found = [
