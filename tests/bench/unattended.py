@@ -132,12 +132,16 @@ def measure(cluster: Cluster, runs: int, sizes: list[float]) -> list[Row]:
     with Listener(f"{cluster.prefix}.2.1", WEBHOOK_PORT) as listener:
         for size in sizes:
             cluster.must_sql(cluster.primary(), FILL.format(size=round(size * GIGABYTE)), timeout=900)
-            rows.append(
-                rejoin := Row(f"boot to redundant, {size:g} GB [s]", "20.0", "a standby's boot, with no rewind")
-            )
+            rejoin = Row(f"boot to redundant, {size:g} GB [s]", "20.0", "a standby's boot, with no rewind")
+            # pg_rewind copies all of it, whatever the divergence.
+            wal = Row(f"the primary's pg_wal, {size:g} GB [MB]", digits=0)
+            rows += [rejoin, wal]
             for _run in range(runs):
                 for row, seconds in zip((answer, alert, rejoin), failover(cluster, listener), strict=True):
                     row.ours.append(seconds)
+                wal.ours.append(
+                    float(cluster.must_sql(cluster.primary(), "SELECT sum(size) / 1e6 FROM pg_ls_waldir()"))
+                )
             cluster.wait_healthy()
             rejoin.raw.append(power_cut(cluster, cluster.other(cluster.primary())))
     return rows
@@ -145,7 +149,7 @@ def measure(cluster: Cluster, runs: int, sizes: list[float]) -> list[Row]:
 
 def main() -> None:
     """Deploy a new lab, measure, and print the table."""
-    runs, sizes = int(os.environ.get("PGHA_BENCH_RUNS", "3")), listed(os.environ.get("PGHA_BENCH_SIZES", "0.05,1"))
+    runs, sizes = int(os.environ.get("PGHA_BENCH_RUNS", "3")), listed(os.environ.get("PGHA_BENCH_SIZES", "0.05,1,4"))
     with tempfile.TemporaryDirectory() as directory:
         cluster = Cluster.chosen(Path(directory), {**raw.PLACE, **os.environ, "MOLECULE_SCENARIO_NAME": "unattended"})
         with raw.lab_removed(cluster):
