@@ -24,7 +24,9 @@ unexport PYTHONPATH
 unexport PYTHONDONTWRITEBYTECODE
 # Ignore a PREFIX in the environment, which is meant for other programs.
 PREFIX =
-WHERE = $(INVENTORY)$(if $(PREFIX), -e lab_prefix=$(PREFIX))
+# The demo's database and user, and its proxies.
+DEMO = -i inventories/demo/application.yml$(if $(PROXY), -i inventories/demo/proxy_hosts.yml -i inventories/demo/$(PROXY).yml)
+WHERE = $(INVENTORY) $(DEMO)$(if $(PREFIX), -e lab_prefix=$(PREFIX))
 PLAY = ansible-playbook -i $(WHERE) -e lab_release=$(RELEASE)
 
 .PHONY: help
@@ -46,13 +48,15 @@ $(READY): requirements.txt
 	@touch $@
 
 .PHONY: demo
-demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd RELEASE=bookworm|trixie PREFIX=172.28)
+demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd PROXY=haproxy|pgpool RELEASE=bookworm|trixie PREFIX=172.28)
+	$(if $(filter-out haproxy pgpool,$(PROXY)),$(error PROXY must be haproxy or pgpool))
 	$(PLAY) playbooks/lab.yml
 	$(PLAY) playbooks/deploy.yml
 	@echo
+	@echo 'Password:    export PGPASSWORD=$$(cat /var/lib/pgha-lab/$(LAB)/app_password)'
 	@echo 'Status:      .venv/bin/ansible-playbook -i $(WHERE) playbooks/status.yml'
 	@echo 'Switch over: .venv/bin/ansible-playbook -i $(WHERE) playbooks/switchover.yml'
-	@echo 'Drill:       make drill STACK=$(STACK)$(if $(PREFIX), PREFIX=$(PREFIX))'
+	@echo 'Drill:       make drill STACK=$(STACK)$(if $(PROXY), PROXY=$(PROXY))$(if $(PREFIX), PREFIX=$(PREFIX))'
 	@echo 'Power cut:   /var/lib/pgha-lab/$(LAB)/server n1 off      (and: on)'
 	@echo 'Clean up:    make demo-down STACK=$(STACK)$(if $(filter file,$(origin INVENTORY)),, INVENTORY=$(INVENTORY))'
 
@@ -145,8 +149,8 @@ molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|t
 	molecule destroy -s $* && molecule test -s $*
 
 .PHONY: bench
-bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=)
-	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench
+bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= as bench-proxies)
+	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m $(if $(PROXY),tests.bench.proxies,tests.bench)
 
 .PHONY: bench-outages
 bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pacemaker|keepalived|vote)
@@ -155,6 +159,14 @@ bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pac
 .PHONY: bench-unattended
 bench-unattended: venv ## Measure the automatic rejoin, the health endpoints and the alerts (STACK=pacemaker|keepalived|vote)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.unattended
+
+.PHONY: bench-proxies
+bench-proxies: venv ## Measure outages and throughput through each proxy, beside a direct connection
+	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.proxies
+
+.PHONY: bench-nodes
+bench-nodes: venv ## Measure deploy and status time with 2, 3 and 5 nodes
+	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.nodes
 
 .PHONY: bench-rebuild
 bench-rebuild: venv ## Measure rewind and clone time by database size (half an hour); the plot is in build/bench

@@ -23,6 +23,8 @@ plugin_routing:
       action_plugin: pgha.cluster.cluster_check
     cluster_restart_check:
       action_plugin: pgha.cluster.cluster_check
+    cluster_rotation_check:
+      action_plugin: pgha.cluster.cluster_check
     cluster_split_brain_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_status:

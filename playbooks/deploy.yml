@@ -11,7 +11,7 @@
   ansible.builtin.import_playbook: refuse.yml
 
 - name: Inspect the hosts
-  hosts: pgha_database:pgha_vote
+  hosts: "{{ ['pgha_database', 'pgha_vote'] + groups['pgha_proxy'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
@@ -38,7 +38,7 @@
         quiet: true
       loop: "{{ __pgha_addresses.values() | list }}"
       # A minimal installation has no iproute2 yet, and so reports no interfaces.
-      when: inventory_hostname in groups['pgha_database'] and ansible_facts.interfaces | default([]) | length > 0
+      when: inventory_hostname not in groups['pgha_vote'] | default([]) and ansible_facts.interfaces | default([]) | length > 0
 
     - name: Read the state of the database nodes
       ansible.builtin.include_role:
@@ -85,3 +85,27 @@
 
 - name: Show the status
   ansible.builtin.import_playbook: status.yml
+
+- name: Show how to connect
+  hosts: localhost
+  become: false
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  vars:
+    pgha_topology: "{{ hostvars[groups['pgha_database'] | difference([__pgha_leaving]) | first].pgha_topology }}"
+    __pgha_ca_file: "{{ pgha_secrets_file | dirname }}/{{ __pgha_cluster_name }}-ca.crt"
+  tasks:
+    - name: Stop if there is no PostgreSQL
+      ansible.builtin.meta: end_play
+      when: __pgha_service | length > 0
+
+    - name: Save the CA certificate beside the secrets file
+      ansible.builtin.copy:
+        dest: "{{ __pgha_ca_file }}"
+        content: "{{ __pgha_trusted }}"
+        mode: "0644"
+      when: not ansible_check_mode and (__pgha_ca_file is not file or lookup('ansible.builtin.file', __pgha_ca_file, rstrip=false) != __pgha_trusted)
+
+    - name: Connection strings
+      ansible.builtin.debug:
+        msg: "{{ __pgha_proxies | pgha.cluster.connection_strings(hostvars[groups['pgha_database'] | first], __pgha_ca_file) }}"

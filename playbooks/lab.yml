@@ -15,8 +15,8 @@
   roles:
     - role: pgha.cluster.lab
       vars:
-        lab_networks: "{{ pgha_networks | pgha.cluster.normalise('networks') }}"
+        lab_networks: "{{ lab_subnets | default(pgha_networks) | pgha.cluster.normalise('networks') }}"
         # The cluster's hosts, and infrastructure such as a SAN.
         lab_servers: >-
-          {{ hostvars | pgha.cluster.lab_servers(groups['pgha_database'] + groups['pgha_vote'] | default([])
-          + groups['lab_storage'] | default([])) }}
+          {{ hostvars | pgha.cluster.lab_servers((groups['pgha_database'] + groups['pgha_vote'] | default([])
+          + groups['pgha_proxy'] | default([]) + groups['lab_storage'] | default([])) | unique) }}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The part of deploy.yml that changes the hosts. Do not run it alone: it depends on the results of the earlier plays.
 - name: Prepare the hosts
-  hosts: pgha_database:pgha_vote
+  hosts: "{{ ['pgha_database', 'pgha_vote'] + groups['pgha_proxy'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
@@ -65,7 +65,7 @@
   hosts: pgha_database
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [vars/cluster.yml, vars/proxies.yml]
   environment: "{{ pgha_module_environment }}"
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
@@ -88,6 +88,23 @@
     - name: Install the health endpoints, the alerts and the automatic rejoin
       ansible.builtin.include_role:
         name: pgha.cluster.common_node
+
+    - name: Size the PostgreSQL settings
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: sizing
+      vars:
+        postgresql_sizing:
+          when: "{{ __pgha_sizing }}"
+          new: "{{ 'initialise' in pgha_data_plan.actions.values() }}"
+          memory: "{{ __pgha_memory }}"
+          storage: "{{ '' if (__pgha_stack | pgha.cluster.capabilities).streaming else pgha_disk | pgha.cluster.normalise('disk') }}"
+      when: not __pgha_service
+
+    - name: Install HAProxy before Pacemaker starts it
+      ansible.builtin.include_role:
+        name: pgha.cluster.haproxy
+      when: __pgha_proxies.mover == 'pacemaker'
 
     # The primary must load its new pg_hba.conf before a new node can clone it.
     - name: Run pending reloads
@@ -118,8 +135,11 @@
         tasks_from: forget
       when: pgha_leaving is defined
 
+- name: Set up the databases and the proxies
+  ansible.builtin.import_playbook: set_up_clients.yml
+
 - name: Record the deploy
-  hosts: pgha_database:pgha_vote
+  hosts: "{{ ['pgha_database', 'pgha_vote'] + groups['pgha_proxy'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]

@@ -25,6 +25,14 @@
       ansible.builtin.debug:
         msg: "{{ pgha_switchover.lines }}"
 
+    - name: Read the password of PgBouncer's console
+      ansible.builtin.include_role:
+        name: pgha.cluster.secrets
+      vars:
+        secrets_file: "{{ pgha_secrets_file }}"
+        secrets_new_cluster: false
+      when: pgha_switchover.needed and pgha_pgbouncer | pgha.cluster.normalise('pgbouncer') | length > 0
+
 - name: Switch over
   hosts: pgha_database
   any_errors_fatal: true

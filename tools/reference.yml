@@ -3,8 +3,8 @@
 # The source of docs/reference/ports-and-files.md. A port with a variable takes its number from that variable's default.
 # tests/unit/meta/test_docs.py checks that the code mentions each file.
 ports:
-  - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, `pgha_client_networks`"}
-  - {port: TCP, variable: pgha_health_port, to: nodes, from: "nodes, `pgha_client_networks`, `pgha_poolers`, `pgha_monitors`"}
+  - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, proxies, `pgha_client_networks`"}
+  - {port: TCP, variable: pgha_health_port, to: nodes, from: "nodes, proxies, `pgha_client_networks`, `pgha_poolers`, `pgha_monitors`"}
   - {port: "TCP 9100, 9187 and 9664 (exporters, with `pgha_monitoring`)", to: nodes, from: the same}
   - {stacks: [pacemaker, drbd], port: UDP 5405-5412 (Corosync), to: nodes, from: nodes}
   - {stacks: [pacemaker, drbd], port: TCP 5403 (qnetd), to: witness, from: nodes}
@@ -12,10 +12,13 @@ ports:
   - {stacks: [keepalived, vote], port: UDP, role: stack_keepalived, variable: stack_keepalived_agent_port, to: nodes, from: nodes}
   - {stacks: [keepalived], port: IP protocol 112 (VRRP), to: nodes, from: nodes}
   - {stacks: [vote], port: TCP, variable: pgha_relay_port, to: witness, from: nodes}
+  - {port: "TCP 5000 and 5001 (HAProxy), 6432 (PgBouncer), 9999 (Pgpool-II)", to: proxies, from: "nodes, `pgha_client_networks`"}
+  - {port: "IP protocol 112 (VRRP, with `pgha_proxy_vip`)", to: proxies, from: proxies}
   - {port: "UDP 623 (IPMI), or the fence agent's own", to: fence devices, from: nodes}
 
 files:
   <config>/conf.d/50-pgha.conf: PostgreSQL settings, including `pgha_postgresql_settings`
+  <config>/conf.d/00-pgha-sizing.conf: the sized settings
   <config>/pgha-start-guard.conf: the start guard
   <config>/pgha-ca.crt: the cluster's CA certificate, for clients that verify the server
   <data>.pgha-old-<time>: the data directory before a clone; a playbook's next clone deletes it
@@ -27,6 +30,9 @@ files:
   /etc/pgha/fencing: the credentials of the other nodes' fence devices
   /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
   /etc/pgha/relays: the relay configurations, on the witness (`vote`)
+  /etc/pgha-haproxy: the configuration of `pgha-haproxy.service`
+  /etc/pgha-pgbouncer: the configuration, password and certificate of `pgha-pgbouncer.service`
+  /etc/pgha-pgpool: the configuration, passwords and certificate of `pgha-pgpool.service`
   /etc/pgha-rules.nft: loads the nftables rules from `/etc/pgha-rules.d`, one file per cluster
   /etc/corosync/authkey: the Corosync key
   /etc/drbd.d/<resource>.res: the DRBD resource, `pgha` by default

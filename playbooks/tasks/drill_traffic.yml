@@ -5,7 +5,7 @@
   pgha.cluster.drill_traffic:
     state: "{{ __pgha_drill_state }}"
     directory: "~/.ansible/pgha-drill-{{ __pgha_cluster_name }}"
-    address: "{{ __pgha_virtual_addresses.write }}"
+    address: "{{ __pgha_virtual_addresses.write if 'write' in __pgha_virtual_addresses else __pgha_proxies.nodes.values() | join(',') }}"
     port: "{{ postgresql_port | default(5432) }}"
     password: "{{ hostvars['localhost']['__pgha_drill_password'] }}"
     nodes: "{{ pgha_topology.hosts | selectattr('name', 'in', pgha_topology.database) | items2dict(key_name='name', value_name='address') }}"

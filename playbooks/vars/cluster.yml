@@ -5,7 +5,7 @@
 __pgha_leaving: "{{ pgha_leaving | default('') }}"
 pgha_servers: >-
   {{ hostvars | pgha.cluster.servers(groups['pgha_database'] | default([]), groups['pgha_vote'] | default([]),
-  __pgha_leaving) }}
+  __pgha_leaving, groups['pgha_proxy'] | default([])) }}
 # Derived from the variables of all hosts, which is slow, so a long playbook caches it as a fact of the same name. (A condition
 # here would not help: Jinja evaluates every name in an expression, whichever branch it takes.) After discovery, each node keeps
 # its existing Corosync node ID.
@@ -43,14 +43,31 @@ stack_pacemaker_timeouts: "{{ pgha_timeouts }}"
 # PostgreSQL, the same on every stack.
 postgresql_managed: true
 postgresql_settings: "{{ __pgha_postgresql_settings }}"
-postgresql_client_networks: "{{ __pgha_client_networks }}"
+postgresql_client_networks: "{{ __pgha_client_networks + __pgha_proxies.addresses }}"
 postgresql_server_addresses: "{{ pgha_topology.database_addresses }}"
 postgresql_replication_password: "{{ pgha_secrets.replication_password }}"
 postgresql_rewind_password: "{{ pgha_secrets.rewind_password }}"
 postgresql_monitor_password: "{{ pgha_secrets.monitor_password }}"
 postgresql_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
 postgresql_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
-postgresql_tls_names: "{{ pgha_topology.certificate_names[inventory_hostname] }}"
+postgresql_tls_names: >-
+  {{ pgha_topology.certificate_names[inventory_hostname] | union(__pgha_proxies.certificate_names if __pgha_proxies.haproxy else []) | sort }}
+postgresql_tls_own: "{{ __pgha_own_tls }}"
+postgresql_tls_trusted: "{{ __pgha_authorities }}"
+# rotate_secrets.yml sets __pgha_renew for the deploy that it imports.
+postgresql_tls_renew: "{{ __pgha_renew | default(false) }}"
+postgresql_pooler_user: "{{ 'pgha_proxy' if __pgha_proxies.pgbouncer else '' }}"
+
+# The user's own certificates.
+__pgha_own_tls: "{{ pgha_tls | pgha.cluster.normalise('tls') | pgha.cluster.own_tls }}"
+__pgha_authorities: "{{ hostvars | pgha.cluster.authorities(pgha_topology.hosts | map(attribute='name')) }}"
+__pgha_trusted: "{{ pgha_secrets.tls_ca_certificate ~ __pgha_authorities }}"
+
+# The proxies. The values are those of a node, because the port of PostgreSQL may be set only for that group.
+__pgha_proxies: "{{ pgha_topology | pgha.cluster.proxies(hostvars[groups['pgha_database'] | first]) }}"
+__pgha_all_poolers: >-
+  {{ __pgha_poolers + (__pgha_proxies | pgha.cluster.poolers(hostvars['localhost']['secrets_values']['proxy_password'] | default(''))) }}
+stack_pacemaker_proxy_vip: "{{ {'address': __pgha_proxies.vip, 'prefix': __pgha_proxies.prefix} if __pgha_proxies.mover == 'pacemaker' else {} }}"
 
 # The health endpoints and the exporters.
 __pgha_manager: "{{ 'agent' if (__pgha_stack | pgha.cluster.capabilities).agent else 'pacemaker' }}"
@@ -89,11 +106,13 @@ __pgha_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('clien
 __pgha_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
 __pgha_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
 __pgha_confirm: "{{ pgha_confirm | pgha.cluster.normalise('confirm') }}"
+__pgha_databases: "{{ pgha_databases | pgha.cluster.normalise('databases') }}"
 __pgha_drill_client: "{{ pgha_drill_client | pgha.cluster.normalise('drill_client') }}"
 __pgha_drill_faults: "{{ pgha_drill_faults | pgha.cluster.normalise('drill_faults') }}"
 __pgha_fence_test: "{{ pgha_fence_test | pgha.cluster.normalise('fence_test') }}"
 __pgha_health_port: "{{ pgha_health_port | pgha.cluster.normalise('health_port') }}"
 __pgha_maintenance: "{{ pgha_maintenance | pgha.cluster.normalise('maintenance') }}"
+__pgha_memory: "{{ pgha_memory | pgha.cluster.normalise('memory') }}"
 __pgha_monitoring: "{{ pgha_monitoring | pgha.cluster.normalise('monitoring') }}"
 __pgha_monitors: "{{ pgha_monitors | pgha.cluster.normalise('monitors') }}"
 __pgha_output_directory: "{{ pgha_output_directory | pgha.cluster.normalise('output_directory') }}"
@@ -104,13 +123,16 @@ __pgha_primary: "{{ pgha_primary | pgha.cluster.normalise('primary') }}"
 __pgha_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
 __pgha_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
 __pgha_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
+__pgha_rotate: "{{ pgha_rotate | pgha.cluster.normalise('rotate') }}"
 __pgha_service: "{{ pgha_service | pgha.cluster.normalise('service') }}"
+__pgha_sizing: "{{ pgha_sizing | pgha.cluster.normalise('sizing') }}"
 __pgha_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
 __pgha_status_file: "{{ pgha_status_file | pgha.cluster.normalise('status_file') }}"
 __pgha_status_html: "{{ pgha_status_html | pgha.cluster.normalise('status_html') }}"
 __pgha_status_query: "{{ pgha_status_query | pgha.cluster.normalise('status_query') }}"
 __pgha_target: "{{ pgha_target | pgha.cluster.normalise('target') }}"
 __pgha_thorough: "{{ pgha_thorough | pgha.cluster.normalise('thorough') }}"
+__pgha_users: "{{ pgha_users | pgha.cluster.normalise('users') }}"
 __pgha_victim: "{{ pgha_victim | pgha.cluster.normalise('victim') }}"
 __pgha_virtual_addresses: "{{ pgha_virtual_addresses | pgha.cluster.normalise('virtual_addresses') }}"
 __pgha_watchdog: "{{ pgha_watchdog | pgha.cluster.normalise('watchdog') }}"

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from importlib import import_module
 from typing import Any
 
@@ -24,15 +24,17 @@ from ansible.utils.vars import load_extra_vars
 from ..module_utils.common.boundary import system_refused
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.status_query import QUOTING
+from ..module_utils.inventory.certificates import own_certificate
 from ..module_utils.inventory.config_files import SERIALISERS, check_config_files
 from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
 from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
+from ..plugin_utils.controller_files import read_text
 
 # Ansible loads an action once before it forks, but loads filters in the fork of each task, and caches no bytecode for a
 # collection. Without this preload, each task that uses a filter would spend 0.15 s compiling forty files.
-for _used_by_filters in ("inventory.topology", "fencing.device", "vrrp.plan"):
+for _used_by_filters in ("inventory.topology", "inventory.proxy_layout", "fencing.device", "vrrp.plan"):
     import_module(f"ansible_collections.pgha.cluster.plugins.module_utils.{_used_by_filters}")
 
 
@@ -54,10 +56,12 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             if inventory:
                 groups = variables["groups"]
                 servers = [variables["hostvars"].raw_get(one) for one in groups.get("pgha_database", ())]
-                others = [variables["hostvars"].raw_get(one) for one in groups.get("pgha_vote", ())]
+                names = dict.fromkeys((*groups.get("pgha_vote", ()), *groups.get("pgha_proxy", ())))
+                others = [variables["hostvars"].raw_get(one) for one in names]
                 refuse_unknown({name for one in (variables, *servers, *others) for name in one})
                 refuse_different(variables, servers)
                 warnings = check_config_files(self._config_values(one) for one in servers)
+                self._check_certificates((*servers, *others))
                 if arguments["values"] is None:
                     arguments["values"] = self._cluster_values(variables)
             else:
@@ -80,6 +84,17 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 if PREFIX + name in extra_vars:
                     normalise(name, self._templar.template(extra_vars[PREFIX + name]))
 
+    def _check_certificates(self, hosts: Iterable[Mapping[str, Any]]) -> None:
+        for host in (one for one in hosts if "pgha_tls" in one):
+            written = self._templar.copy_with_new_env(available_variables=host).template(host["pgha_tls"])
+            try:
+                own_certificate(written, read_text)
+            except PghaError as error:
+                raise PghaError(
+                    f"{host['inventory_hostname']}: {error.message}.",
+                    next_step="correct the inventory and run this again. No host was changed.",
+                ) from None
+
     def _cluster_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Return the cluster-wide variables that validation checks, templated but not normalised."""
         values = {}
@@ -88,8 +103,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             try:
                 values[name] = self._templar.template(written)
             except AnsibleUndefinedVariable:
-                # As for the filter normalise, a template that is undefined as a whole means the default.
-                if not isinstance(written, str):
+                # As for the filter normalise, a template that is undefined as a whole means the default. A missing
+                # vault must not turn into a cluster without its users, though.
+                if not isinstance(written, str) or name in ("users", "databases"):
                     raise
         return values
 

@@ -28,7 +28,7 @@ WORD = re.compile(r"[A-Za-z_]\w*")
 MAGIC = frozenset({"ansible_facts", "environment", "groups", "hostvars", "omit", "vars"})
 """Variables that contain all others, or that change with every run."""
 PARTS = ("playbooks", "plugins", "roles")
-DERIVED = ("pgha_topology", "pgha_secrets")
+DERIVED = ("pgha_topology", "pgha_secrets", "__pgha_own_tls", "__pgha_authorities")
 """Inputs that are derived from all hosts, or read from a file."""
 
 

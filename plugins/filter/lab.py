@@ -28,7 +28,9 @@ def lab_servers(hostvars: Mapping[str, Any], names: Sequence[str]) -> list[dict[
         servers.append(
             {
                 "name": name,
-                "addresses": dict(canonical("addresses", variables.get("pgha_addresses"))),
+                "addresses": dict(
+                    canonical("addresses", variables.get("lab_addresses") or variables.get("pgha_addresses"))
+                ),
                 "bmc_address": str(address),
                 "bmc_port": int(options.get("ipport") or 623),
                 "bmc_username": str(options.get("username") or "admin"),

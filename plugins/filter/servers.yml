@@ -8,7 +8,7 @@ DOCUMENTATION:
     - pgha.cluster contributors (@pgha)
   description:
     - Collects the name, role, addresses, fence devices and some settings of each host from its variables, unchanged.
-  positional: database, vote, leaving
+  positional: database, vote, leaving, proxy
   options:
     _input:
       description: The magic variable C(hostvars).
@@ -27,6 +27,11 @@ DOCUMENTATION:
       description: A node that is being removed. It is omitted from the result.
       type: str
       default: ""
+    proxy:
+      description: The names of the proxy hosts. They get the key C(proxy).
+      type: list
+      elements: str
+      version_added: 0.2.0
 EXAMPLES: |
   servers: "{{ hostvars | pgha.cluster.servers(groups['pgha_database'], groups['pgha_vote']) }}"
 RETURN:

@@ -126,7 +126,8 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
 ARGUMENTS: dict[str, Any] = {
     # Contains the passwords of the fence devices, which must not reach the system log.
     "servers": {"type": "raw", "required": True, "no_log": True},
-    "values": {"type": "dict"},
+    # Contains the passwords of pgha_users.
+    "values": {"type": "dict", "no_log": True},
 }
 
 
@@ -134,7 +135,9 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     # Otherwise no_log would mask every value in servers, including the host names.
-    module.no_log_values = _secrets(module.params["servers"])
+    users = canonical("users", (module.params["values"] or {}).get("users"))
+    passwords = [mapping(user).get("password") for user in users] if isinstance(users, list) else []
+    module.no_log_values = _secrets(module.params["servers"]) | {str(one) for one in passwords if one}
     finish(module, lambda: decide(module.params))
 
 

@@ -18,6 +18,7 @@ description:
     move continues and its constraint expires.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.poolers
 options:
   name:
     description:
@@ -87,6 +88,8 @@ from ..module_utils.common.runner import run
 from ..module_utils.pacemaker import cib, parse, plan_node
 from ..module_utils.pacemaker.gateway import Gateway
 from ..module_utils.pacemaker.model import Failure
+from ..module_utils.postgres.pooler import OPTIONS as POOLER
+from ..module_utils.postgres.pooler import Poolers
 
 _DEFAULT_WAIT = 30
 _MONITOR_SECONDS = 45
@@ -149,14 +152,17 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
             next_step="run the status playbook or 'crm_mon -1rf' to see what prevents the move",
         )
 
-    gateway.move(name, node, wait)
+    poolers = Poolers(module.params["poolers"]).checked()
+    poolers.pause()
     try:
+        gateway.move(name, node, wait)
         gateway.settle(wait)
         if places() == before:
             # A disk that has just resynced gets its promotion score only at its next monitor.
             gateway.wait_until(lambda: places() != before, min(wait, _MONITOR_SECONDS), not_moved)
             gateway.settle(wait)
     finally:
+        poolers.resume()
         # A leftover constraint would pin the resource to that node in the next failure, too.
         gateway.clear(name, node)
     gateway.settle(wait)
@@ -199,6 +205,7 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
+            "poolers": {"type": "list", "elements": "dict", "default": [], "options": POOLER},
             "name": {"type": "str"},
             "node": {"type": "str"},
             "state": {"type": "str", "choices": ["cleaned", "moved", "promoted"], "default": "cleaned"},

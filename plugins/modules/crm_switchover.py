@@ -22,6 +22,7 @@ description:
   - After any failure, Pacemaker resumes from the actual state without manual intervention.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.poolers
 attributes:
   check_mode:
     support: full
@@ -111,30 +112,6 @@ options:
     type: list
     elements: str
     default: []
-  poolers:
-    description:
-      - PgBouncer instances to pause during the switchover, so that their clients wait instead of getting an error.
-        Nothing is stopped unless C(PAUSE) completes on all of them within 5 seconds.
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      host:
-        description: Its address.
-        type: str
-        required: true
-      port:
-        description: Its port.
-        type: int
-        default: 6432
-      user:
-        description: One of its C(admin_users).
-        type: str
-        required: true
-      password:
-        description: The password of that user.
-        type: str
-        required: true
   rest:
     description: Maximum duration of maintenance mode in seconds. It then expires, even if both sides have died.
     type: int
@@ -177,14 +154,9 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
 from ..module_utils.pacemaker.switchover import Options, run_candidate, run_old_primary
+from ..module_utils.postgres.pooler import OPTIONS as POOLER
 
 TEXT: dict[str, Any] = {"type": "str", "required": True}
-POOLER: dict[str, Any] = {
-    "host": TEXT,
-    "port": {"type": "int", "default": 6432},
-    "user": TEXT,
-    "password": TEXT | {"no_log": True},
-}
 
 
 def _work(module: AnsibleModule) -> dict[str, Any]:

@@ -37,6 +37,11 @@ options:
     type: str
     choices: [restarted, reloaded]
     default: restarted
+  start:
+    description: Whether to start and enable the unit. If not, as for one that a cluster manager runs, it is disabled.
+    type: bool
+    default: true
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""
@@ -70,7 +75,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.systemd import RELOADED, RESTARTED, Unit, newer_than, read_unit, steps_of
+from ..module_utils.common.systemd import RELOADED, RESTARTED, Unit, managed_steps_of, newer_than, read_unit, steps_of
 
 START_SECONDS = 300
 
@@ -82,7 +87,7 @@ def _apply(runner: Runner, name: str, steps: list[str]) -> None:
         done = runner(argv, timeout=START_SECONDS)
         if done.rc != 0:
             raise PghaError(f"systemctl {step} failed for {name}.", ran=argv, said=done.stderr, next_step=hint)
-    if not read_unit(runner, name).active:
+    if {"start", "restart", "reload"} & set(steps) and not read_unit(runner, name).active:
         raise PghaError(f"{name} exited immediately after it was started.", next_step=hint)
 
 
@@ -97,7 +102,7 @@ def work(params: dict[str, Any], runner: Runner, *, check_mode: bool) -> dict[st
     name, on_change = params["name"], params["on_change"]
     unit = read_unit(runner, name)
     newer = _newer(unit, params["files"], on_change)
-    steps = steps_of(unit, newer, on_change)
+    steps = (steps_of if params.get("start", True) else managed_steps_of)(unit, newer, on_change)
     if steps and not check_mode:
         _apply(runner, name, steps)
     return {
@@ -118,6 +123,7 @@ def main() -> None:
             "name": {"type": "str", "required": True},
             "files": {"type": "list", "elements": "path", "default": []},
             "on_change": {"type": "str", "choices": [RESTARTED, RELOADED], "default": RESTARTED},
+            "start": {"type": "bool", "default": True},
         },
         supports_check_mode=True,
     )

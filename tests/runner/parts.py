@@ -50,12 +50,12 @@ class Part:
     @property
     def own_kernel(self) -> bool:
         """Whether the nodes run User-mode Linux, where everything takes about twice as long."""
-        return self.stack not in STREAMING_STACKS
+        return self.stack not in (*STREAMING_STACKS, "proxy", "routed")
 
     @property
     def uses_pacemaker(self) -> bool:
         """Whether the stack is built on Pacemaker, whose timeouts are shorter than those of pgha-agent."""
-        return self.stack not in ("keepalived", "vote")
+        return self.stack not in ("keepalived", "vote", "routed")
 
     def tests(self, catalog: Sequence[ServerTest]) -> list[ServerTest]:
         """Return all tests of this part."""
@@ -82,6 +82,8 @@ ALL = (
     Part("unattended-pacemaker", "unattended", "pacemaker", "tunpacemak", "10.119"),
     Part("unattended-keepalived", "unattended", "keepalived", "tunkeep", "10.120"),
     Part("unattended-vote", "unattended", "vote", "tunvote", "10.123", "trixie"),
+    Part("proxy", "proxy", "proxy", "tproxy", "10.124"),
+    Part("routed", "routed", "routed", "trouted", "10.125", "trixie"),
     Part("web", "web", "drbd", "tweb", "10.111"),
     Part("upgrade-pacemaker", "upgrade", "pacemaker", "tuppacemak", "10.112"),
     Part("upgrade-vote", "upgrade", "vote", "tupvote", "10.113"),

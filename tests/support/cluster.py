@@ -79,7 +79,7 @@ class Cluster:
                 **stack.variables,
             },
         )
-        self.database: tuple[str, ...] = DATABASE_SERVERS
+        self.database: tuple[str, ...] = stack.nodes
         self.watched: tuple[str, ...] = ()
         self.runs: Iterator[int] = iter(range(1, 1000))
 
@@ -105,8 +105,8 @@ class Cluster:
 
     @property
     def write(self) -> str:
-        """The write VIP."""
-        return f"{self.prefix}.0.100"
+        """The write VIP; empty if the stack has none."""
+        return f"{self.prefix}.0.100" if "write" in self.stack.virtual else ""
 
     @property
     def read(self) -> str:
@@ -271,6 +271,9 @@ class Cluster:
     def prepare_clients(self) -> None:
         """Create the clients' database, and their user with this session's password."""
         primary = self.primary()
+        # An inventory with proxies declares the user, because they need its password.
+        if (declared := self.lab.directory / "app_password").exists():
+            self.password = declared.read_text(encoding="utf-8").strip()
         statements = [
             f"SELECT 'CREATE ROLE {USER} LOGIN'"
             f" WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '{USER}') \\gexec",

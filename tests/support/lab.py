@@ -116,6 +116,7 @@ class Server:
         self.directory = directory
         self.name: str = record["name"]
         self.addresses: Mapping[str, str] = record["addresses"]
+        self.address: str = self.addresses.get("public") or next(iter(self.addresses.values()), "")
         self.bmc_address: str = record["bmc_address"]
         self.own_kernel: bool = record.get("kind") == "machine"
         self.runner = runner
@@ -252,7 +253,7 @@ class Server:
         }
         argv = ["ssh", "-i", str(self.directory / "ssh" / "id_ed25519")]
         argv += [word for key, value in options.items() for word in ("-o", f"{key}={value}")]
-        argv += [f"root@{self.addresses[network]}", command]
+        argv += [f"root@{self.addresses.get(network, self.address)}", command]
         return self.runner(argv, timeout=patient(timeout), stdin=stdin)
 
     def must(self, command: str, *, timeout: float = COMMAND_SECONDS, network: str = "management") -> str:

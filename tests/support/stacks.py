@@ -25,6 +25,7 @@ class Stack(abc.ABC):
     """One stack, as the tests need to know it.
 
     :cvar name: the lab inventory: a value of ``pgha_stack``, or a variant of one.
+    :cvar nodes: the database nodes of that inventory.
     :cvar virtual: the kinds of VIP.
     :cvar service: the service that starts PostgreSQL; without it a node boots without PostgreSQL.
     :cvar deploy_points: the tasks at which a deploy is killed, in order.
@@ -38,6 +39,7 @@ class Stack(abc.ABC):
     """
 
     name: ClassVar[str]
+    nodes: ClassVar[tuple[str, ...]] = ("n1", "n2")
     virtual: ClassVar[tuple[str, ...]]
     service: ClassVar[str]
     deploy_points: ClassVar[tuple[str, ...]]
@@ -144,6 +146,16 @@ class Watchdog(Pacemaker):
     """The pacemaker stack on nodes with their own kernel, and so with a watchdog."""
 
     name = "watchdog"
+    variables: ClassVar[Mapping[str, Any]] = {}
+    tablespace = ()
+
+
+class Proxy(Pacemaker):
+    """The pacemaker stack with three nodes on a single network, behind two proxy hosts."""
+
+    name = "proxy"
+    nodes = ("n1", "n2", "n3")
+    virtual = ("write",)
     variables: ClassVar[Mapping[str, Any]] = {}
     tablespace = ()
 
@@ -274,8 +286,17 @@ class Vote(Agents):
     name = "vote"
 
 
+class Routed(Vote):
+    """The vote stack without VIPs, with each node in a routed subnet of its own."""
+
+    name = "routed"
+    virtual = ()
+    variables: ClassVar[Mapping[str, Any]] = {"pgha_client_networks": "{{ pgha_networks.public }}"}
+    tablespace = ()
+
+
 NOTHING = "nothing"
-ALL = (Pacemaker(), Watchdog(), Keepalived(), Vote(), Drbd(), Shared(), San())
+ALL = (Pacemaker(), Watchdog(), Proxy(), Keepalived(), Vote(), Routed(), Drbd(), Shared(), San())
 STACKS: Mapping[str, Stack] = {stack.name: stack for stack in ALL}
 
 

@@ -70,6 +70,8 @@ class Endpoints:
     replication: str
     password: str
     port: int = 5432
+    entry: tuple[str, int] | None = None
+    """The address and port that the writer uses instead of the write VIP."""
 
 
 @dataclass
@@ -80,6 +82,7 @@ class Traffic:
     directory: Path
     name: str
     seconds: float = 1200.0
+    answer_seconds: float = 1.0
     processes: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
@@ -108,7 +111,9 @@ class Traffic:
 
     def _start_all(self) -> None:
         place, port = self.place, str(self.place.port)
-        self._start("writer", "writer", ["--address", place.write, "--port", port, "--name", self.name], "--ledger")
+        address, entry = place.entry or (place.write, place.port)
+        words = ["--address", address, "--port", str(entry), "--answer-seconds", str(self.answer_seconds)]
+        self._start("writer", "writer", [*words, "--name", self.name], "--ledger")
         if place.read:
             self._start("reader", "reader", ["--address", place.read, "--port", port])
         for server, addresses in place.servers.items():

@@ -47,3 +47,6 @@ pgha_playbook_options: >-
   {{ '' if (lab_name, lab_prefix) == ('demo', '10.78') else '-e lab_name=' ~ lab_name ~ ' -e lab_prefix=' ~ lab_prefix }}
 # The cluster's own ports are closed to other hosts.
 pgha_firewall: true
+
+# The lab's servers share this machine's memory.
+pgha_memory: 1GB

@@ -51,3 +51,6 @@ pgha_playbook_options: >-
   {{ '' if (lab_name, lab_prefix) == ('demosbd', '10.71') else '-e lab_name=' ~ lab_name ~ ' -e lab_prefix=' ~ lab_prefix }}
 # The machines' kernel does not support nftables tables of the family inet.
 pgha_firewall: false
+
+# The lab's servers share this machine's memory.
+pgha_memory: 1GB

@@ -133,3 +133,11 @@ def steps_of(unit: Unit, newer: Sequence[str], on_change: str) -> list[str]:
     elif newer:
         steps.append("reload" if on_change == RELOADED else "restart")
     return steps
+
+
+def managed_steps_of(unit: Unit, newer: Sequence[str], on_change: str) -> list[str]:
+    """As :func:`steps_of`, for a daemon that only the cluster manager may start."""
+    steps = ["disable"] if unit.enabled else ["daemon-reload"] if unit.outdated or not unit.loaded else []
+    if unit.active and newer:
+        steps.append("reload" if on_change == RELOADED else "restart")
+    return steps

@@ -11,6 +11,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import itertools
 import select
 import time
 from dataclasses import dataclass, field
@@ -47,10 +48,15 @@ class Login:
 
 
 class Client:
-    """Runs statements in autocommit on one address. One per process, because psycopg2's wait callback is global."""
+    """Runs statements in autocommit. One per process, because psycopg2's wait callback is global.
+
+    :param address: one address, or several with commas between them, of which each connection takes the next.
+    """
 
     def __init__(self, address: str, login: Login, timeouts: Timeouts, name: str) -> None:
         self.address = address
+        # libpq would not give up on a silent host by itself, because it is polled.
+        self.hosts = itertools.cycle(address.split(","))
         self.login = login
         self.timeouts = timeouts
         self.name = name
@@ -81,7 +87,7 @@ class Client:
         self.close()
         self.deadline = time.monotonic() + self.timeouts.connect
         self.connection = self.driver.connect(
-            host=self.address,
+            host=next(self.hosts),
             port=self.login.port,
             dbname=self.login.database,
             user=self.login.user,

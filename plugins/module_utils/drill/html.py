@@ -23,7 +23,8 @@ LINE, AREA, AXIS, SOFT = "#2462b0", "#dce9f8", "#d9dee5", "#5a6675"
 COLOURS = {"detection": "#8f5a00", "fencing": "#b3261e", "promotion": "#6b3fa0", "rejoin": "#17703a"}
 LABEL_WIDTH = 104
 METHOD = (
-    "One client committed a row at a time through the write VIP, and every node was asked five times a second whether "
+    "One client committed a row at a time through the write VIP, or without one on the node that took writes,"
+    " and every node was asked five times a second whether "
     "it accepts writes. RTO is the longest time between two acknowledged commits. Each plot starts a moment before its "
     "fault. The marks come from the nodes' event logs, and so depend on their clocks."
 )

@@ -61,14 +61,18 @@ class Traffic:
 
     def _query(self, *statements: str) -> list[tuple[Any, ...]]:
         client = Client(self._address, self._login, SLOW, "pgha-drill")
-        try:
-            client.connect()
-            return [client.execute(statement) for statement in statements][-1]
-        except client.errors as error:
-            text = f"The drill's client cannot use PostgreSQL at {self._address}."
-            raise PghaError(text, said=reason_of(error), next_step=REACH) from error
-        finally:
-            client.close()
+        said = "it is a standby"
+        # Without a write VIP the address lists all nodes, and each connection takes the next.
+        for _host in self._address.split(","):
+            try:
+                client.connect()
+                if client.execute("SELECT pg_is_in_recovery()") == [(False,)]:
+                    return [client.execute(statement) for statement in statements][-1]
+            except client.errors as error:
+                said = reason_of(error)
+            finally:
+                client.close()
+        raise PghaError(f"The drill's client cannot use PostgreSQL at {self._address}.", said=said, next_step=REACH)
 
     def _write(self) -> None:
         with self._ledger.open("a", encoding="utf-8") as ledger:
@@ -157,7 +161,7 @@ class Traffic:
 
     def _rows(self) -> Sequence[int] | None:
         with contextlib.suppress(PghaError):
-            return [number for (number,) in self._query("SELECT number FROM written WHERE NOT pg_is_in_recovery()")]
+            return [number for (number,) in self._query("SELECT number FROM written")]
         return None
 
     def measure(self) -> dict[str, Any]:

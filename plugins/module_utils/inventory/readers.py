@@ -21,7 +21,7 @@ from ..postgres.conf_file import canonical_settings
 WATCHDOG_DEFAULTS = {"device": "/dev/watchdog", "module": ""}
 
 
-def _fields(value: Any, **readers: Callable[[Any], Any]) -> Any:
+def fields(value: Any, **readers: Callable[[Any], Any]) -> Any:
     """Normalise a mapping, and the named keys of it."""
     found = spellings.mapping(value)
     if not isinstance(found, Mapping):
@@ -45,7 +45,7 @@ def _fence_option(value: Any) -> Any:
 
 
 def _fence_options(value: Any) -> Any:
-    return _fields(spellings.mapping(value, _fence_option), method=spellings.keyword, ip=_without_prefix)
+    return fields(spellings.mapping(value, _fence_option), method=spellings.keyword, ip=_without_prefix)
 
 
 def _without_prefix(value: Any) -> Any:
@@ -57,7 +57,7 @@ def fence_devices(value: Any) -> list[Any]:
     """Read a list of fence devices."""
     name, number = spellings.keyword, spellings.integer
     return [
-        _fields(device, name=name, agent=name, level=number, options=_fence_options, secrets=spellings.mapping)
+        fields(device, name=name, agent=name, level=number, options=_fence_options, secrets=spellings.mapping)
         for device in spellings.sequence(value)
     ]
 
@@ -65,7 +65,7 @@ def fence_devices(value: Any) -> list[Any]:
 def poolers(value: Any) -> list[Any]:
     """Read a list of PgBouncer logins."""
     return [
-        _fields(pooler, host=spellings.text, port=spellings.integer, user=spellings.text)
+        fields(pooler, host=spellings.text, port=spellings.integer, user=spellings.text)
         for pooler in spellings.sequence(value)
     ]
 
@@ -81,7 +81,7 @@ def _recipients(value: Any) -> str:
 
 def hooks(value: Any) -> Any:
     """Read the notification hooks."""
-    return _fields(value, command=_command, webhook=spellings.text, mail=_recipients)
+    return fields(value, command=_command, webhook=spellings.text, mail=_recipients)
 
 
 def _seconds(value: Any) -> Any:
@@ -93,7 +93,7 @@ def watchdog(value: Any) -> Any:
     """Read the settings of watchdog fencing; an empty mapping if it is off."""
     if isinstance(switched := spellings.boolean(value), bool):
         return dict(WATCHDOG_DEFAULTS) if switched else {}
-    found = _fields(value, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
+    found = fields(value, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
     return {**WATCHDOG_DEFAULTS, **found} if found and isinstance(found, Mapping) else found
 
 
@@ -120,7 +120,7 @@ def service(value: Any) -> Any:
     written = spellings.structured(value)
     if isinstance(written, Mapping) and written.get("packages", ...) is None:
         written = {**written, "packages": []}
-    return _fields(written, unit=_unit, directory=_directory, packages=spellings.words) or ""
+    return fields(written, unit=_unit, directory=_directory, packages=spellings.words) or ""
 
 
 def rate(value: Any) -> Any:
@@ -151,9 +151,24 @@ def settings(value: Any) -> Any:
     return {} if value == [] else canonical_settings(value)
 
 
+def _subnets(value: Any) -> Any:
+    listed = spellings.ip_list(value)
+    return [_subnet(one) for one in listed] if len(listed) > 1 else _subnet(listed[0] if listed else value)
+
+
 def networks(value: Any) -> Any:
-    """Read a mapping of names to subnets."""
-    return spellings.mapping(value, _subnet)
+    """Read a mapping of names to a subnet, or to a list of several."""
+    return spellings.mapping(value, _subnets)
+
+
+def tls(value: Any) -> Any:
+    """Read a certificate with its key and authority."""
+    return spellings.mapping(value, spellings.text)
+
+
+def rotated(value: Any) -> list[Any]:
+    """Read the kinds of secret to rotate, in the singular or the plural."""
+    return [f"{one}s" if one in ("password", "certificate") else one for one in risks(value)]
 
 
 def network_list(value: Any) -> list[Any]:

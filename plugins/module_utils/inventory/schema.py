@@ -16,9 +16,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..common import spellings, timeouts
+from ..common import sizes, spellings, timeouts
 from ..fencing.device import FAST_OFF_SECONDS, MAX_OFF_SECONDS, SLOW_OFF_SECONDS
-from . import readers
+from . import application_readers, proxy_readers, readers
 
 PREFIX = "pgha_"
 
@@ -123,8 +123,13 @@ _CLUSTER = {
         readers.networks,
         required=True,
         keys={
-            "public": Key("str", "The network of the clients and of the write and read VIPs.", required=True),
-            "replication": Key("str", "The network for streaming replication or DRBD.", required=True),
+            "public": Key(
+                "str",
+                "The network of the clients and of the write and read VIPs. A list if the hosts are in different "
+                "routed subnets, which only `vote` without VIPs supports.",
+                required=True,
+            ),
+            "replication": Key("str", "A separate network for streaming replication or DRBD."),
             "management": Key("str", "The network of the BMCs, and the preferred route to the witness."),
         },
         uniform=True,
@@ -134,12 +139,14 @@ _CLUSTER = {
         Scope.CLUSTER,
         "The VIPs. They must be unused addresses that belong to no host.",
         readers.addresses,
-        required=True,
+        default={},
         keys={
-            "write": Key("str", "On the primary, in the public network.", required=True),
-            "read": Key("str", "On a standby if possible, in the public network. Required on every stack but `drbd`."),
+            "write": Key("str", "On the primary, in the public network. Required on every stack but `vote`."),
+            "read": Key("str", "On a standby if possible, in the public network. Not on `drbd`."),
             "replication": Key(
-                "str", "On the primary, in the replication network. Required on `pacemaker`, refused elsewhere."
+                "str",
+                "On the primary, in the replication network. Only on `pacemaker`, whose standbys otherwise stream "
+                "through the write VIP.",
             ),
         },
         uniform=True,
@@ -228,8 +235,8 @@ _CLUSTER = {
     "poolers": Variable(
         "list",
         Scope.CLUSTER,
-        "PgBouncer instances to pause during a switchover, so that their clients wait instead of seeing an error. The "
-        "nodes must be able to reach them.",
+        "Your own PgBouncer instances to pause during a switchover, so that their clients wait instead of seeing an "
+        "error. The nodes must be able to reach them. Those of `pgha_pgbouncer` need no entry.",
         readers.poolers,
         default=[],
         keys={
@@ -238,7 +245,6 @@ _CLUSTER = {
             "user": Key("str", "One of its `admin_users`.", required=True),
             "password": Key("str", "The password of that user. Keep it in a vault.", required=True),
         },
-        stacks=("pacemaker",),
     ),
     "hooks": Variable(
         "dict",
@@ -345,7 +351,135 @@ _CLUSTER = {
     ),
 }
 
+_STATE = Key("str", "`present`, or `absent` to drop it.", default="present")
+
+_APPLICATION = {
+    "databases": Variable(
+        "list",
+        Scope.CLUSTER,
+        "The [application's databases](../guides/databases.md). One that is not listed is left alone.",
+        application_readers.databases,
+        default=[],
+        keys={
+            "name": Key("str", "Its name.", required=True),
+            "owner": Key("str", "The role that owns it. By default `postgres`, or its current owner."),
+            "extensions": Key("list", "The extensions to create in it. Their packages must be installed.", default=[]),
+            "encoding": Key("str", "The encoding of a new database."),
+            "locale": Key("str", "`LC_COLLATE` and `LC_CTYPE` of a new database. It must exist on every node."),
+            "state": _STATE,
+        },
+        uniform=True,
+    ),
+    "users": Variable(
+        "list",
+        Scope.CLUSTER,
+        "The [application's roles](../guides/databases.md). One that is not listed is left alone.",
+        application_readers.users,
+        default=[],
+        keys={
+            "name": Key("str", "Its name.", required=True),
+            "password": Key("str", "Its password or SCRAM verifier; keep it in a vault. By default it is not changed."),
+            "attributes": Key("list", "Role attributes, such as `CREATEDB` or `NOLOGIN`.", default=[]),
+            "member_of": Key("list", "The roles to grant to it, such as `pg_read_all_data`.", default=[]),
+            "connection_limit": Key("int", "The most connections that it may have; -1 for no limit."),
+            "privileges": Key(
+                "list",
+                "Grants, each with `database`, `privileges`, and optionally `type`, `schema`, `objects` and `state`.",
+                default=[],
+            ),
+            "state": _STATE,
+        },
+        uniform=True,
+    ),
+    "sizing": Variable(
+        "str",
+        Scope.CLUSTER,
+        "When memory, WAL and parallelism settings are [sized from the smallest node](../guides/settings.md#sizing).",
+        spellings.keyword,
+        default="new",
+        choices={
+            "new": "Only for a new cluster. An existing one keeps what it has.",
+            "always": "In every deploy, also of an existing cluster. `shared_buffers` then needs a rolling restart.",
+            "never": "Not at all. Sized settings are removed.",
+        },
+        uniform=True,
+    ),
+    "memory": Variable(
+        "str",
+        Scope.CLUSTER,
+        "The memory to size PostgreSQL for, such as `8GB`, if it must not count on all of a node's.",
+        sizes.size,
+        default="",
+        uniform=True,
+    ),
+}
+
+_PROXIES = {
+    "haproxy": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Installs [HAProxy](../guides/proxies.md), with a write port and a read port. `true` selects the defaults.",
+        proxy_readers.haproxy,
+        default={},
+        keys={
+            "write_port": Key("int", "Leads to the primary.", default=proxy_readers.HAPROXY["write_port"]),
+            "read_port": Key(
+                "int", "Leads to the standbys, or else the primary.", default=proxy_readers.HAPROXY["read_port"]
+            ),
+            "max_lag": Key("str", "A standby that lags more gets no reads.", default=proxy_readers.HAPROXY["max_lag"]),
+        },
+        uniform=True,
+    ),
+    "pgbouncer": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Installs [PgBouncer](../guides/proxies.md#pgbouncer) for `pgha_databases`. `true` selects the defaults.",
+        proxy_readers.pgbouncer,
+        default={},
+        keys={
+            "port": Key("int", "Its port.", default=proxy_readers.PGBOUNCER["port"]),
+            "settings": Key("dict", "Settings for `pgbouncer.ini`, such as `default_pool_size`.", default={}),
+        },
+        uniform=True,
+    ),
+    "pgpool": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Installs [Pgpool-II](../guides/proxies.md#pgpool-ii) for `pgha_users`, and HAProxy behind it. `true` selects "
+        "the defaults.",
+        proxy_readers.pgpool,
+        default={},
+        keys={
+            "port": Key("int", "Its port.", default=proxy_readers.PGPOOL["port"]),
+            "settings": Key("dict", "Settings for `pgpool.conf`, such as `num_init_children`.", default={}),
+        },
+        uniform=True,
+    ),
+    "proxy_vip": Variable(
+        "str",
+        Scope.CLUSTER,
+        "A VIP for the proxies, in the public network. keepalived moves it between the hosts of the group "
+        "`pgha_proxy`; without that group, Pacemaker moves it between the nodes.",
+        spellings.address,
+        default="",
+        uniform=True,
+    ),
+}
+
 _HOST = {
+    "tls": Variable(
+        "dict",
+        Scope.HOST,
+        "[Your own certificate](../guides/secrets.md#your-own-certificates) for a node or proxy. Each value is PEM "
+        "text or the path of a file on the controller.",
+        readers.tls,
+        default={},
+        keys={
+            "certificate": Key("str", "The host's certificate, followed by any intermediate ones.", required=True),
+            "key": Key("str", "Its private key, without a passphrase. Keep it in a vault.", required=True),
+            "ca": Key("str", "The root certificate, or several.", required=True),
+        },
+    ),
     "addresses": Variable(
         "dict",
         Scope.HOST,
@@ -355,7 +489,7 @@ _HOST = {
         required=True,
         keys={
             "public": Key("str", "The address in the public network.", required=True),
-            "replication": Key("str", "The address in the replication network. Required except on the witness."),
+            "replication": Key("str", "The address in the replication network. Required on the nodes if there is one."),
             "management": Key("str", "The address in the management network."),
         },
     ),
@@ -477,6 +611,18 @@ _RUN = {
         default=False,
         playbooks=("fence_check",),
     ),
+    "rotate": Variable(
+        "list",
+        Scope.RUN,
+        "What to replace. By default both.",
+        readers.rotated,
+        default=["passwords", "certificates"],
+        choices={
+            "passwords": "The passwords of the cluster's own database roles.",
+            "certificates": "The keys and certificates that the cluster's authority has issued.",
+        },
+        playbooks=("rotate_secrets",),
+    ),
     "victim": Variable(
         "str",
         Scope.RUN,
@@ -578,7 +724,7 @@ _RUN = {
     ),
 }
 
-VARIABLES: Mapping[str, Variable] = {**_CLUSTER, **_HOST, **_RUN}
+VARIABLES: Mapping[str, Variable] = {**_CLUSTER, **_APPLICATION, **_PROXIES, **_HOST, **_RUN}
 """By name, without the prefix."""
 
 INVENTORY = frozenset(name for name, variable in VARIABLES.items() if variable.scope is not Scope.RUN)

@@ -46,14 +46,24 @@ def _validated_settings(settings: Any) -> dict[str, Any]:
 
 
 def servers_of(
-    hostvars: Mapping[str, Any], database: Sequence[str], vote: Sequence[str], leaving: str = ""
+    hostvars: Mapping[str, Any],
+    database: Sequence[str],
+    vote: Sequence[str],
+    leaving: str = "",
+    proxy: Sequence[str] = (),
 ) -> list[dict[str, Any]]:
     """Collect each host's variables unchanged, because validation has to quote what the operator wrote.
 
     :param leaving: a node that is being removed. It is omitted.
+    :param proxy: the group ``pgha_proxy``. A node or witness in it keeps its role.
     """
     servers = []
-    for role, names in (("database", [name for name in database if name != leaving]), ("vote", vote)):
+    roles = {
+        "database": [name for name in database if name != leaving],
+        "vote": vote,
+        "proxy": [name for name in proxy if name not in database and name not in vote],
+    }
+    for role, names in roles.items():
         for name in names:
             variables = hostvars[name]
             servers.append(
@@ -66,6 +76,7 @@ def servers_of(
                     "disk": variables.get("pgha_disk"),
                     "corosync": {one: variables[one] for one in ROLE_VARIABLES if one in variables},
                     "settings": _validated_settings(variables.get("pgha_postgresql_settings")),
+                    **({"proxy": True} if name in proxy else {}),
                 }
             )
     return servers
@@ -98,10 +109,6 @@ def numbered(names: Sequence[str], known: Mapping[str, int]) -> dict[str, int]:
         if name not in numbers:
             numbers[name] = max([*known.values(), *numbers.values()], default=0) + 1
     return numbers
-
-
-def _networks(networks: Mapping[str, str]) -> dict[str, ipaddress.IPv4Network | ipaddress.IPv6Network]:
-    return {name: ipaddress.ip_network(text) for name, text in networks.items()}
 
 
 def _first(addresses: Mapping[str, str], order: Sequence[str], server: str) -> str:
@@ -147,11 +154,9 @@ def _vote_address(vote: Mapping[str, Any], database: Sequence[Mapping[str, Any]]
     return _first(vote["addresses"], (network,) if network else WITNESS_NETWORKS, vote["name"])
 
 
-def _virtual(
-    subnets: Mapping[str, ipaddress.IPv4Network | ipaddress.IPv6Network], virtual_addresses: Mapping[str, str]
-) -> dict[str, dict[str, Any]]:
+def _virtual(networks: Mapping[str, str], virtual_addresses: Mapping[str, str]) -> dict[str, dict[str, Any]]:
     return {
-        kind: {"address": address, "prefix": subnets[VIRTUAL_NETWORK[kind]].prefixlen}
+        kind: {"address": address, "prefix": ipaddress.ip_network(networks[VIRTUAL_NETWORK[kind]]).prefixlen}
         for kind, address in virtual_addresses.items()
     }
 
@@ -216,7 +221,11 @@ def topology(
         "slots": {server["name"]: slot_name(server["name"]) for server in database},
         "database_addresses": [address for server in database for address in server["addresses"].values()],
         "all_addresses": [address for server in servers for address in server["addresses"].values()],
-        "virtual": _virtual(_networks(networks), virtual_addresses),
+        "virtual": _virtual(networks, virtual_addresses),
+        # Where the standbys of the stack pacemaker find the primary.
+        "primary_address": virtual_addresses.get("replication") or virtual_addresses.get("write"),
+        "proxies": [server["name"] for server in servers if server.get("proxy")],
+        "addresses": {server["name"]: list(server["addresses"].values()) for server in servers},
         "certificate_names": _certificate_names(database, virtual_addresses),
         "fence_devices": _fence_devices(database),
     }

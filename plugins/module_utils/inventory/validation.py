@@ -13,24 +13,24 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ..common.ip import address, comparable, network
 from ..model.inventory import Inventory, Problem, addresses_of, mapping
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
+from .application_rules import application_problems
 from .fencing_rules import devices, fence_devices, reservations, shared_devices
+from .network_rules import Subnets, address_in, subnets_of, vip_problems
 from .node_service_rules import node_services
 from .parsing import NO_RATE, clone_rate
+from .proxy_rules import proxy_problems, proxy_warnings
 from .schema import VARIABLES
 from .service_rules import service
 from .setting_rules import settings
 from .timeout_rules import timing, timing_warnings
 from .variables import with_defaults
 from .watchdog_rules import watchdog_problems
-
-if TYPE_CHECKING:
-    import netaddr
 
 CHECKED = (
     *(name for name, one in VARIABLES.items() if one.uniform),
@@ -41,52 +41,9 @@ CHECKED = (
 """The variables that are checked with the controller's value. The others are checked per host."""
 NAME = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?")
 NAME_RULE = "lower-case letters, digits and hyphens, starting with a letter"
-REQUIRED_NETWORKS = tuple(name for name, key in VARIABLES["networks"].keys.items() if key.required)
-OPTIONAL = "management is optional, so remove it here and from pgha_addresses"
-TWO_RANGES = (
-    "nodes with a single network need a second address range on the same interface "
-    "(docs/guides/networks.md#a-single-network)"
-)
 
 
-def _networks(raw: Any) -> tuple[dict[str, netaddr.IPNetwork], list[Problem]]:
-    where = "pgha_networks"
-    if not isinstance(raw, Mapping):
-        return {}, [Problem(where, "must map public, replication and optionally management to networks")]
-    good, problems = {}, []
-    for name in REQUIRED_NETWORKS:
-        if name not in raw:
-            problems.append(Problem(where, f"has no network {name}; {TWO_RANGES}"))
-    for name, text in raw.items():
-        found = network(text)
-        if found is None:
-            problems.append(Problem(f"{where}.{name}", f"{text!r} is not a network in CIDR form, such as 10.0.1.0/24"))
-        elif found.ip != found.network:
-            problems.append(Problem(f"{where}.{name}", f"{text} is an address in {found.cidr}; write {found.cidr}"))
-        else:
-            good[str(name)] = found
-    overlaps = [
-        Problem(f"{where}.{one}", f"overlaps with {other}; {OPTIONAL if 'management' in (one, other) else TWO_RANGES}")
-        for one in good
-        for other in good
-        if (one < other and good[one] in good[other]) or (one < other and good[other] in good[one])
-    ]
-    return good, problems + overlaps
-
-
-def _address_in(where: str, text: Any, name: str, networks: Mapping[str, netaddr.IPNetwork]) -> Iterator[Problem]:
-    found = address(text)
-    if found is None:
-        yield Problem(where, f"{text!r} is not an IP address")
-    elif name not in networks:
-        yield Problem(where, f"there is no network {name} in pgha_networks")
-    elif found not in networks[name]:
-        yield Problem(where, f"{text} is outside of the network {name} ({networks[name]})")
-    elif networks[name].size > 2 and found in (networks[name].network, networks[name].broadcast):
-        yield Problem(where, f"{text} is the network or broadcast address of {networks[name]}")
-
-
-def _server(server: Mapping[str, Any], networks: Mapping[str, netaddr.IPNetwork]) -> Iterator[Problem]:
+def _server(server: Mapping[str, Any], networks: Subnets) -> Iterator[Problem]:
     name = server.get("name")
     if not isinstance(name, str) or not NAME.fullmatch(name):
         yield Problem(str(name), f"is not a valid host name; use {NAME_RULE}")
@@ -94,14 +51,15 @@ def _server(server: Mapping[str, Any], networks: Mapping[str, netaddr.IPNetwork]
     if not isinstance(addresses, Mapping):
         yield Problem(f"{name}: pgha_addresses", "must map the networks to this host's addresses")
         return
-    for needed in REQUIRED_NETWORKS if server.get("role") == "database" else ("public",):
+    replicates = server.get("role") == "database" and "replication" in networks
+    for needed in ("public", "replication") if replicates else ("public",):
         if needed not in addresses:
             yield Problem(f"{name}: pgha_addresses", f"has no address in the network {needed}")
     for network_name, text in addresses.items():
-        yield from _address_in(f"{name}: pgha_addresses.{network_name}", text, str(network_name), networks)
+        yield from address_in(f"{name}: pgha_addresses.{network_name}", text, str(network_name), networks)
 
 
-def _duplicates(servers: Sequence[Mapping[str, Any]], virtual: Any) -> Iterator[Problem]:
+def _duplicates(servers: Sequence[Mapping[str, Any]], virtual: Any, proxy_vip: Any) -> Iterator[Problem]:
     used: dict[str, str] = {}
     named = [
         (f"{server.get('name')}: pgha_addresses.{name}", text)
@@ -111,6 +69,8 @@ def _duplicates(servers: Sequence[Mapping[str, Any]], virtual: Any) -> Iterator[
     ]
     if isinstance(virtual, Mapping):
         named += [(f"pgha_virtual_addresses.{kind}", text) for kind, text in virtual.items()]
+    if proxy_vip:
+        named.append(("pgha_proxy_vip", proxy_vip))
     for where, text in named:
         if comparable(text) in used:
             yield Problem(where, f"{text} is already used by {used[comparable(text)]}")
@@ -126,21 +86,6 @@ def _names(servers: Sequence[Mapping[str, Any]]) -> Iterator[Problem]:
     names = [str(server.get("name")) for server in servers]
     for name in sorted({name for name in names if names.count(name) > 1}):
         yield Problem(name, "is in pgha_database and in pgha_vote; a node cannot be its own witness")
-
-
-def _virtual(raw: Any, networks: Mapping[str, netaddr.IPNetwork], kinds: Mapping[str, str]) -> Iterator[Problem]:
-    where = "pgha_virtual_addresses"
-    if not isinstance(raw, Mapping):
-        yield Problem(where, f"must have the VIPs {', '.join(kinds)}")
-        return
-    for kind, name in kinds.items():
-        if kind not in raw:
-            yield Problem(where, f"has no {kind} VIP")
-        else:
-            yield from _address_in(f"{where}.{kind}", raw[kind], name, networks)
-    for kind in raw:
-        if kind not in kinds:
-            yield Problem(f"{where}.{kind}", f"is unknown; valid keys are {', '.join(kinds)}")
 
 
 def _choice(values: Mapping[str, Any], name: str) -> Iterator[Problem]:
@@ -188,6 +133,7 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
         yield Problem("pgha_storage", f"shared is for the stack drbd; on {values['stack']} each node has its own disk")
     yield from service(values)
     yield from node_services(values)
+    yield from application_problems(values)
     yield from watchdog_problems(inventory, stack)
     yield from _ping_targets(inventory, stack)
     if clone_rate(values["clone_max_rate"]) is None:
@@ -208,15 +154,16 @@ def problems(servers: Any, values: Mapping[str, Any]) -> list[Problem]:
     values = with_defaults(values)
     inventory, stack = Inventory(servers, values), stack_named(values["stack"])
     rules = stack.inventory_rules
-    networks, found = _networks(values["networks"])
+    networks, found = subnets_of(values["networks"])
     found += _cluster_variables(inventory, stack)
     for server in servers:
         found += _server(server, networks)
         if server.get("role") == "database":
             found += devices(server)
-    found += _virtual(values["virtual_addresses"], networks, rules.vips)
+    found += vip_problems(values, networks, stack)
+    found += proxy_problems(inventory, networks, stack)
     found += _names(servers)
-    found += _duplicates(servers, values["virtual_addresses"])
+    found += _duplicates(servers, values["virtual_addresses"], values["proxy_vip"])
     found += shared_devices(servers)
     found += reservations(servers, rules.has_shared_disk(inventory))
     found += settings(servers, stack.capabilities.agent)
@@ -227,7 +174,8 @@ def problems(servers: Any, values: Mapping[str, Any]) -> list[Problem]:
 def warnings(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> list[str]:
     """Return the warnings about a valid inventory."""
     rules = stack_named(values["stack"]).inventory_rules
-    return [*timing_warnings(servers, values), *rules.warnings(Inventory(servers, with_defaults(values)))]
+    inventory = Inventory(servers, with_defaults(values))
+    return [*timing_warnings(servers, values), *rules.warnings(inventory), *proxy_warnings(inventory)]
 
 
 def summary(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> list[str]:
@@ -237,11 +185,11 @@ def summary(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> 
     fenced = ", ".join(str(server["name"]) for server in servers if server.get("fence_devices"))
     if inventory.values["watchdog"]:
         fenced = f"{fenced}, then the watchdogs" if fenced else "the watchdogs"
-    data = rules.describe_data(inventory)
+    data, vips = rules.describe_data(inventory), inventory.values["virtual_addresses"]
     if unit := inventory.values["service"]:
         data += f" on {unit['directory']}, for {unit['unit']}"
     return [
         f"cluster {values['cluster_name']}: {nodes}; {data}; initial primary: {values['primary']}",
-        "VIPs: " + ", ".join(f"{kind} {values['virtual_addresses'][kind]}" for kind in rules.vips),
+        "VIPs: " + (", ".join(f"{kind} {vips[kind]}" for kind in rules.vips if kind in vips) or "none"),
         f"fencing: {fenced or 'none'}; witness: {rules.describe_witness(inventory)}",
     ]

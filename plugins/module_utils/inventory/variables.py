@@ -62,6 +62,8 @@ def normalise(name: str, value: Any) -> Any:
             expected=" or ".join(str(one).lower() for one in choices),
             next_step="correct it in the inventory or on the command line.",
         )
+    if name == "rotate" and (unknown := [one for one in found if one not in list(VARIABLES[name].choices)]):
+        raise PghaError(f"Invalid value {unknown[0]!r} for pgha_rotate.", expected="passwords, certificates or both")
     if name == "status_query" and found:
         compile_query(str(found))
     return found
@@ -84,7 +86,7 @@ def conflicting_prefixes(addresses: Any, networks: Any) -> Iterator[tuple[str, s
     written, subnets = spellings.mapping(addresses), canonical("networks", networks)
     if not isinstance(written, Mapping) or not isinstance(subnets, Mapping):
         return
-    known = [found.network for found in map(spellings.interface, subnets.values()) if found]
+    known = [found.network for found in map(spellings.interface, spellings.sequence(list(subnets.values()))) if found]
     for key, value in written.items():
         found = spellings.interface(value)
         if found is None or found.network.num_addresses == 1:

@@ -57,6 +57,11 @@ class Inventory:
         return [host for host in self.hosts if host.get("role") == "vote"]
 
     @property
+    def proxies(self) -> list[Host]:
+        """The hosts of the group ``pgha_proxy``, which may also be nodes or the witness."""
+        return [host for host in self.hosts if host.get("proxy")]
+
+    @property
     def unfenced(self) -> list[str]:
         """The names of the nodes that have no fence device."""
         return [str(node.get("name")) for node in self.nodes if not node.get("fence_devices")]

@@ -20,7 +20,7 @@ from typing import Any
 from ..agent.control.nagios import UNKNOWN
 from ..common.errors import PghaError
 from . import config, events, nagios, snapshot
-from .endpoints import size_in_bytes
+from .endpoints import lag_limit
 from .manager import manager_of
 from .snapshot import Snapshot
 
@@ -37,7 +37,7 @@ HELP = {
 
 def size(text: str) -> int:
     """Read a size; argparse names this function in its error."""
-    return size_in_bytes(text)
+    return lag_limit(text)
 
 
 def count(text: str) -> int:

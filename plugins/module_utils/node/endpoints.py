@@ -9,19 +9,17 @@ Pure. This module util is private to the collection.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
 from urllib.parse import parse_qs
 
+from ..common.sizes import size_in_bytes
 from . import metrics
 from .snapshot import PRIMARY, STANDBY, Snapshot
 
 METHODS = ("GET", "HEAD", "OPTIONS")
 """HAProxy's ``option httpchk`` sends OPTIONS by default."""
-_SIZE = re.compile(r"\s*(\d{1,18})\s*(b|kb|mb|gb|tb|)\s*", re.ASCII | re.IGNORECASE)
-_UNITS = {"": 0, "b": 0, "kb": 1, "mb": 2, "gb": 3, "tb": 4}
 
 Condition = Callable[[Snapshot], bool]
 _CONDITIONS: Mapping[tuple[str, ...], Condition] = {
@@ -45,15 +43,15 @@ class Response:
     content_type: str = "application/json"
 
 
-def size_in_bytes(text: str) -> int:
+def lag_limit(text: str) -> int:
     """Read a size such as ``1048576`` or ``10MB``.
 
     :raises ValueError: it is not a size.
     """
-    found = _SIZE.fullmatch(text)
+    found = size_in_bytes(text)
     if found is None:
         raise ValueError("expected a size such as 1048576, 512kB or 10MB")
-    return int(found[1]) << 10 * _UNITS[found[2].lower()]
+    return found
 
 
 def refusal(status: HTTPStatus, why: str = "") -> Response:
@@ -75,7 +73,7 @@ def respond(method: str, target: str, state: Snapshot | None) -> Response:
     if path not in CHECKS:
         return refusal(HTTPStatus.NOT_FOUND)
     try:
-        limits = [size_in_bytes(one) for one in parse_qs(query, keep_blank_values=True).get("lag", ())]
+        limits = [lag_limit(one) for one in parse_qs(query, keep_blank_values=True).get("lag", ())]
     except ValueError as error:
         return refusal(HTTPStatus.BAD_REQUEST, f"lag: {error}")
     if state is None:

@@ -19,7 +19,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -130,7 +130,7 @@ def _sessions(options: Options) -> Iterator[tuple[Session, Session]]:
 
 def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
     """Run the old primary's side."""
-    options.poolers.check()
+    options = replace(options, poolers=options.poolers.checked())
     gateway = Gateway(run)
     window = MaintenanceWindow(gateway, run, options.resources)
     attributes = NodeAttributes(gateway, options.resource)
@@ -233,7 +233,7 @@ def _remove_lock_if_safe(options: Options, attributes: NodeAttributes) -> None:
 
 def run_candidate(options: Options, run: Runner) -> dict[str, int]:
     """Run the candidate's side."""
-    options.poolers.check()
+    options = replace(options, poolers=options.poolers.checked())
     gateway = Gateway(run)
     attributes = NodeAttributes(gateway, options.resource)
     window = MaintenanceWindow(gateway, run, options.resources)

@@ -12,19 +12,40 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import socket
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, Protocol
 
 from ..common.errors import PghaError
+from ..common.wait import wait_until
 from .gateway import PoolerConsole
 
 CONSOLE = "pgbouncer"
-WITHOUT = "without pausing it: -e '{\"pgha_poolers\": []}'"
+WITHOUT = 'without pausing it: -e \'{"pgha_poolers": [], "pgha_pgbouncer": false}\''
+LOGIN = ("host", "port", "user", "password")
+OPTIONS: dict[str, Any] = {
+    "host": {"type": "str", "required": True},
+    "port": {"type": "int", "default": 6432},
+    "user": {"type": "str", "required": True},
+    "password": {"type": "str", "required": True, "no_log": True},
+    "optional": {"type": "bool", "default": False},
+    "upstream_host": {"type": "str"},
+    "upstream_port": {"type": "int"},
+}
+"""The argument spec of one instance."""
+UPSTREAM_SECONDS = 5.0
 PAUSE_SECONDS = 5.0
 """How long running transactions may take to finish. Clients of an already paused pool wait just as long."""
+
+
+def _listens(host: str, port: int) -> bool:
+    with suppress(OSError), socket.create_connection((host, port), timeout=2):
+        return True
+    return False
 
 
 class SqlSession(Protocol):
@@ -43,18 +64,22 @@ class Poolers:
 
     logins: Sequence[Mapping[str, Any]]
     connect: Callable[..., SqlSession] = PoolerConsole
+    listens: Callable[[str, int], bool] = _listens
 
     @contextmanager
-    def _console(self, login: Mapping[str, Any]) -> Iterator[SqlSession]:
-        with closing(self.connect(dbname=CONSOLE, **login)) as console:
+    def _console(self, login: Mapping[str, Any], **overrides: Any) -> Iterator[SqlSession]:
+        parameters = {"dbname": CONSOLE, **{key: login[key] for key in LOGIN}, **overrides}
+        with closing(self.connect(**parameters)) as console:
             yield console
 
-    def check(self) -> None:
+    def checked(self) -> Poolers:
         """Check that every admin console accepts the login, before anything depends on it.
 
+        :return: all but the optional instances that are down. A lost proxy must not block a switchover.
         :raises PghaError: a login failed.
         """
-        for login in self.logins:
+        logins = [one for one in self.logins if not one.get("optional") or self.listens(one["host"], one["port"])]
+        for login in logins:
             try:
                 with self._console(login) as console:
                     console.ask("SHOW VERSION")
@@ -65,6 +90,14 @@ class Poolers:
                     expected=f"{login['user']} in PgBouncer's admin_users",
                     next_step=f"correct pgha_poolers or the PgBouncer configuration, or switch over {WITHOUT}",
                 ) from failed
+        return replace(self, logins=logins)
+
+    def _leads_to_primary(self, login: Mapping[str, Any]) -> bool:
+        upstream = {"host": login.get("upstream_host") or login["host"], "port": login["upstream_port"]}
+        wanted = {"dbname": "postgres", "target_session_attrs": "read-write", "patience": 1.0}
+        with suppress(PghaError), self._console(login, **upstream, **wanted):
+            return True
+        return False
 
     def pause(self) -> None:
         """Pause all pools.
@@ -89,6 +122,11 @@ class Poolers:
 
     def resume(self) -> None:
         """Resume all pools. Errors are ignored: such a pool was not paused, or is down and has no clients."""
+        deadline = time.monotonic() + UPSTREAM_SECONDS
         for login in self.logins:
+            # After one failed connection to the server, PgBouncer disconnects its clients instead of queueing them.
+            if login.get("upstream_port"):
+                with suppress(PghaError):
+                    wait_until(partial(self._leads_to_primary, login), deadline, "it leads to the primary", 0.02)
             with suppress(PghaError), self._console(login) as console:
                 console.ask("RESUME")

@@ -76,7 +76,7 @@ def instances(
     :param name: this node.
     :param servers: both nodes, in the same order on each.
     :param addresses: each node's address in the public network.
-    :param virtual: kind (write, read) to address and prefix.
+    :param virtual: kind (write, and optionally read) to address and prefix.
     :param first: the first of four router IDs that no other VRRP router of that network uses.
     """
     if len(servers) != 2 or name not in servers:
@@ -86,7 +86,11 @@ def instances(
     own, other = servers.index(name), 1 - servers.index(name)
     beacons = first + ROUTER_ID_OFFSETS["beacon"]
     return [
-        *(_client(kind, first + ROUTER_ID_OFFSETS[kind], virtual[kind]) for kind in ("write", "read")),
+        *(
+            _client(kind, first + ROUTER_ID_OFFSETS[kind], virtual[kind])
+            for kind in ("write", "read")
+            if kind in virtual
+        ),
         _neighbour("beacon", beacons + own, addresses[name]),
         _neighbour("watch", beacons + other, addresses[name]),
     ]

@@ -1,5 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Read the VIPs that pgha-agent has moved so far
+  ansible.builtin.slurp:
+    src: /etc/pgha/agent.json
+  register: __common_agent_previous
+  no_log: true
+  when: __common_agent_relay | length > 0 and 'pgha-agent.service' in host_running.split()
+
 - name: Install pgha-agent
   ansible.builtin.include_role:
     name: pgha.cluster.failover_agent
@@ -28,6 +35,15 @@
     failover_agent_slot: "{{ __common_agent_topology.slots[inventory_hostname] }}"
     failover_agent_peer_slot: "{{ __common_agent_topology.slots[__common_agent_peer] }}"
     failover_agent_hooks: "{{ __common_agent_input_hooks }}"
+
+# The restarted agent does not know them.
+- name: Remove the VIPs that the inventory no longer has
+  ansible.builtin.command:
+    argv: [ip, address, flush, to, "{{ item }}"]
+  changed_when: true
+  loop: >-
+    {{ (__common_agent_previous.content | default('e30=') | b64decode | from_json).addresses | default([]) | map(attribute='ip')
+    | difference(__common_agent_vip_addresses + __common_agent_topology.all_addresses) }}
 
 - name: Install the privileged helper of pgha-agent
   ansible.builtin.include_role:

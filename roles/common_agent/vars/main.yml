@@ -30,10 +30,15 @@ __common_agent_conninfo: >-
   'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt', 'connect_timeout=3',
   __common_agent_timeouts.conninfo] | join(' ') }}
 
-# The write VIP and the read VIP.
-__common_agent_vips:
-  - {kind: write, ip: "{{ __common_agent_topology.virtual.write.address }}", prefix: "{{ __common_agent_topology.virtual.write.prefix }}"}
-  - {kind: read, ip: "{{ __common_agent_topology.virtual.read.address }}", prefix: "{{ __common_agent_topology.virtual.read.prefix }}"}
+# The write VIP and the read VIP, where there are any.
+__common_agent_vips: >-
+  {%- set found = [] -%}
+  {%- for kind in ['write', 'read'] if kind in __common_agent_topology.virtual -%}
+  {%- set vip = __common_agent_topology.virtual[kind] -%}
+  {%- set _ = found.append({'kind': kind, 'ip': vip.address, 'prefix': vip.prefix}) -%}
+  {%- endfor -%}
+  {{ found }}
+__common_agent_poolers: "{{ __pgha_all_poolers | default([]) }}"
 __common_agent_vip_addresses: "{{ __common_agent_vips | map(attribute='ip') }}"
 
 # Allowed sources per port when pgha_firewall is on.

@@ -18,7 +18,7 @@ __common_node_standby:
   config_file: "{{ postgresql_config_directory }}/postgresql.conf"
   host: >-
     {{ __common_node_topology.peers[__common_node_topology.database | difference([inventory_hostname]) | first]
-    if __common_node_stack.agent else __common_node_topology.virtual.replication.address }}
+    if __common_node_stack.agent else __common_node_topology.primary_address }}
   port: "{{ postgresql_port | int }}"
   user: "{{ postgresql_replication_user }}"
   catalog_user: "{{ postgresql_rewind_user }}"

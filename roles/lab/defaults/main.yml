@@ -52,3 +52,4 @@ lab_machine_packages:
   - sg3-utils
   - sudo
   - xfsprogs
+lab_routed: false

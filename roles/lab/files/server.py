@@ -120,7 +120,7 @@ class Server:
     def start(self) -> None:
         """Start the container and wait for it. A cut cable stays cut.
 
-        podman gives every interface a default route; all but the one on eth0 are removed.
+        podman gives every interface a default route; all but the one on the first are removed.
         """
         if self.running() is not None:
             return
@@ -130,7 +130,7 @@ class Server:
             self.cut(network)
         self.pin_bridges()
         machine = self.must_run()
-        flushes = [f"route flush exact default dev {name}\n" for name in machine.interfaces() if name != "eth0"]
+        flushes = [f"route flush exact default dev {name}\n" for name in sorted(machine.interfaces())[1:]]
         machine.inside("ip", "-batch", "-", stdin="".join(flushes))
 
     def clean_up(self) -> None:

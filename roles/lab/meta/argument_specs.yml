@@ -30,6 +30,10 @@ argument_specs:
         type: dict
         default: {}
         description: Network name (C(public), C(replication), C(management)) to IPv4 subnet, C(eth0) of the servers first.
+      lab_routed:
+        type: bool
+        default: false
+        description: Whether this machine routes between the lab's networks without NAT.
       lab_servers:
         type: list
         elements: dict

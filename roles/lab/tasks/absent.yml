@@ -6,6 +6,10 @@
     root: "{{ lab_root }}"
     state: absent
 
+- name: Set up or remove the routing
+  ansible.builtin.include_tasks: routes.yml
+  when: lab_routed
+
 - name: Remove the networks
   containers.podman.podman_network:
     name: "pgha-{{ lab_name }}-{{ __lab_network }}"

@@ -40,6 +40,10 @@
     loop_var: __lab_network
     label: "{{ __lab_network.podman }} {{ __lab_network.subnet }}"
 
+- name: Set up or remove the routing
+  ansible.builtin.include_tasks: routes.yml
+  when: lab_routed
+
 - name: Write the keys, identities and BMC configuration
   pgha.cluster.lab_files:
     name: "{{ lab_name }}"

@@ -26,6 +26,11 @@ postgresql_tls_ca_key: ""
 postgresql_tls_names: []
 postgresql_tls_days: 3650
 postgresql_tls_renew_days: 1825
+postgresql_tls_renew: false
+postgresql_tls_own: {}
+postgresql_tls_trusted: ""
+postgresql_pooler_user: ""
+postgresql_sizing: {}
 postgresql_locale: C.UTF-8
 # distribution, or pgdg: the packages of the PostgreSQL project.
 postgresql_packages_from: distribution

@@ -157,6 +157,28 @@ argument_specs:
         type: int
         default: 3650
         description: The lifetime of the server certificate in days.
+      postgresql_tls_renew:
+        type: bool
+        default: false
+        description: Issue a new key and certificate even if they are not due.
+      postgresql_tls_own:
+        type: dict
+        default: {}
+        description: C(certificate) and C(key) in PEM format, to install instead of issuing them.
+      postgresql_tls_trusted:
+        type: str
+        default: ""
+        description: The certificates of further trusted authorities, in PEM format.
+      postgresql_pooler_user:
+        type: str
+        default: ""
+        description: A role as which the nodes may connect to each other's database C(postgres), to find the primary for a pooler.
+      postgresql_sizing:
+        type: dict
+        default: {}
+        description: >-
+          For the entry point C(sizing). C(when) and C(memory) are as C(pgha_sizing) and C(pgha_memory), C(new) is true before initdb,
+          and C(storage) names a block device that holds the data.
       postgresql_tls_renew_days:
         type: int
         default: 1825

@@ -31,20 +31,8 @@
     replace: "\\1\ninclude 'conf.d/50-pgha.conf' # placed by pgha.cluster, to count over all above\n"
   when: postgresql_taken_over and __postgresql_main not in __postgresql_placed.placed
 
-# Backup jobs and subscriptions may have entries there too. The first matching line wins.
-- name: Add the cluster's passwords to the top of the password file
-  ansible.builtin.blockinfile:
-    path: "{{ postgresql_password_file }}"
-    owner: postgres
-    group: postgres
-    mode: "0600"
-    create: true
-    insertbefore: BOF
-    marker: "# {mark} pgha.cluster"
-    block: >-
-      {{ {postgresql_replication_user: postgresql_replication_password, postgresql_rewind_user: postgresql_rewind_password}
-      | pgha.cluster.pgpass }}
-  no_log: true
+- name: Write the password file
+  ansible.builtin.import_tasks: passwords.yml
 
 - name: Set up TLS
   ansible.builtin.import_tasks: tls.yml

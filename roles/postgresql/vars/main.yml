@@ -64,7 +64,7 @@ __postgresql_files:
     owner: postgres
     group: postgres
     mode: "0644"
-    content: "{{ postgresql_tls_ca_certificate }}"
+    content: "{{ postgresql_tls_ca_certificate ~ postgresql_tls_trusted }}"
 # Maps operating system users to roles for socket connections.
 __postgresql_ident_files:
   - path: "{{ postgresql_config_directory }}/pg_ident.conf"
@@ -109,8 +109,5 @@ __postgresql_rewind_functions:
   - pg_catalog.pg_read_binary_file(text)
   - pg_catalog.pg_read_binary_file(text,bigint,bigint,boolean)
 
-__postgresql_certificate_due: >-
-  {{ not __postgresql_certificate.stat.exists or not __postgresql_certified.valid_at.soon
-  or __postgresql_certified.subject_alt_name | sort != postgresql_tls_names | sort
-  or __postgresql_certified.authority_key_identifier
-  != (postgresql_tls_ca_certificate | community.crypto.x509_certificate_info).subject_key_identifier }}
+# First in conf.d, so that every other file overrides it.
+__postgresql_sizing_file: "{{ postgresql_config_directory }}/conf.d/00-pgha-sizing.conf"

@@ -47,6 +47,13 @@
       tls_ca_key: "{{ __secrets_ca_key.privatekey }}"
   no_log: true
 
+- name: Create the directory of the secrets file
+  ansible.builtin.file:
+    path: "{{ secrets_file | dirname }}"
+    state: directory
+    mode: "0755"
+  when: secrets_file | dirname not in ['', '.'] and secrets_file | dirname is not directory
+
 - name: Write the secrets file
   ansible.builtin.copy:
     dest: "{{ secrets_file }}"

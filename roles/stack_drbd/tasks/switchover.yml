@@ -22,11 +22,17 @@
       changed_when: true
       when: inventory_hostname == pgha_switchover.primary and not ansible_check_mode
 
+- name: Prepare to resume PgBouncer
+  ansible.builtin.import_tasks: ../../common/tasks/resume_poolers.yml
+  vars:
+    __common_poolers: "{{ __stack_drbd_poolers }}"
+
 - name: Move the service
   pgha.cluster.crm_resource:
     name: service
     node: "{{ pgha_switchover.target }}"
     state: moved
+    poolers: "{{ __stack_drbd_poolers }}"
     wait: "{{ stack_drbd_wait_seconds }}"
   when: inventory_hostname == pgha_switchover.primary
 

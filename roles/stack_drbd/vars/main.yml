@@ -73,6 +73,7 @@ __stack_drbd_attributes: "{{ stack_drbd_discovered.crm.node_attributes[inventory
 # After how many seconds a lost node counts as reset by its watchdog; 0 if Pacemaker must not assume that.
 __stack_drbd_watchdog_wait: "{{ common_pacemaker_watchdog_wait | default(0) if __stack_drbd_input_watchdog else 0 }}"
 __stack_drbd_fenced: "{{ __stack_drbd_topology.fence_devices | length > 0 or __stack_drbd_input_watchdog | length > 0 }}"
+__stack_drbd_poolers: "{{ __pgha_all_poolers | default([]) }}"
 
 # Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
 __stack_drbd_input_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"

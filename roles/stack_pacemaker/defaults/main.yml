@@ -4,3 +4,4 @@ stack_pacemaker_monitor_seconds: 1
 stack_pacemaker_failure_timeout_seconds: 60
 stack_pacemaker_wait_seconds: 180
 stack_pacemaker_timeouts: "{{ none | pgha.cluster.timeouts(stack='pacemaker') }}"
+stack_pacemaker_proxy_vip: {}

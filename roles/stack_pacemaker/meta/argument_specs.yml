@@ -7,6 +7,10 @@ argument_specs:
       - Combines the base roles into a cluster. Playbooks include it with C(tasks_from) set to an operation. It reads the
         C(pgha_*) variables of the inventory.
     options:
+      stack_pacemaker_proxy_vip:
+        type: dict
+        default: {}
+        description: C(address) and C(prefix) of a VIP for a clone of C(pgha-haproxy.service); empty for no such clone.
       stack_pacemaker_monitor_seconds:
         type: int
         default: 1

@@ -21,7 +21,7 @@
     bin_directory: "{{ postgresql_bin_directory }}"
     wal_directory: "{{ postgresql_wal_directory | default(omit, true) }}"
     config_file: "{{ postgresql_config_directory }}/postgresql.conf"
-    host: "{{ __stack_pacemaker_topology.virtual.replication.address }}"
+    host: "{{ __stack_pacemaker_topology.primary_address }}"
     port: "{{ postgresql_port }}"
     user: "{{ postgresql_replication_user }}"
     catalog_user: "{{ postgresql_rewind_user }}"

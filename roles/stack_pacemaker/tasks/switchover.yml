@@ -23,7 +23,7 @@
     bin_directory: "{{ postgresql_bin_directory }}"
     state_directory: "{{ __stack_pacemaker_state }}"
     addresses: "{{ __stack_pacemaker_primary_vips }}"
-    poolers: "{{ __stack_pacemaker_input_poolers }}"
+    poolers: "{{ __pgha_all_poolers | default(__stack_pacemaker_input_poolers) }}"
     slots: "{{ __stack_pacemaker_topology.slots | dict2items | rejectattr('key', 'eq', pgha_switchover.target) | map(attribute='value') }}"
   vars:
     __stack_pacemaker_peer: "{{ pgha_switchover.target if inventory_hostname == pgha_switchover.primary else pgha_switchover.primary }}"

@@ -87,13 +87,13 @@ __stack_pacemaker_conninfo: >-
   {{ __stack_pacemaker_standby_conninfo }} tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 keepalives_count=3
 
 # The VIPs that move with the primary.
-__stack_pacemaker_primary_vips:
-  - resource: write-address
-    ip: "{{ __stack_pacemaker_topology.virtual.write.address }}"
-    prefix: "{{ __stack_pacemaker_topology.virtual.write.prefix }}"
-  - resource: replication-address
-    ip: "{{ __stack_pacemaker_topology.virtual.replication.address }}"
-    prefix: "{{ __stack_pacemaker_topology.virtual.replication.prefix }}"
+__stack_pacemaker_primary_vips: >-
+  {%- set found = [] -%}
+  {%- for kind in ['write', 'replication'] if kind in __stack_pacemaker_topology.virtual -%}
+  {%- set vip = __stack_pacemaker_topology.virtual[kind] -%}
+  {%- set _ = found.append({'resource': kind ~ '-address', 'ip': vip.address, 'prefix': vip.prefix}) -%}
+  {%- endfor -%}
+  {{ found }}
 
 # The resource agent's states for a streaming standby.
 __stack_pacemaker_streaming_states: ['HS:sync', 'HS:async', 'HS:potential']

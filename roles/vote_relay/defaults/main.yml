@@ -7,6 +7,8 @@ vote_relay_listen: []
 vote_relay_port: 5433
 # The address at which the primary serves clients.
 vote_relay_target: ""
+vote_relay_nodes: []
+vote_relay_node_targets: {}
 vote_relay_target_port: 5432
 # The allowed clients: only the addresses of the database nodes.
 vote_relay_sources: []

@@ -23,7 +23,16 @@ argument_specs:
       vote_relay_target:
         type: str
         default: ""
-        description: The address of the primary. It must not be empty.
+        description: The address of the primary. It may be empty only with O(vote_relay_nodes).
+      vote_relay_nodes:
+        type: list
+        elements: dict
+        default: []
+        description: Without a write VIP, C(name) and C(addresses) of both nodes. Each is relayed to the other.
+      vote_relay_node_targets:
+        type: dict
+        default: {}
+        description: The address at which the witness reaches each of these nodes, by name.
       vote_relay_target_port:
         type: int
         default: 5432

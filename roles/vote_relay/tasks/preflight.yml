@@ -10,7 +10,7 @@
       - __vote_relay_packages is defined
       - vote_relay_listen | length > 0
       - vote_relay_sources | length > 0
-      - vote_relay_target | length > 0
+      - vote_relay_target | length > 0 or vote_relay_nodes | length == 2
       - vote_relay_port | int >= 1024
     fail_msg: >-
       Set vote_relay_listen, vote_relay_target, vote_relay_sources, and a vote_relay_port of at least 1024.

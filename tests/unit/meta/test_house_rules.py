@@ -39,7 +39,8 @@ def test_no_task_hides_its_failure_or_runs_a_shell() -> None:
         f"{house.name_of(path)}: {task.get('name')}"
         for path in YAML
         for task in house.mappings(house.load(path))
-        if _hides_a_failure(task) or FORBIDDEN & set(task)
+        # The module user has an option named shell.
+        if _hides_a_failure(task) or (FORBIDDEN & set(task) and task.get("shell") != "/usr/sbin/nologin")
     ]
     assert not found
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import INTERNAL, VARIABLES
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
-GROUPS_AND_TAGS = {"database", "vote", "query_result"}
+GROUPS_AND_TAGS = {"database", "vote", "proxy", "query_result"}
 EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|^ *(?:when|that|until): [^\n]*", re.DOTALL | re.MULTILINE)
 SOURCES = ("playbooks/**/*.yml", "roles/*/*/**/*.yml", "roles/*/templates/**/*")
 
@@ -37,6 +37,7 @@ def test_the_schema_has_exactly_the_variables_that_are_used() -> None:
         "roles/stack_*/*/*.yml",
         "roles/common_*/*/*.yml",
         "plugins/module_utils/inventory/topology.py",
+        "plugins/module_utils/inventory/proxy_rules.py",
     )
     used = {name for path in places for name in re.findall(r"\bpgha_([a-z0-9_]+)", path.read_text("utf-8"))}
     assert used - GROUPS_AND_TAGS == {*VARIABLES, *INTERNAL}

@@ -16,7 +16,8 @@ import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 
 PLAYBOOKS = PROJECT / "playbooks"
-VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in ("lab", "refuse", "set_up"))
+NO_VERBS = ("lab", "refuse", "set_up", "set_up_clients")
+VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
 
 
 def plays(playbook: str) -> Iterator[dict[str, Any]]:
@@ -32,12 +33,12 @@ def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
     derived = yaml.safe_load((PLAYBOOKS / "vars/cluster.yml").read_text("utf-8"))
     for play in plays(f"{verb}.yml"):
         read = [name for name in derived if name in yaml.safe_dump(play, width=10000)]
-        assert not read or play.get("vars_files") == ["vars/cluster.yml"], (play["name"], read)
+        assert not read or "vars/cluster.yml" in play.get("vars_files", ()), (play["name"], read)
 
 
 @pytest.mark.parametrize("verb", [verb for verb in VERBS if verb != "monitoring_config"])
 def test_the_first_play_on_the_hosts_checks_that_none_is_excluded(verb: str) -> None:
-    first = next(play for play in plays(f"{verb}.yml") if play["hosts"].startswith("pgha_"))
+    first = next(play for play in plays(f"{verb}.yml") if "pgha_" in play["hosts"])
     assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/all_servers.yml"
 
 

@@ -5,20 +5,22 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from pathlib import Path
 
-import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
 
 
 def test_the_secrets_file_is_created_in_a_copied_inventory(tmp_path: Path) -> None:
     """The controller is not an inventory host, and Ansible would parse a file next to hosts.yml as inventory."""
     examples = sorted((PROJECT / "inventories").glob("example_*"))
-    named = [yaml.safe_load((one / "group_vars/all.yml").read_text("utf-8"))["pgha_secrets_file"] for one in examples]
+    texts = ["".join(path.read_text("utf-8") for path in one.rglob("*.yml")) for one in examples]
+    named = [re.findall(r"^ *pgha_secrets_file: (.*)", text, re.MULTILINE)[0] for text in texts]
     assert len(set(named)) == 1 < len(named), "all examples use the same path, so testing one is enough"
     mine = tmp_path / "mine"
-    shutil.copytree(examples[0], mine)
+    # This one has no group_vars yet.
+    shutil.copytree(PROJECT / "inventories/example_minimal", mine)
     play = {
         "hosts": "localhost",
         "gather_facts": False,

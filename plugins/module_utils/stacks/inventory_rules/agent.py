@@ -83,6 +83,8 @@ class AgentRules(InventoryRules):
 class KeepalivedRules(AgentRules):
     """VRRP and the ping targets are the witness."""
 
+    uses_keepalived = True
+
     def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Check that there are ping targets, and no witness host."""
         targets = inventory.values["ping_targets"]
@@ -102,6 +104,8 @@ class KeepalivedRules(AgentRules):
 
 class VoteRules(AgentRules):
     """A third host is the witness."""
+
+    needs_write_vip = False
 
     def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Check that both nodes can reach exactly one witness, on a usable port."""

@@ -20,13 +20,19 @@ from ...model.inventory import Host, Inventory, Problem
 class InventoryRules:
     """What one stack requires of an inventory.
 
-    :cvar vips: each kind of VIP that the stack needs, and the network that it belongs to.
+    :cvar vips: each kind of VIP that the stack supports, and the network that it belongs to.
+    :cvar needs_write_vip: the stack cannot work without one, and so not across routed subnets.
+    :cvar runs_proxy_clone: its cluster manager can run HAProxy and the proxy VIP on the nodes.
+    :cvar uses_keepalived: the configuration of keepalived on the nodes is the stack's.
     :cvar modes: the supported replication modes.
     :cvar refused_modes: the modes of other stacks, each with the reason why this stack lacks it.
     :cvar timeouts: which of the derived timeouts apply.
     """
 
     vips: ClassVar[Mapping[str, str]] = {"write": "public", "read": "public"}
+    needs_write_vip: ClassVar[bool] = True
+    runs_proxy_clone: ClassVar[bool] = False
+    uses_keepalived: ClassVar[bool] = False
     modes: ClassVar[tuple[str, ...]] = ("sync",)
     refused_modes: ClassVar[Mapping[str, str]] = {}
     timeouts: ClassVar[Profile] = Profile()

@@ -53,9 +53,9 @@ class CorosyncRules(InventoryRules):
                 "pgha_accept_split_brain is true: after a network partition two nodes may accept writes, and the "
                 "commits of one of them are lost. Add fence devices."
             )
-        if not inventory.witnesses:
+        if not inventory.witnesses and len(inventory.nodes) == 2:
             yield "There is no witness: after a network partition, two nodes race to fence each other."
-        elif len(inventory.nodes) % 2:
+        elif inventory.witnesses and len(inventory.nodes) % 2:
             # Its vote goes to the partition that has the majority anyway, and is missing while it is down.
             yield (
                 "An odd number of nodes has a majority without the witness, which then only reduces availability. "

@@ -18,9 +18,10 @@ from .corosync import CorosyncRules
 
 
 class PacemakerRules(CorosyncRules):
-    """Two or more nodes, and a replication VIP through which the standbys find the primary."""
+    """Two or more nodes, whose standbys find the primary through the replication VIP or else the write VIP."""
 
     vips: ClassVar[Mapping[str, str]] = {**CorosyncRules.vips, "replication": "replication"}
+    runs_proxy_clone = True
     modes = ("sync", "async")
     refused_modes: ClassVar[Mapping[str, str]] = {
         "strict": "the resource agent turns synchronous replication off when the standby is lost; the stacks "
@@ -28,8 +29,10 @@ class PacemakerRules(CorosyncRules):
     }
 
     def warnings(self, inventory: Inventory) -> Iterator[str]:
-        """Also warn about the consequences of asynchronous replication."""
+        """Also warn about an unused replication network and about asynchronous replication."""
         yield from super().warnings(inventory)
+        if "replication" in inventory.values["networks"].keys() - inventory.values["virtual_addresses"].keys():
+            yield "There is no replication VIP, so the standbys stream over the public network."
         if inventory.values["replication_mode"] == "async":
             yield "pgha_replication_mode is async: a failover may lose the last commits."
             if len(inventory.nodes) > 2:

@@ -43,12 +43,13 @@ def test_no_password_reaches_the_controllers_log(
     """Ansible logs what a module is called with, and shows it with -vvv."""
     servers, values = good()
     servers[0]["settings"] = {"primary_conninfo": "host=n2 password=hidden"}
+    values["users"] = [{"name": "app", "password": "private"}]
     logged: list[str] = []
     monkeypatch.setattr(AnsibleModule, "log", lambda _self, text, log_args=None: logged.append(f"{text} {log_args}"))
     with patch_module_args({"servers": servers, "values": values}), pytest.raises(SystemExit):
         cluster_check.main()
     shown = capsys.readouterr().out
-    assert "cluster_name" in logged[0]
+    assert "values=" in logged[0]
     assert "fence-n1" in shown
     assert "primary_conninfo = ******** is refused" in shown
-    assert not [word for word in ("s3cret", "hidden") if word in shown + logged[0]]
+    assert not [word for word in ("s3cret", "hidden", "private") if word in shown + logged[0]]

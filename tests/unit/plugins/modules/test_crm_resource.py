@@ -85,7 +85,7 @@ class Moving(FakePacemaker):
 
 
 def _move(cluster: Moving, node: str = "", name: str = "pair", *, check_mode: bool = False) -> dict[str, Any]:
-    params = {"name": name, "node": node or cluster.free, "state": "moved", "wait": 120}
+    params = {"name": name, "node": node or cluster.free, "state": "moved", "wait": 120, "poolers": []}
     gateway = Gateway(cluster, clock=iter(range(1000)).__next__, pause=lambda _seconds: None)
     return crm_resource.move(module_with(check_mode, **params), gateway)
 

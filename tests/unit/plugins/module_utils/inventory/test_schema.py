@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.pgha.cluster.plugins.doc_fragments.poolers import ModuleDocFragment
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES, Scope
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, normalise
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.drill import DATA_LOSS
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import ACCEPTABLE
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
-from ansible_collections.pgha.cluster.plugins.modules import crm_switchover
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
 
@@ -38,9 +38,12 @@ def test_the_risks_are_those_that_the_operations_accept() -> None:
 
 
 def test_the_keys_of_a_pooler_are_those_of_the_module() -> None:
-    options = yaml.safe_load(crm_switchover.DOCUMENTATION)["options"]["poolers"]["suboptions"]
+    options = yaml.safe_load(ModuleDocFragment.DOCUMENTATION)["options"]["poolers"]["suboptions"]
     assert {name: (key.type, key.default, key.required) for name, key in VARIABLES["poolers"].keys.items()} == {
-        name: (one["type"], one.get("default"), one.get("required", False)) for name, one in options.items()
+        name: (one["type"], one.get("default"), one.get("required", False))
+        for name, one in options.items()
+        # These are for the PgBouncers that the collection installs.
+        if name not in ("optional", "upstream_host", "upstream_port")
     }
 
 

@@ -236,7 +236,8 @@ def pooled(options: switchover.Options, said: list[str]) -> switchover.Options:
             said.append(statement)
             return []
 
-    return replace(options, poolers=Poolers(({"host": "pool"},), lambda **_login: Console({})))
+    login = {"host": "pool", "port": 6432, "user": "admin", "password": "secret"}
+    return replace(options, poolers=Poolers((login,), lambda **_login: Console({})))
 
 
 def test_poolers_pause_just_before_the_stop_and_resume_after_an_abort(

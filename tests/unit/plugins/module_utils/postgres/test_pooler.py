@@ -47,7 +47,7 @@ class Consoles:
 def test_all_pause_and_all_resume() -> None:
     consoles = Consoles()
     pools = Poolers(LOGINS, consoles)
-    pools.check()
+    pools.checked()
     pools.pause()
     pools.resume()
     assert [statement for host, statement in consoles.said if host == "p2"] == ["SHOW VERSION", "PAUSE", "RESUME"]
@@ -66,7 +66,7 @@ def test_a_pause_timeout_resumes_all_pools(host: str) -> None:
 def test_a_failed_login_is_reported_before_any_pause() -> None:
     consoles = Consoles(("p2", "login"))
     with pytest.raises(PghaError, match="Cannot log in to the PgBouncer admin console on p2 port 6432") as refused:
-        Poolers(LOGINS, consoles).check()
+        Poolers(LOGINS, consoles).checked()
     assert "password authentication failed" in str(refused.value.said)
     assert [statement for _host, statement in consoles.said] == ["SHOW VERSION"]
 
@@ -79,7 +79,7 @@ def test_an_unreachable_pool_does_not_block_resuming_the_others() -> None:
 
 def test_without_pools_nothing_happens() -> None:
     pools = Poolers(())
-    pools.check()
+    pools.checked()
     pools.pause()
     pools.resume()
     assert pools.logins == ()

@@ -138,7 +138,8 @@ def test_python_connects_through_the_gateway_or_with_its_options() -> None:
 def tasks_of(tasks: Any) -> Iterator[dict[str, Any]]:
     for task in tasks if isinstance(tasks, list) else ():
         nested = [task[key] for key in ("block", "rescue", "always", "tasks", "pre_tasks", "post_tasks") if key in task]
-        yield from (inner for listed in nested for inner in tasks_of(listed)) if nested else [task]
+        inherited = {"environment": task["environment"]} if isinstance(task.get("environment"), dict) else {}
+        yield from (inherited | inner for listed in nested for inner in tasks_of(listed)) if nested else [task]
 
 
 def test_every_task_that_connects_has_the_session_options() -> None:

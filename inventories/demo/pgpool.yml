@@ -1,0 +1,5 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+all:
+  vars:
+    pgha_pgpool: true

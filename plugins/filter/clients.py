@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Filters for what lies between the clients and PostgreSQL: proxies, certificates and connection strings."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..module_utils.inventory import proxy_layout
+from ..module_utils.inventory.certificates import own_certificate
+from ..module_utils.inventory.variables import canonical
+from ..module_utils.proxy.pgpool import pool_passwd
+from ..plugin_utils.controller_files import read_text
+from ..plugin_utils.filter_errors import filter_errors
+
+
+def _values(variables: Mapping[str, Any], *names: str) -> dict[str, Any]:
+    """Return the canonical values of variables; one that is undefined has its default."""
+    return {name: canonical(name, variables.get(f"pgha_{name}")) for name in names}
+
+
+def proxies(topology: Mapping[str, Any], variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Return which proxies run where."""
+    values = _values(variables, *proxy_layout.PROXIES, "proxy_vip", "virtual_addresses", "networks")
+    return proxy_layout.layout(topology, values, int(variables.get("postgresql_port") or 5432))
+
+
+def connection_strings(layout: Mapping[str, Any], variables: Mapping[str, Any], ca_file: str) -> list[str]:
+    """Return the lines that tell the operator how to connect."""
+    values = _values(variables, "databases", "users", "virtual_addresses", "client_networks")
+    return proxy_layout.connection_strings(layout, values, ca_file)
+
+
+def own_tls(written: Any) -> dict[str, str]:
+    """Return the user's certificate, key and authority as PEM text."""
+    with filter_errors():
+        return own_certificate(written, read_text)
+
+
+def authorities(hostvars: Mapping[str, Any], names: Sequence[str]) -> str:
+    """Return the authorities of the hosts' own certificates, each once."""
+    return "".join(dict.fromkeys(own_tls(hostvars[name].get("pgha_tls")).get("ca", "") for name in names))
+
+
+class FilterModule:
+    """The filters of this file."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """Return the filters by name."""
+        return {
+            "authorities": authorities,
+            "connection_strings": connection_strings,
+            "own_tls": own_tls,
+            "pool_passwd": pool_passwd,
+            "poolers": proxy_layout.poolers,
+            "proxies": proxies,
+        }

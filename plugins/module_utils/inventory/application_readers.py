@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Readers for ``pgha_databases`` and ``pgha_users``, which also fill in the defaults.
+
+Pure. This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ..common import spellings
+from .readers import fields
+
+ALL_IN_SCHEMA = "ALL_IN_SCHEMA"
+"""How community.postgresql names all objects of a type in a schema."""
+TYPES = ("database", "schema", "table", "sequence", "function")
+
+
+def _name(value: Any) -> Any:
+    """Names keep their case. YAML delivers one that consists of digits as a number."""
+    value = spellings.text(value)
+    return str(value) if isinstance(value, int) and not isinstance(value, bool) else value
+
+
+def _names(value: Any) -> list[Any]:
+    return [_name(one) for one in spellings.words(value)]
+
+
+def _keywords(value: Any) -> list[Any]:
+    found = [one.upper() if isinstance(one, str) else one for one in spellings.words(value)]
+    # ALL PRIVILEGES is ALL, and TEMP is TEMPORARY.
+    return ["TEMPORARY" if one == "TEMP" else one for one in found if one != "PRIVILEGES"]
+
+
+def _limit(value: Any) -> Any:
+    return -1 if str(spellings.text(value)) == "-1" else spellings.integer(value)
+
+
+def _entries(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any], Any]) -> list[Any]:
+    """Read a list of mappings, in which a bare name stands for a mapping with only that."""
+    written = [
+        one
+        for item in spellings.sequence(value)
+        for one in ([item] if isinstance(item, Mapping) else [{"name": name} for name in spellings.words(item)])
+    ]
+    return [{**defaults, **fields(one, name=_name, state=spellings.keyword, **readers)} for one in written]
+
+
+def databases(value: Any) -> list[Any]:
+    """Read the databases."""
+    defaults = {"extensions": [], "state": "present"}
+    return _entries(value, defaults, owner=_name, extensions=_names, encoding=spellings.text, locale=spellings.text)
+
+
+def _type(value: Any) -> Any:
+    word = spellings.keyword(value)
+    return word.removesuffix("s") if isinstance(word, str) and word.removesuffix("s") in TYPES else value
+
+
+def _objects(value: Any) -> list[Any]:
+    return [ALL_IN_SCHEMA if re.fullmatch(r"(?i)\*|all(_in_schema)?", str(one)) else one for one in _names(value)]
+
+
+def _grant(value: Any) -> Any:
+    found = fields(
+        value, database=_name, schema=_name, type=_type, objects=_objects, privileges=_keywords, state=spellings.keyword
+    )
+    if not isinstance(found, Mapping):
+        return found
+    kind, schema = found.get("type", "database"), found.get("schema", "public")
+    objects = found.get("database") if kind == "database" else schema if kind == "schema" else ALL_IN_SCHEMA
+    return {"type": kind, "schema": schema, "objects": [objects], "state": "present", **found}
+
+
+def _grants(value: Any) -> list[Any]:
+    return [_grant(one) for one in spellings.sequence(value)]
+
+
+def users(value: Any) -> list[Any]:
+    """Read the roles. A password is taken exactly as written."""
+    defaults = {"attributes": [], "member_of": [], "privileges": [], "state": "present"}
+    return _entries(
+        value, defaults, attributes=_keywords, member_of=_names, connection_limit=_limit, privileges=_grants
+    )

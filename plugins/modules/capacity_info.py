@@ -1,0 +1,93 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read what PostgreSQL's settings are sized from."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: capacity_info
+short_description: Read the memory, cores and disk size of a node, and its sized settings
+version_added: 0.2.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - Takes the memory limit of a container into account. Changes nothing.
+extends_documentation_fragment:
+  - pgha.cluster.attributes
+attributes:
+  diff_mode:
+    support: none
+options:
+  storage:
+    description: The directory or block device that holds the WAL. A directory need not exist yet.
+    type: path
+    required: true
+  settings_file:
+    description: The file with the sized settings.
+    type: path
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Read the node's capacity
+  pgha.cluster.capacity_info:
+    storage: /var/lib/postgresql/17/main
+    settings_file: /etc/postgresql/17/main/conf.d/00-pgha-sizing.conf
+"""
+
+RETURN = r"""
+capacity:
+  description: C(memory) and C(disk) in bytes, C(cores), and the C(settings) in the file.
+  returned: success
+  type: dict
+"""
+
+import os
+import shutil
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.postgres.sizing import parse
+
+LIMITS = (Path("/sys/fs/cgroup/memory.max"), Path("/sys/fs/cgroup/memory/memory.limit_in_bytes"))
+"""Of cgroups v2 and v1, as a container sees its own."""
+
+
+def _text(path: Path) -> str:
+    return path.read_text(encoding="utf-8") if path.is_file() else ""
+
+
+def _disk(storage: Path) -> int:
+    if storage.is_block_device():
+        with storage.open("rb") as device:
+            return device.seek(0, os.SEEK_END)
+    return shutil.disk_usage(next(one for one in (storage, *storage.parents) if one.exists())).total
+
+
+def work(storage: Path, settings_file: Path, limits: tuple[Path, ...] = LIMITS) -> dict[str, Any]:
+    """Read the node."""
+    physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    allowed = [int(text) for path in limits if (text := _text(path).strip()).isdecimal()]
+    capacity = {
+        "memory": min([physical, *allowed]),
+        "cores": len(os.sched_getaffinity(0)),
+        "disk": _disk(storage),
+        "settings": parse(_text(settings_file)),
+    }
+    return {"changed": False, "capacity": capacity}
+
+
+def main() -> None:
+    """Entry point."""
+    path = {"type": "path", "required": True}
+    module = AnsibleModule(argument_spec={"storage": path, "settings_file": path}, supports_check_mode=True)
+    finish(module, lambda: work(Path(module.params["storage"]), Path(module.params["settings_file"])))
+
+
+if __name__ == "__main__":
+    main()

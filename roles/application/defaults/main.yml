@@ -1,0 +1,6 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+application_databases: []
+application_users: []
+application_port: 5432
+application_postgresql_version: ""

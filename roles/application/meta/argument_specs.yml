@@ -1,0 +1,25 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+argument_specs:
+  main:
+    short_description: Create an application's roles and databases
+    description:
+      - Runs on the primary. Drops only what is declared absent.
+    options:
+      application_databases:
+        type: raw
+        default: []
+        description: As C(pgha_databases).
+      application_users:
+        type: raw
+        default: []
+        no_log: true
+        description: As C(pgha_users).
+      application_port:
+        type: int
+        default: 5432
+        description: The port of PostgreSQL.
+      application_postgresql_version:
+        type: str
+        default: ""
+        description: The major version of PostgreSQL; empty if it is unknown.

@@ -1,0 +1,16 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+argument_specs:
+  main:
+    short_description: Shared tasks of the proxy roles
+    description:
+      - Private to the collection.
+    options:
+      common_proxy_layout:
+        type: dict
+        default: {}
+        description: The result of the filter C(pgha.cluster.proxies).
+      common_proxy_router_id:
+        type: int
+        default: 61
+        description: The VRRP router ID of the proxies' VIP. It must be unique in the network.

@@ -1,0 +1,17 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Stops a keepalived that has moved the proxies' VIP. Any other belongs to the stack or to the operator.
+- name: Look for the proxies' VRRP instance
+  ansible.builtin.find:
+    paths: /etc/keepalived
+    patterns: keepalived.conf
+    contains: ".*/usr/local/sbin/pgha-proxies-listen"
+  register: __common_proxy_instance
+  when: "'keepalived.service' in host_running.split()"
+
+- name: Stop and disable keepalived
+  ansible.builtin.systemd_service:
+    name: keepalived.service
+    state: stopped
+    enabled: false
+  when: __common_proxy_instance.matched | default(0) > 0

@@ -1,0 +1,71 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Load the platform variables
+  ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
+
+- name: Refuse an incomplete PgBouncer configuration
+  ansible.builtin.assert:
+    that: __pgbouncer_packages is defined and pgbouncer_primary | length > 0 and pgbouncer_password is match('[A-Za-z0-9]+$')
+    fail_msg: Set pgbouncer_primary, and a pgbouncer_password of letters and digits. The role supports Debian 12 and 13.
+    quiet: true
+
+- name: Install PgBouncer
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_proxy
+  vars:
+    __common_proxy: {cluster: "{{ pgbouncer_cluster }}", packages: "{{ __pgbouncer_packages }}", unit: pgbouncer.service}
+
+- name: Configure and run PgBouncer
+  when: common_proxy_installed
+  block:
+    - name: Write PgBouncer's password and the trusted authorities
+      pgha.cluster.place:
+        files:
+          - {path: "{{ __pgbouncer_directory }}", state: directory, mode: "0755"}
+          - {path: "{{ __pgbouncer_directory }}/ca.crt", mode: "0644", content: "{{ pgbouncer_tls_trusted or pgbouncer_tls_ca_certificate }}"}
+          - path: "{{ __pgbouncer_directory }}/userlist.txt"
+            owner: pgha-proxy
+            mode: "0600"
+            content: "\"{{ pgbouncer_user }}\" \"{{ pgbouncer_password }}\"\n"
+      diff: false
+      no_log: true
+
+    - name: Set up PgBouncer's certificate
+      ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
+      vars:
+        __common_tls:
+          path: "{{ __pgbouncer_directory }}/server"
+          owner: pgha-proxy
+          own: "{{ pgbouncer_tls_own }}"
+          names: "{{ pgbouncer_tls_names }}"
+          ca_certificate: "{{ pgbouncer_tls_ca_certificate }}"
+          ca_key: "{{ pgbouncer_tls_ca_key }}"
+          days: 3650
+          renew_days: 1825
+          renew: "{{ pgbouncer_tls_renew }}"
+          notify: []
+
+    - name: Write the configuration and the unit of PgBouncer
+      pgha.cluster.place:
+        files:
+          - {path: "{{ __pgbouncer_directory }}/hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'hba.conf.j2') }}"}
+          - path: "{{ __pgbouncer_directory }}/pgbouncer.ini"
+            mode: "0644"
+            content: "{{ lookup('ansible.builtin.template', 'pgbouncer.ini.j2') }}"
+            validate: "/usr/local/sbin/pgha-try-proxy {{ pgbouncer_port }} %s /usr/sbin/pgbouncer /run/try/config"
+          - path: "{{ __pgbouncer_unit }}"
+            mode: "0644"
+            content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
+      vars:
+        __common_proxy_service: "{{ __pgbouncer_service }}"
+
+    - name: Run PgBouncer
+      pgha.cluster.daemon:
+        name: "{{ __pgbouncer_unit | basename }}"
+        files: ["{{ item.path }}"]
+        on_change: "{{ item.on_change }}"
+      loop:
+        - {path: "{{ __pgbouncer_unit }}", on_change: restarted}
+        - {path: "{{ __pgbouncer_directory }}", on_change: reloaded}
+      loop_control:
+        label: "{{ item.path }}"

@@ -1,0 +1,75 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Load the platform variables
+  ansible.builtin.import_tasks: ../../common/tasks/platform_vars.yml
+
+- name: Refuse an incomplete Pgpool-II configuration
+  ansible.builtin.assert:
+    that: __pgpool_packages is defined and pgpool_key | length > 0 and pgpool_sources | length > 0
+    fail_msg: Set pgpool_key and pgpool_sources. The role supports Debian 12 and 13.
+    quiet: true
+
+- name: Install Pgpool-II
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_proxy
+  vars:
+    __common_proxy: {cluster: "{{ pgpool_cluster }}", packages: "{{ __pgpool_packages }}", unit: pgpool2.service}
+
+- name: Configure and run Pgpool-II
+  when: common_proxy_installed
+  block:
+    # pcp.conf is empty, so no user can detach or promote a node.
+    - name: Write Pgpool-II's passwords and the trusted authorities
+      pgha.cluster.place:
+        files:
+          - {path: "{{ __pgpool_directory }}", state: directory, mode: "0755"}
+          - {path: "{{ __pgpool_directory }}/ca.crt", mode: "0644", content: "{{ pgpool_tls_trusted or pgpool_tls_ca_certificate }}"}
+          - {path: "{{ __pgpool_directory }}/pcp.conf", mode: "0644", content: "# No users.\n"}
+          - {path: "{{ __pgpool_directory }}/key", owner: pgha-proxy, mode: "0600", content: "{{ pgpool_key }}\n"}
+          - path: "{{ __pgpool_directory }}/pool_passwd"
+            owner: pgha-proxy
+            mode: "0600"
+            content: "{{ pgpool_passwords | pgha.cluster.pool_passwd(pgpool_key) }}"
+      diff: false
+      no_log: true
+
+    - name: Set up Pgpool-II's certificate
+      ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
+      vars:
+        __common_tls:
+          path: "{{ __pgpool_directory }}/server"
+          owner: pgha-proxy
+          own: "{{ pgpool_tls_own }}"
+          names: "{{ pgpool_tls_names }}"
+          ca_certificate: "{{ pgpool_tls_ca_certificate }}"
+          ca_key: "{{ pgpool_tls_ca_key }}"
+          days: 3650
+          renew_days: 1825
+          renew: "{{ pgpool_tls_renew }}"
+          notify: []
+
+    - name: Write the configuration and the unit of Pgpool-II
+      pgha.cluster.place:
+        files:
+          - {path: "{{ __pgpool_directory }}/pool_hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'pool_hba.conf.j2') }}"}
+          - path: "{{ __pgpool_directory }}/pgpool.conf"
+            mode: "0644"
+            content: "{{ lookup('ansible.builtin.template', 'pgpool.conf.j2') }}"
+            validate: "/usr/local/sbin/pgha-try-proxy {{ pgpool_port }} %s {{ __pgpool_command }} -f /run/try/config"
+          - path: "{{ __pgpool_unit }}"
+            mode: "0644"
+            content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
+      vars:
+        __common_proxy_service: "{{ __pgpool_service }}"
+
+    # Only passwords and client networks can change without a restart.
+    - name: Run Pgpool-II
+      pgha.cluster.daemon:
+        name: "{{ __pgpool_unit | basename }}"
+        files: "{{ item.files | map('regex_replace', '^(?!/)', __pgpool_directory ~ '/') }}"
+        on_change: "{{ item.on_change }}"
+      loop:
+        - {files: ["{{ __pgpool_unit }}", pgpool.conf, key, server.crt, ca.crt], on_change: restarted}
+        - {files: [pool_passwd, pool_hba.conf], on_change: reloaded}
+      loop_control:
+        label: "{{ item.on_change }}"

@@ -1,0 +1,55 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+__pgpool_directory: /etc/pgha-pgpool
+__pgpool_unit: /etc/systemd/system/pgha-pgpool.service
+# In the foreground, and without the node states of its last run.
+__pgpool_command: >-
+  /usr/sbin/pgpool -n -D -F {{ __pgpool_directory }}/pcp.conf -a {{ __pgpool_directory }}/pool_hba.conf -k {{ __pgpool_directory }}/key
+__pgpool_service:
+  description: Pgpool-II
+  lines:
+    - "ExecStart={{ __pgpool_command }} -f {{ __pgpool_directory }}/pgpool.conf"
+    - ExecReload=/bin/kill -HUP $MAINPID
+    # SIGTERM would wait for the last client.
+    - KillSignal=SIGINT
+    - RuntimeDirectory=pgha-pgpool
+    - RemoveIPC=yes
+__pgpool_defaults:
+  # Each client takes a process, and a connection to the primary and to a standby.
+  num_init_children: 64
+  max_pool: 1
+  # A cached connection would keep its standby, or outlive its node's role.
+  connection_cache: false
+  load_balance_mode: true
+  # A further client gets an error instead of waiting without limit.
+  reserved_connections: 1
+# HAProxy follows the roles, so Pgpool-II has no node to detach, attach or promote (docs/adr/proxies.md).
+__pgpool_own:
+  backend_clustering_mode: streaming_replication
+  listen_addresses: "*"
+  port: "{{ pgpool_port }}"
+  pcp_listen_addresses: ""
+  pcp_socket_dir: /run/pgha-pgpool
+  pid_file_name: /run/pgha-pgpool/pgpool.pid
+  logdir: /run/pgha-pgpool
+  backend_hostname0: 127.0.0.1
+  backend_port0: "{{ pgpool_write_port }}"
+  backend_weight0: 0
+  backend_flag0: ALWAYS_PRIMARY|DISALLOW_TO_FAILOVER
+  backend_hostname1: 127.0.0.1
+  backend_port1: "{{ pgpool_read_port }}"
+  backend_weight1: 1
+  backend_flag1: DISALLOW_TO_FAILOVER
+  failover_on_backend_error: false
+  failover_on_backend_shutdown: false
+  health_check_period: 0
+  sr_check_period: 0
+  auto_failback: false
+  detach_false_primary: false
+  use_watchdog: false
+  enable_pool_hba: true
+  pool_passwd: "{{ __pgpool_directory }}/pool_passwd"
+  ssl: true
+  ssl_cert: "{{ __pgpool_directory }}/server.crt"
+  ssl_key: "{{ __pgpool_directory }}/server.key"
+  ssl_ca_cert: "{{ __pgpool_directory }}/ca.crt"

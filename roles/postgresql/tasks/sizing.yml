@@ -1,0 +1,33 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Entry point, for all nodes at once: writes the settings that are sized from the smallest of them.
+- name: Read the node's memory, cores and disk size
+  pgha.cluster.capacity_info:
+    storage: "{{ postgresql_sizing.storage | default('', true) or postgresql_wal_directory or postgresql_data_directory }}"
+    settings_file: "{{ __postgresql_sizing_file }}"
+  register: __postgresql_capacity
+
+- name: Apply the sized settings
+  vars:
+    __postgresql_sized: >-
+      {{ ansible_play_hosts | map('extract', hostvars, ['__postgresql_capacity', 'capacity']) | list
+      | pgha.cluster.sized_settings(postgresql_sizing.when | default('new'), postgresql_sizing.new | default(false),
+      postgresql_sizing.memory | default(''), postgresql_settings) }}
+  block:
+    - name: Write the sized settings
+      pgha.cluster.place:
+        files:
+          - path: "{{ __postgresql_sizing_file }}"
+            owner: postgres
+            group: postgres
+            mode: "0644"
+            content: "{{ lookup('ansible.builtin.template', 'sizing.conf.j2') }}"
+      notify: Reload PostgreSQL
+      when: __postgresql_sized | length > 0
+
+    - name: Remove the sized settings
+      ansible.builtin.file:
+        path: "{{ __postgresql_sizing_file }}"
+        state: absent
+      notify: Reload PostgreSQL
+      when: __postgresql_sized | length == 0 and __postgresql_capacity.capacity.settings | length > 0

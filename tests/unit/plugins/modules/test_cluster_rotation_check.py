@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module cluster_rotation_check."""
+
+from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+
+
+def check(first, second):
+    nodes = [
+        {"name": name, "postgres": {"role": role, "running": True} if role else {}}
+        for name, role in (("n1", first), ("n2", second))
+    ]
+    return run_module("cluster_rotation_check", {"servers": nodes})
+
+
+def test_it_needs_a_primary_and_every_node():
+    assert check("standby", "primary")["primary"] == "n2"
+    assert "Unreachable: n2" in check("primary", "")["msg"]
+    assert "not exactly one primary" in check("standby", "standby")["msg"]
