@@ -95,7 +95,7 @@
         tasks_from: sizing
       vars:
         postgresql_sizing:
-          when: "{{ __pgha_sizing }}"
+          policy: "{{ __pgha_sizing }}"
           new: "{{ 'initialise' in pgha_data_plan.actions.values() }}"
           memory: "{{ __pgha_memory }}"
           storage: "{{ '' if (__pgha_stack | pgha.cluster.capabilities).streaming else pgha_disk | pgha.cluster.normalise('disk') }}"

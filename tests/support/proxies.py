@@ -129,7 +129,7 @@ def writing(
 
     :param patient_pool: the client of PgBouncer waits for as long as it is paused.
     """
-    run, traffic = f"{next(cluster.runs):02d}-{name}", {}
+    run, traffic = f"{next(cluster.runs, 0):02d}-{name}", {}
     observed = {one.name: {"public": one.address} for one in cluster.servers()}
     with contextlib.ExitStack() as stack:
         for way, entry in (ways or entries(cluster)).items():

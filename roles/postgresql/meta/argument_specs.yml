@@ -177,7 +177,7 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          For the entry point C(sizing). C(when) and C(memory) are as C(pgha_sizing) and C(pgha_memory), C(new) is true before initdb,
+          For the entry point C(sizing). C(policy) and C(memory) are as C(pgha_sizing) and C(pgha_memory), C(new) is true before initdb,
           and C(storage) names a block device that holds the data.
       postgresql_tls_renew_days:
         type: int

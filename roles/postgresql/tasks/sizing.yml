@@ -11,7 +11,7 @@
   vars:
     __postgresql_sized: >-
       {{ ansible_play_hosts | map('extract', hostvars, ['__postgresql_capacity', 'capacity']) | list
-      | pgha.cluster.sized_settings(postgresql_sizing.when | default('new'), postgresql_sizing.new | default(false),
+      | pgha.cluster.sized_settings(postgresql_sizing.policy | default('new'), postgresql_sizing.new | default(false),
       postgresql_sizing.memory | default(''), postgresql_settings) }}
   block:
     - name: Write the sized settings
