@@ -26,6 +26,8 @@ unexport PYTHONDONTWRITEBYTECODE
 PREFIX =
 # The demo's database and user, and its proxies.
 DEMO = -i inventories/demo/application.yml$(if $(PROXY), -i inventories/demo/proxy_hosts.yml -i inventories/demo/$(PROXY).yml)
+WITH_BACKUP = $(filter yes true 1,$(BACKUP))
+DEMO += $(if $(WITH_BACKUP),-i inventories/demo/backup.yml)
 WHERE = $(INVENTORY) $(DEMO)$(if $(PREFIX), -e lab_prefix=$(PREFIX))
 PLAY = ansible-playbook -i $(WHERE) -e lab_release=$(RELEASE)
 
@@ -48,8 +50,9 @@ $(READY): requirements.txt
 	@touch $@
 
 .PHONY: demo
-demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd PROXY=haproxy|pgpool RELEASE=bookworm|trixie PREFIX=172.28)
+demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie PREFIX=172.28)
 	$(if $(filter-out haproxy pgpool,$(PROXY)),$(error PROXY must be haproxy or pgpool))
+	$(if $(filter-out yes true 1 no false 0,$(BACKUP)),$(error BACKUP must be yes or no))
 	$(PLAY) playbooks/lab.yml
 	$(PLAY) playbooks/deploy.yml
 	@echo
@@ -143,14 +146,17 @@ STACK_OF_upgrade = $(STACK)
 STACK_OF_unattended = $(STACK)
 STACK_OF_watchdog = $(if $(filter drbd,$(STACK)),drbd,watchdog)
 STACK_OF_take_over = $(STACK)
+STACK_OF_backup = $(STACK)
+STACK_OF_major_upgrade = $(STACK)
+molecule-major_upgrade: RELEASE = trixie
 
 molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
 	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(or $(STACK_OF_$*),$*); \
 	molecule destroy -s $* && molecule test -s $*
 
 .PHONY: bench
-bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= as bench-proxies)
-	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m $(if $(PROXY),tests.bench.proxies,tests.bench)
+bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
+	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench$(if $(PROXY),.proxies,$(if $(WITH_BACKUP),.backups))
 
 .PHONY: bench-outages
 bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pacemaker|keepalived|vote)
@@ -163,6 +169,10 @@ bench-unattended: venv ## Measure the automatic rejoin, the health endpoints and
 .PHONY: bench-proxies
 bench-proxies: venv ## Measure outages and throughput through each proxy, beside a direct connection
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.proxies
+
+.PHONY: bench-backups
+bench-backups: venv ## Measure backup and restore beside bare pgBackRest, and the outage of a major upgrade (STACK=pacemaker|keepalived|vote)
+	PGHA_STACK=$(STACK) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.backups
 
 .PHONY: bench-nodes
 bench-nodes: venv ## Measure deploy and status time with 2, 3 and 5 nodes

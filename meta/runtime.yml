@@ -5,6 +5,8 @@ plugin_routing:
   modules:
     cluster_add_check:
       action_plugin: pgha.cluster.cluster_check
+    cluster_backup_check:
+      action_plugin: pgha.cluster.cluster_check
     cluster_data_plan:
       action_plugin: pgha.cluster.cluster_check
     cluster_deploy_check:
@@ -30,6 +32,8 @@ plugin_routing:
     cluster_status:
       action_plugin: pgha.cluster.cluster_check
     cluster_switchover_check:
+      action_plugin: pgha.cluster.cluster_check
+    cluster_upgrade_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_verify_check:
       action_plugin: pgha.cluster.cluster_check

@@ -65,6 +65,14 @@
         tasks_from: leave
       when: inventory_hostname == __pgha_target
 
+    - name: Stop its backup services
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbackrest
+        tasks_from: disable
+      vars:
+        pgbackrest_cluster: "{{ __pgha_cluster_name }}"
+      when: inventory_hostname == __pgha_target and __pgha_backup | length > 0
+
     - name: Take the node out of the cluster
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ __pgha_stack }}"

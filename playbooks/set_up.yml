@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The part of deploy.yml that changes the hosts. Do not run it alone: it depends on the results of the earlier plays.
 - name: Prepare the hosts
-  hosts: "{{ ['pgha_database', 'pgha_vote'] + groups['pgha_proxy'] | default([]) }}"
+  hosts: "{{ ['pgha_database', 'pgha_vote'] + groups['pgha_proxy'] | default([]) + groups['pgha_backup'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
@@ -61,11 +61,23 @@
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: deploy_vote
 
+- name: Set up the repository host
+  hosts: "{{ groups['pgha_backup'] | default([]) or ['!all'] }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/backups.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Install and configure pgBackRest
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbackrest
+      when: pgha_due.due
+
 - name: Set up the database nodes
   hosts: pgha_database
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  vars_files: [vars/cluster.yml, vars/proxies.yml, vars/backups.yml]
   environment: "{{ pgha_module_environment }}"
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
@@ -88,6 +100,14 @@
     - name: Install the health endpoints, the alerts and the automatic rejoin
       ansible.builtin.include_role:
         name: pgha.cluster.common_node
+
+    - name: Install or disable pgBackRest
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbackrest
+        tasks_from: "{{ 'main' if __pgha_backup else 'disable' }}"
+      vars:
+        pgbackrest_postgresql: "{{ __pgha_backup_postgresql }}"
+      when: __pgha_backup | length > 0 or 'backup' in hostvars[inventory_hostname]['stack_' ~ __pgha_stack ~ '_discovered']
 
     - name: Size the PostgreSQL settings
       ansible.builtin.include_role:
@@ -137,9 +157,14 @@
 
 - name: Set up the databases and the proxies
   ansible.builtin.import_playbook: set_up_clients.yml
+  # No application may write to the empty database that a restore is about to replace.
+  when: __pgha_deploy_for != 'bare_restore'
+
+- name: Start the backups
+  ansible.builtin.import_playbook: set_up_backups.yml
 
 - name: Record the deploy
-  hosts: "{{ ['pgha_database', 'pgha_vote'] + groups['pgha_proxy'] | default([]) }}"
+  hosts: "{{ ['pgha_database', 'pgha_vote'] + groups['pgha_proxy'] | default([]) + groups['pgha_backup'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]

@@ -14,6 +14,7 @@ ports:
   - {stacks: [vote], port: TCP, variable: pgha_relay_port, to: witness, from: nodes}
   - {port: "TCP 5000 and 5001 (HAProxy), 6432 (PgBouncer), 9999 (Pgpool-II)", to: proxies, from: "nodes, `pgha_client_networks`"}
   - {port: "IP protocol 112 (VRRP, with `pgha_proxy_vip`)", to: proxies, from: proxies}
+  - {port: "TCP 8432 (pgBackRest, with `pgha_backup`)", to: "nodes, repository host", from: the same}
   - {port: "UDP 623 (IPMI), or the fence agent's own", to: fence devices, from: nodes}
 
 files:
@@ -27,6 +28,8 @@ files:
   /etc/pgha/agent.json: the configuration and key of `pgha-agent`
   /etc/pgha/node.json: the configuration of `pgha`, the observer, the health service and the rejoin
   /etc/pgha/hooks.json: "`pgha_hooks`, readable only by root"
+  /etc/pgha/backup: the configuration and certificate of `pgha-backup` and of pgBackRest's TLS server
+  /etc/pgbackrest/conf.d: pgBackRest's configuration, with the repository's credentials
   /etc/pgha/fencing: the credentials of the other nodes' fence devices
   /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
   /etc/pgha/relays: the relay configurations, on the witness (`vote`)
@@ -49,6 +52,8 @@ files:
   /var/lib/pgha/PGSQL.lock: marks a primary, or a former one that must be rebuilt (`pacemaker`)
   /var/lib/pgha-agent/record.json: the state file of `pgha-agent`, with the current term
   /var/lib/pgha-node: the event log, and the attempts of the automatic rejoin
+  /var/lib/pgha-backup: the last check of the repository, and the last verification
+  /var/lib/pgha-upgrade.json: the journal of a major upgrade that is not complete
   /var/lib/pgha-copies: disk images saved when a DRBD split brain was resolved
   /var/lib/pgha-deploy-<cluster>.json: the deploy record
   /run/pgha-agent: the control socket of `pgha-agent`

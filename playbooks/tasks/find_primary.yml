@@ -23,7 +23,7 @@
 
 - name: Require a primary
   ansible.builtin.assert:
-    that: ansible_play_hosts | map('extract', hostvars, '__pgha_is_primary') | select | list | length == 1
+    that: ansible_play_hosts | intersect(groups['pgha_database']) | map('extract', hostvars, '__pgha_is_primary') | select | list | length == 1
     fail_msg: There is not exactly one primary now. Run the status playbook, and then deploy.yml.
     quiet: true
   when: not ansible_check_mode

@@ -3,9 +3,11 @@
 # Values that every playbook derives from the inventory. Ansible evaluates them at each use.
 # remove_standby.yml sets pgha_leaving for the playbooks that it imports.
 __pgha_leaving: "{{ pgha_leaving | default('') }}"
+# restore.yml and upgrade.yml set __pgha_operation for the deploy that they import: bare_restore, restore or upgrade.
+__pgha_deploy_for: "{{ __pgha_operation | default('') }}"
 pgha_servers: >-
   {{ hostvars | pgha.cluster.servers(groups['pgha_database'] | default([]), groups['pgha_vote'] | default([]),
-  __pgha_leaving, groups['pgha_proxy'] | default([])) }}
+  __pgha_leaving, groups['pgha_proxy'] | default([]), backup=groups['pgha_backup'] | default([])) }}
 # Derived from the variables of all hosts, which is slow, so a long playbook caches it as a fact of the same name. (A condition
 # here would not help: Jinja evaluates every name in an expression, whichever branch it takes.) After discovery, each node keeps
 # its existing Corosync node ID.
@@ -58,6 +60,12 @@ postgresql_tls_trusted: "{{ __pgha_authorities }}"
 postgresql_tls_renew: "{{ __pgha_renew | default(false) }}"
 postgresql_pooler_user: "{{ 'pgha_proxy' if __pgha_proxies.pgbouncer else '' }}"
 
+postgresql_archive_command: "{{ '/usr/local/sbin/pgha-pgbackrest-archive %p' if __pgha_backup else '' }}"
+postgresql_failover_slots: "{{ (__pgha_stack | pgha.cluster.capabilities).streaming }}"
+# After tasks/find_primary.yml.
+__pgha_backup_primary: >-
+  {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_is_primary', 'defined') | selectattr('__pgha_is_primary')
+  | map(attribute='inventory_hostname') | first }}
 # The user's own certificates.
 __pgha_own_tls: "{{ pgha_tls | pgha.cluster.normalise('tls') | pgha.cluster.own_tls }}"
 __pgha_authorities: "{{ hostvars | pgha.cluster.authorities(pgha_topology.hosts | map(attribute='name')) }}"
@@ -75,7 +83,13 @@ pgha_health_sources: "{{ pgha_topology | pgha.cluster.health_sources(__pgha_clie
 __pgha_monitoring_ports: >-
   {{ ([__pgha_health_port] if __pgha_health_port else [])
   + (['node', 'postgres', 'hacluster'] | map('pgha.cluster.exporter_port') | list if __pgha_monitoring else []) }}
-host_further_firewall: >-
+host_further_firewall: "{{ __pgha_monitoring_firewall + __pgha_backup_firewall }}"
+__pgha_backup_hosts: "{{ pgha_topology.database + [pgha_topology.backup] | select | list }}"
+__pgha_backup_firewall: >-
+  {{ [{'name': 'pgbackrest', 'protocol': 'tcp', 'ports': [__pgha_backup.port | string],
+  'sources': __pgha_backup_hosts | map('extract', pgha_topology.addresses) | flatten}]
+  if __pgha_backup and inventory_hostname in __pgha_backup_hosts else [] }}
+__pgha_monitoring_firewall: >-
   {{ [{'name': 'monitoring', 'protocol': 'tcp', 'ports': __pgha_monitoring_ports | map('string') | list, 'sources': pgha_health_sources}]
   if __pgha_monitoring_ports and inventory_hostname in pgha_topology.database else [] }}
 failover_agent_cluster_name: "{{ __pgha_cluster_name }}"
@@ -102,6 +116,8 @@ __pgha_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
 __pgha_accept_loss: "{{ pgha_accept_loss | pgha.cluster.normalise('accept_loss') }}"
 __pgha_accept_split_brain: "{{ pgha_accept_split_brain | pgha.cluster.normalise('accept_split_brain') }}"
 __pgha_addresses: "{{ pgha_addresses | pgha.cluster.normalise('addresses') }}"
+__pgha_backup: "{{ pgha_backup | pgha.cluster.normalise('backup') }}"
+__pgha_backup_type: "{{ pgha_backup_type | pgha.cluster.normalise('backup_type') }}"
 __pgha_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
 __pgha_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
 __pgha_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
@@ -123,6 +139,9 @@ __pgha_primary: "{{ pgha_primary | pgha.cluster.normalise('primary') }}"
 __pgha_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
 __pgha_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
 __pgha_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
+__pgha_restore_point: "{{ pgha_restore_point | pgha.cluster.normalise('restore_point') }}"
+__pgha_restore_timeline: "{{ pgha_restore_timeline | pgha.cluster.normalise('restore_timeline') }}"
+__pgha_restore_to: "{{ pgha_restore_to | pgha.cluster.normalise('restore_to') }}"
 __pgha_rotate: "{{ pgha_rotate | pgha.cluster.normalise('rotate') }}"
 __pgha_service: "{{ pgha_service | pgha.cluster.normalise('service') }}"
 __pgha_sizing: "{{ pgha_sizing | pgha.cluster.normalise('sizing') }}"

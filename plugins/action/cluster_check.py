@@ -32,6 +32,8 @@ from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
 from ..plugin_utils.controller_files import read_text
 
+OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
+
 # Ansible loads an action once before it forks, but loads filters in the fork of each task, and caches no bytecode for a
 # collection. Without this preload, each task that uses a filter would spend 0.15 s compiling forty files.
 for _used_by_filters in ("inventory.topology", "inventory.proxy_layout", "fencing.device", "vrrp.plan"):
@@ -56,7 +58,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             if inventory:
                 groups = variables["groups"]
                 servers = [variables["hostvars"].raw_get(one) for one in groups.get("pgha_database", ())]
-                names = dict.fromkeys((*groups.get("pgha_vote", ()), *groups.get("pgha_proxy", ())))
+                names = dict.fromkeys(one for group in OTHER_GROUPS for one in groups.get(group, ()))
                 others = [variables["hostvars"].raw_get(one) for one in names]
                 refuse_unknown({name for one in (variables, *servers, *others) for name in one})
                 refuse_different(variables, servers)
@@ -105,7 +107,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             except AnsibleUndefinedVariable:
                 # As for the filter normalise, a template that is undefined as a whole means the default. A missing
                 # vault must not turn into a cluster without its users, though.
-                if not isinstance(written, str) or name in ("users", "databases"):
+                if not isinstance(written, str) or name in ("users", "databases", "backup"):
                     raise
         return values
 

@@ -135,6 +135,12 @@ class Summary:
         if not self._only_query:
             self._display.display(text, color=color)
 
+    def _show_phase(self) -> None:
+        with self._lock:
+            if self._phase != self._shown_phase:
+                self._shown_phase = self._phase
+                self._print(self._phase, constants.COLOR_HIGHLIGHT)
+
     def _flush(self) -> None:
         with self._lock:
             verb = "would change" if context.CLIARGS.get("check") else "changed"
@@ -162,6 +168,7 @@ class Summary:
                 now = time.monotonic()
                 due = {one.task for one in self._running.values() if now - one.reported >= self._progress_seconds}
                 for task in sorted(due):
+                    self._show_phase()
                     runs = {host: one for host, one in self._running.items() if one.task == task}
                     for one in runs.values():
                         one.reported = now
@@ -196,14 +203,15 @@ class Summary:
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         """Start the clock of a task."""
         with self._lock:
-            if self._phase != self._shown_phase:
-                self._shown_phase = self._phase
-                self._print(self._phase, constants.COLOR_HIGHLIGHT)
+            # A task with a condition may be skipped, and so may a whole imported playbook.
+            if not task.when:
+                self._show_phase()
             now = time.monotonic()
             self._running[host.get_name()] = Running(task_name(task), now, now)
 
     def v2_runner_on_ok(self, result: Any) -> None:
         """Note a change, or print a message."""
+        self._show_phase()
         host, task = self._end(result), result.task
         if result.is_changed():
             self._changed.setdefault(task_name(task), []).append(host)
@@ -218,6 +226,14 @@ class Summary:
                 self._messages.add(text)
                 self._print("\n".join(f"  {line}".rstrip() for line in text.splitlines()))
 
+    def v2_runner_retry(self, result: Any) -> None:
+        """Print the progress that a repeated task reports."""
+        if progress := result.result.get("progress"):
+            with self._lock:
+                if running := self._running.get(result.host.get_name()):
+                    running.reported = time.monotonic()
+                self._print(f"  {progress}{on_hosts([result.host.get_name()])}", constants.COLOR_SKIP)
+
     def v2_runner_on_skipped(self, result: Any) -> None:
         """Stop the clock of a task."""
         self._end(result)
@@ -230,6 +246,7 @@ class Summary:
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Note an error."""
+        self._show_phase()
         host = self._end(result)
         if not ignore_errors:
             errors = self._rescued if has_rescue(result.task) else self._errors

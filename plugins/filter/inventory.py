@@ -16,10 +16,16 @@ from ..plugin_utils.filter_errors import filter_errors
 
 
 def servers(
-    hostvars: Any, database: list[str], vote: list[str] | None = None, leaving: str = "", proxy: Sequence[str] = ()
+    hostvars: Any,
+    database: list[str],
+    vote: list[str] | None = None,
+    leaving: str = "",
+    proxy: Sequence[str] = (),
+    *,
+    backup: Sequence[str] = (),
 ) -> list[dict[str, Any]]:
     """Return the hosts of a cluster with their inventory variables, without the node that is being removed."""
-    return servers_of(hostvars, database, vote or [], leaving, proxy)
+    return servers_of(hostvars, database, vote or [], leaving, proxy, backup=backup)
 
 
 def cluster_topology(

@@ -32,6 +32,11 @@ DOCUMENTATION:
       type: list
       elements: str
       version_added: 0.2.0
+    backup:
+      description: The name of the repository host, as a list. It gets the key C(backup).
+      type: list
+      elements: str
+      version_added: 0.2.0
 EXAMPLES: |
   servers: "{{ hostvars | pgha.cluster.servers(groups['pgha_database'], groups['pgha_vote']) }}"
 RETURN:

@@ -41,6 +41,11 @@ options:
     description: Name of the cluster, which identifies its shared disk. If empty, the disk's label is not checked.
     type: str
     default: ""
+  restored:
+    description: The primary was just restored, so the data of an unverified node is not compared with it.
+    type: bool
+    default: false
+    version_added: 0.2.0
   leaving:
     description: The node that is being removed. Any other member that the inventory omits is refused.
     type: str
@@ -115,7 +120,9 @@ from ..module_utils.stacks.registry import read_discovered, stack_named
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     cluster = read_discovered(params["servers"], ClusterConfig(name=params["cluster"]))
-    planned = plan(stack_named(cluster.stack), cluster, params["primary"], params["leaving"])
+    planned = plan(
+        stack_named(cluster.stack), cluster, params["primary"], params["leaving"], restored=params["restored"]
+    )
     return {
         "changed": False,
         "actions": {step.node: step.action.value for step in planned.steps},
@@ -133,6 +140,7 @@ ARGUMENTS: dict[str, Any] = {
     "primary": {"type": "str", "required": True},
     "cluster": {"type": "str", "default": ""},
     "leaving": {"type": "str", "default": ""},
+    "restored": {"type": "bool", "default": False},
 }
 
 

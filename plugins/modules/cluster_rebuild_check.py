@@ -23,9 +23,9 @@ options:
     type: str
     default: ""
   how:
-    description: V(cheapest) does the least work that is provably safe; V(clone) always copies everything.
+    description: V(cheapest) does the least work that is provably safe; V(clone) and V(backup) replace all data.
     type: str
-    choices: [cheapest, clone]
+    choices: [cheapest, clone, backup]
     default: cheapest
   max_rate:
     description: The maximum transfer rate of a clone in kB/s, from 32 to 1048576; 0 for no limit.
@@ -80,7 +80,9 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     if clone_rate(params["max_rate"]) is None:
         raise PghaError(f"pgha_clone_max_rate: {params['max_rate']} {NO_RATE}.")
-    cluster, clone = read_discovered(params["servers"]), params["how"] == "clone"
+    cluster, clone = read_discovered(params["servers"]), params["how"] != "cheapest"
+    if params["how"] == "backup" and not (cluster.capabilities.streaming and any(one.backup for one in cluster.nodes)):
+        raise PghaError("pgha_rebuild=backup needs pgha_backup and streaming replication. Nothing was changed.")
     if has_shared_disk(cluster):
         line = "The nodes share one disk: there is no copy of it, and nothing to rebuild."
         return {"changed": False, "targets": [], "lines": [line]}
@@ -106,7 +108,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
 
 ARGUMENTS: dict[str, Any] = {
     "target": {"type": "str", "default": ""},
-    "how": {"type": "str", "choices": ["cheapest", "clone"], "default": "cheapest"},
+    "how": {"type": "str", "choices": ["cheapest", "clone", "backup"], "default": "cheapest"},
     "max_rate": {"type": "int", "default": 0},
     "servers": {"type": "list", "elements": "dict", "required": True},
 }

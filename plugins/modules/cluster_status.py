@@ -142,6 +142,26 @@ report:
         fencing:
           description: The verdict on its fence devices, V(safe), V(unsafe) or V(unknown).
           type: str
+    backup:
+      description: Null without C(pgha_backup).
+      type: dict
+      version_added: 0.2.0
+      contains:
+        label:
+          description: The latest backup, or null.
+          type: str
+        age_seconds:
+          description: Its age, or null.
+          type: int
+        verified_age_seconds:
+          description: The time since a backup was last verified, or null.
+          type: int
+        archive_lag_bytes:
+          description: The complete WAL files on the primary that wait to be archived.
+          type: int
+        archive_lag_seconds:
+          description: How long the oldest of them has waited.
+          type: int
     failures:
       description: Failed resource actions that Pacemaker still lists. They do not affect C(state).
       type: list

@@ -30,6 +30,13 @@ options:
   config_file:
     description: The path of C(postgresql.conf), if it is outside the data directory.
     type: path
+  backups_of:
+    description:
+      - The name of a cluster. A clone is then restored from its backup repository instead of copied from the primary.
+      - Only the files that differ from the old data are fetched.
+    type: str
+    default: ""
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""
@@ -80,6 +87,11 @@ seconds:
   description: The total duration.
   returned: when something changed
   type: float
+backup:
+  description: The label of the backup.
+  returned: when a backup was restored
+  type: str
+  version_added: 0.2.0
 diverged_wal:
   description: The directory with the WAL of the undone changes.
   returned: when something was rewound
@@ -99,18 +111,28 @@ progress_file:
   type: str
 """
 
+from collections.abc import Mapping
+from typing import TextIO
+
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.backup.config import load
+from ..module_utils.backup.standby_copy import from_repository
 from ..module_utils.common.boundary import finish
 from ..module_utils.postgres.standby import ARGUMENTS, work
 
 
 def main() -> None:
     """Entry point."""
-    spec = {**ARGUMENTS, "config_file": {"type": "path"}}
+    spec = {**ARGUMENTS, "config_file": {"type": "path"}, "backups_of": {"type": "str", "default": ""}}
     module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
     given = {**module.params, "rewind": True}
-    finish(module, lambda: work(given, check_mode=module.check_mode, log=module.log))
+
+    def restore(origin: Mapping[str, str], progress: TextIO) -> str:
+        return from_repository(load(given["backups_of"]), origin, progress)
+
+    restorer = restore if given["backups_of"] else None
+    finish(module, lambda: work(given, check_mode=module.check_mode, log=module.log, restorer=restorer))
 
 
 if __name__ == "__main__":

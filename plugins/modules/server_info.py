@@ -133,6 +133,7 @@ server:
     - C(unheard) lists the addresses on which the running PostgreSQL does not listen.
     - C(watchdog), if requested, is a C(verdict) with C(reasons).
     - C(rejoin), if an automatic rejoin is due, has its C(state) and the C(reason).
+    - C(backup), with C(pgha_backup), is this node's view of the repository.
     - C(fencing), if requested, is the result of M(pgha.cluster.fence_check).
   returned: success
   type: dict
@@ -157,6 +158,7 @@ from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.systemd import show
 from ..module_utils.fencing import watchdog
 from ..module_utils.node import snapshot
+from ..module_utils.node.backup_watch import local_state
 from ..module_utils.pacemaker import state as pacemaker
 from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
 from ..module_utils.postgres import info as postgres
@@ -212,6 +214,12 @@ def rejoin() -> dict[str, Any]:
     return {"rejoin": asdict(state.rejoin)} if state is not None and state.rejoin.reason else {}
 
 
+def backup() -> dict[str, Any]:
+    """Return the state of the backups, if this node is set up for them."""
+    state = local_state()
+    return {"backup": asdict(state)} if state else {}
+
+
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Read."""
     name = params["name"]
@@ -253,7 +261,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params.get("watchdog"):
         properties = cluster.properties if cluster else None
         found["watchdog"] = watchdog.verdict(name, watchdog.read(runner), properties).as_result()
-    return {"changed": False, "server": found | rejoin()}
+    return {"changed": False, "server": found | rejoin() | backup()}
 
 
 def main() -> None:

@@ -30,7 +30,13 @@ class Issued:
         return self.key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, how).decode()
 
 
-def issue(name: str, issuer: Issued | None = None, addresses: tuple[str, ...] = (), days: int = 30) -> Issued:
+def issue(
+    name: str,
+    issuer: Issued | None = None,
+    addresses: tuple[str, ...] = (),
+    days: int = 30,
+    names: tuple[str, ...] = (),
+) -> Issued:
     """Return a server's certificate if there are addresses, and else an authority's."""
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.datetime.now(datetime.UTC)
     subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
@@ -43,6 +49,6 @@ def issue(name: str, issuer: Issued | None = None, addresses: tuple[str, ...] = 
     builder = builder.not_valid_before(now - datetime.timedelta(10)).not_valid_after(now + datetime.timedelta(days))
     builder = builder.add_extension(x509.BasicConstraints(ca=not addresses, path_length=None), critical=True)
     if addresses:
-        names = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address(one)) for one in addresses])
-        builder = builder.add_extension(names, critical=False)
+        listed = [*(x509.IPAddress(ipaddress.ip_address(one)) for one in addresses), *map(x509.DNSName, names)]
+        builder = builder.add_extension(x509.SubjectAlternativeName(listed), critical=False)
     return Issued(builder.sign(issuer.key if issuer else key, hashes.SHA256()), key)

@@ -23,7 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import T
 from .client import DATABASE, USER
 from .lab import Answer, Lab, Server, wait_until
 from .playbooks import PROJECT, Playbooks
-from .scenarios import scenario_variables
+from .scenarios import WITH_BACKUPS, scenario_variables
 from .stacks import STACKS, Stack, chosen_stack
 from .traffic import Endpoints, Traffic
 
@@ -31,11 +31,13 @@ DATABASE_SERVERS = ("n1", "n2")
 HEALTHY_SECONDS = 90.0
 # Overrides any defaults that a test has configured.
 SESSION = r"PGOPTIONS='-c default_transaction_isolation=read\ committed -c statement_timeout=0'"
-PSQL = f"cd / && {SESSION} runuser -u postgres -- /usr/lib/postgresql/*/bin/psql -XAtq -v ON_ERROR_STOP=1"
+NEWEST_PSQL = "$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)/psql"
+PSQL = f"cd / && {SESSION} runuser -u postgres -- {NEWEST_PSQL} -XAtq -v ON_ERROR_STOP=1"
 ROLES = {"f": "primary", "t": "standby"}
 # Without the replication connections that only ask a question, such as those of the resource agent and pgha-agent.
 STANDBYS = (
     "SELECT application_name || ' ' || state || ' ' || sync_state FROM pg_stat_replication WHERE state <> 'startup'"
+    " AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = pid AND slot_type = 'logical')"
 )
 
 
@@ -96,6 +98,8 @@ class Cluster:
         )
         scenario = scenario_variables(environment.get("MOLECULE_SCENARIO_NAME", ""), cluster.stack.name, cluster.prefix)
         cluster.playbooks.variables = {**cluster.playbooks.variables, **scenario}
+        if environment.get("MOLECULE_SCENARIO_NAME") in WITH_BACKUPS:
+            cluster.playbooks.further = (PROJECT / "inventories" / "demo" / "backup.yml",)
         return cluster
 
     @property

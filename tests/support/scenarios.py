@@ -6,6 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 WEBHOOK_PORT = 8099
+WITH_BACKUPS = ("backup", "major_upgrade")
 HOOK_LOG = "/var/tmp/pgha-events"
 
 
@@ -19,4 +20,9 @@ def scenario_variables(scenario: str, stack: str, prefix: str) -> dict[str, Any]
     if scenario == "watchdog" and stack == "drbd":
         # The watchdog alone; the inventory lab_watchdog has it behind the BMCs.
         return {"pgha_watchdog": {"module": "softdog", "device": "/dev/watchdog1"}, "pgha_fence_devices": []}
-    return {}
+    backups = {"postgresql_archive_directory": "", "lab_disk_megabytes": 1024}
+    if scenario == "major_upgrade":
+        wal = {"postgresql_wal_directory": "/var/lib/postgresql/wal"} if stack == "vote" else {}
+        data = {"postgresql_data_directory": "/var/lib/postgresql/15/main"} if stack == "drbd" else {}
+        return {**backups, **wal, **data, "postgresql_version": 15}
+    return backups if scenario == "backup" else {}

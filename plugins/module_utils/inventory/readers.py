@@ -110,7 +110,8 @@ def _unit(value: Any) -> Any:
     return value.removesuffix(".service") if isinstance(value, str) else value
 
 
-def _directory(value: Any) -> Any:
+def directory(value: Any) -> Any:
+    """Read a path without its trailing slashes."""
     value = spellings.text(value)
     return re.sub(r"(?<=.)/+$", "", value) if isinstance(value, str) else value
 
@@ -120,7 +121,7 @@ def service(value: Any) -> Any:
     written = spellings.structured(value)
     if isinstance(written, Mapping) and written.get("packages", ...) is None:
         written = {**written, "packages": []}
-    return fields(written, unit=_unit, directory=_directory, packages=spellings.words) or ""
+    return fields(written, unit=_unit, directory=directory, packages=spellings.words) or ""
 
 
 def rate(value: Any) -> Any:

@@ -18,7 +18,7 @@ from typing import Any
 
 from ..common import sizes, spellings, timeouts
 from ..fencing.device import FAST_OFF_SECONDS, MAX_OFF_SECONDS, SLOW_OFF_SECONDS
-from . import application_readers, proxy_readers, readers
+from . import application_readers, backup_readers, proxy_readers, readers
 
 PREFIX = "pgha_"
 
@@ -466,6 +466,46 @@ _PROXIES = {
     ),
 }
 
+
+def _backup_key(name: str, kind: str, description: str) -> tuple[str, Key]:
+    return name, Key(kind, description, default=backup_readers.DEFAULTS.get(name), required=name == "repository")
+
+
+_BACKUP_KEYS = (
+    ("repository", "str", "`host` for the host of the group `pgha_backup`, `directory` for a shared mount, or `s3`."),
+    ("path", "path", "Required for `directory`. By default `/var/lib/pgbackrest` on a host, and `/` in a bucket."),
+    ("encrypt", "bool", "Encrypt the repository with a key from the secrets file. It cannot be changed later."),
+    ("retention_full", "int", "The number of full backups to keep, with their incremental backups and WAL."),
+    ("full", "str", "When to take a full backup: a systemd calendar event, or `never`."),
+    ("incremental", "str", "When to take an incremental backup."),
+    ("verify", "str", "When to restore and check the latest backup."),
+    ("verify_directory", "path", "Where to restore it; by default beside the data directory."),
+    ("archive_queue_max", "str", "WAL that waits for the archive is dropped beyond this size. `pg_wal` must hold it."),
+    ("max_age_hours", "int", "An older latest backup is a problem."),
+    ("max_verified_days", "int", "A longer time without a verification is a warning."),
+    ("processes", "int", "The number of processes that copy and check."),
+    ("port", "int", "The TLS port of pgBackRest on the nodes and the repository host."),
+    ("s3_bucket", "str", "The bucket, which must exist."),
+    ("s3_endpoint", "str", "The HTTPS endpoint, such as `s3.eu-west-1.amazonaws.com`, with an optional port."),
+    ("s3_region", "str", "The region."),
+    ("s3_key", "str", "The access key. Without it, the role of the instance is used."),
+    ("s3_secret", "str", "The secret key. Keep it in a vault."),
+    ("s3_uri_style", "str", "`host`, or `path` for most servers other than AWS."),
+    ("s3_ca_file", "path", "A file on the nodes with the endpoint's certificate authority."),
+)
+
+_BACKUPS = {
+    "backup": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Sets up [backups and WAL archiving](../guides/backups.md) with pgBackRest. `true` selects a repository host.",
+        backup_readers.backup,
+        default={},
+        keys=dict(_backup_key(*one) for one in _BACKUP_KEYS),
+        uniform=True,
+    ),
+}
+
 _HOST = {
     "tls": Variable(
         "dict",
@@ -549,8 +589,9 @@ _RUN = {
             "slot_left_behind": "Replication slots that exist only on the old primary are lost.",
             "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
             "data_loss": "In `async` mode, a drill may crash the primary, which can lose your own latest commits.",
+            "collation_mismatch": "An upgrade proceeds although text indexes were built with other collation rules.",
         },
-        playbooks=("deploy", "switchover", "rolling_restart", "drill"),
+        playbooks=("deploy", "switchover", "rolling_restart", "drill", "upgrade"),
     ),
     "accept_loss": Variable(
         "str",
@@ -577,8 +618,46 @@ _RUN = {
         choices={
             "cheapest": "Reuse the existing data where possible, for example with `pg_rewind`.",
             "clone": "Copy all data from the primary.",
+            "backup": "Restore the latest backup, and fetch only the files that differ from the existing data.",
         },
-        playbooks=("rebuild_standby", "deploy"),
+        playbooks=("rebuild_standby", "add_standby", "deploy"),
+    ),
+    "backup_type": Variable(
+        "str",
+        Scope.RUN,
+        "The type of the backup. The first, and the first after a gap in the archive, is always a full one.",
+        backup_readers.backup_type,
+        default="incremental",
+        choices={
+            "incremental": "The files that changed since the last backup.",
+            "differential": "The files that changed since the last full backup.",
+            "full": "All files.",
+        },
+        playbooks=("backup",),
+    ),
+    "restore_to": Variable(
+        "str",
+        Scope.RUN,
+        "The [target of a restore](../runbooks/restore.md): a time with its zone, an LSN, or `latest`.",
+        spellings.text,
+        default="",
+        playbooks=("restore",),
+    ),
+    "restore_point": Variable(
+        "str",
+        Scope.RUN,
+        "The target of a restore, as the name that was given to `pg_create_restore_point()`.",
+        spellings.text,
+        default="",
+        playbooks=("restore",),
+    ),
+    "restore_timeline": Variable(
+        "int",
+        Scope.RUN,
+        "The timeline to recover along, for a target that an earlier restore has discarded. 0 is the newest.",
+        spellings.integer,
+        default=0,
+        playbooks=("restore",),
     ),
     "restart": Variable(
         "str",
@@ -672,7 +751,7 @@ _RUN = {
         "The name of the cluster, as confirmation. Without it, the playbook asks.",
         spellings.keyword,
         default="",
-        playbooks=("drill",),
+        playbooks=("drill", "restore", "upgrade"),
     ),
     "drill_faults": Variable(
         "list",
@@ -724,7 +803,7 @@ _RUN = {
     ),
 }
 
-VARIABLES: Mapping[str, Variable] = {**_CLUSTER, **_APPLICATION, **_PROXIES, **_HOST, **_RUN}
+VARIABLES: Mapping[str, Variable] = {**_CLUSTER, **_APPLICATION, **_PROXIES, **_BACKUPS, **_HOST, **_RUN}
 """By name, without the prefix."""
 
 INVENTORY = frozenset(name for name, variable in VARIABLES.items() if variable.scope is not Scope.RUN)
@@ -735,7 +814,7 @@ INTERNAL = frozenset(
         "addition", "checked", "compared", "data_plan", "drill", "due", "expected", "failover", "health_sources",
         "leaving", "leaving_slot", "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal",
         "restart_order", "secrets", "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology",
-        "verify",
+        "verify", "backup_order", "restore_order", "upgrade_order",
     }
 )  # fmt: skip
 """The variables that the playbooks set themselves and pass between plays, without the prefix."""

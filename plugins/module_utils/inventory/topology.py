@@ -23,6 +23,7 @@ from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT
 from ..stacks.manager_report import corosync_node_ids
 from ..stacks.registry import stack_named
 from . import timeout_rules
+from .backup_rules import OWNED_SETTINGS
 from .variables import default_of, with_key_defaults
 
 # The order of the Corosync links. The replication network matters most to the data, so it carries link 0. If it is cut,
@@ -35,7 +36,7 @@ VIRTUAL_NETWORK = {"write": "public", "read": "public", "replication": "replicat
 
 # The role variables and PostgreSQL settings that validation checks.
 ROLE_VARIABLES = (*timeout_rules.VARIABLES, "corosync_settings")
-SETTINGS = {*timeout_rules.SETTINGS, *OWNED, *OWNED_BY_AGENT}
+SETTINGS = {*timeout_rules.SETTINGS, *OWNED, *OWNED_BY_AGENT, *OWNED_SETTINGS}
 
 
 def _validated_settings(settings: Any) -> dict[str, Any]:
@@ -51,17 +52,21 @@ def servers_of(
     vote: Sequence[str],
     leaving: str = "",
     proxy: Sequence[str] = (),
+    *,
+    backup: Sequence[str] = (),
 ) -> list[dict[str, Any]]:
     """Collect each host's variables unchanged, because validation has to quote what the operator wrote.
 
     :param leaving: a node that is being removed. It is omitted.
     :param proxy: the group ``pgha_proxy``. A node or witness in it keeps its role.
+    :param backup: the group ``pgha_backup``, likewise.
     """
     servers = []
     roles = {
         "database": [name for name in database if name != leaving],
         "vote": vote,
         "proxy": [name for name in proxy if name not in database and name not in vote],
+        "backup": [name for name in backup if name not in (*database, *vote, *proxy)],
     }
     for role, names in roles.items():
         for name in names:
@@ -77,6 +82,7 @@ def servers_of(
                     "corosync": {one: variables[one] for one in ROLE_VARIABLES if one in variables},
                     "settings": _validated_settings(variables.get("pgha_postgresql_settings")),
                     **({"proxy": True} if name in proxy else {}),
+                    **({"backup": True} if name in backup else {}),
                 }
             )
     return servers
@@ -225,6 +231,7 @@ def topology(
         # Where the standbys of the stack pacemaker find the primary.
         "primary_address": virtual_addresses.get("replication") or virtual_addresses.get("write"),
         "proxies": [server["name"] for server in servers if server.get("proxy")],
+        "backup": next((server["name"] for server in servers if server.get("backup")), None),
         "addresses": {server["name"]: list(server["addresses"].values()) for server in servers},
         "certificate_names": _certificate_names(database, virtual_addresses),
         "fence_devices": _fence_devices(database),

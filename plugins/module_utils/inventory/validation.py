@@ -20,6 +20,7 @@ from ..model.inventory import Inventory, Problem, addresses_of, mapping
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
 from .application_rules import application_problems
+from .backup_rules import backup_problems
 from .fencing_rules import devices, fence_devices, reservations, shared_devices
 from .network_rules import Subnets, address_in, subnets_of, vip_problems
 from .node_service_rules import node_services
@@ -162,6 +163,7 @@ def problems(servers: Any, values: Mapping[str, Any]) -> list[Problem]:
             found += devices(server)
     found += vip_problems(values, networks, stack)
     found += proxy_problems(inventory, networks, stack)
+    found += backup_problems(inventory)
     found += _names(servers)
     found += _duplicates(servers, values["virtual_addresses"], values["proxy_vip"])
     found += shared_devices(servers)

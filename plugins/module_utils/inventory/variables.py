@@ -73,8 +73,9 @@ def canonical_server(server: Any) -> Any:
     """Normalise one element of what the filter ``pgha.cluster.servers`` returns."""
     if not isinstance(server, Mapping):
         return server
-    names = {"settings": "postgresql_settings"}
-    found = {key: canonical(names.get(key) or key, value) for key, value in server.items()}
+    # The key backup marks a member of that group, and is not the variable.
+    names = {"settings": "postgresql_settings", "backup": ""}
+    found = {key: canonical(names.get(key, str(key)), value) for key, value in server.items()}
     corosync = found.get("corosync")
     if isinstance(corosync, Mapping) and "corosync_settings" in corosync:
         found["corosync"] = {**corosync, "corosync_settings": canonical_sections(corosync["corosync_settings"])}

@@ -23,7 +23,7 @@ from .image import BUILD_SECONDS, FRESH_HOOKS, QUERY_SECONDS, QUIET_HOOK, conten
 # The volume's mount point in a machine's container.
 MOUNT_POINT = "/lab/base"
 ROOT = "root.img"
-ROOT_SIZE = "3G"
+ROOT_SIZE = "5G"
 # Allows for a slow mirror and a busy host.
 GUEST_SECONDS = 2 * BUILD_SECONDS
 KERNEL = "user-mode-linux"

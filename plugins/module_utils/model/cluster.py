@@ -13,12 +13,13 @@ from dataclasses import dataclass, field
 
 from ..common.verdict import Value
 from .advice import Advice
+from .backups import BackupState
 from .capabilities import Capabilities
 from .codes import Topic
 from .config import ClusterConfig
 from .findings import Finding
 from .manager import ManagerState, Member
-from .replication import Replica, ReplicationState
+from .replication import Replica, ReplicationState, Slot
 from .service import Condition, DataDirectory, Role, ServiceState
 from .settings import Settings
 from .wal import Copy
@@ -93,6 +94,7 @@ class NodeState:
     :ivar watchdog: its check of its own watchdog; None without watchdog fencing.
     :ivar package_version: the PostgreSQL version and distribution release that a deploy would install.
     :ivar updates_available: newer PostgreSQL packages are available.
+    :ivar backup: None if it is not set up for backups.
     """
 
     name: str
@@ -113,6 +115,7 @@ class NodeState:
     rejoin: Rejoin | None = None
     package_version: str = ""
     updates_available: bool = False
+    backup: BackupState | None = None
 
     @property
     def role(self) -> Role:
@@ -142,6 +145,11 @@ class NodeState:
         """
         receives = self.member.streaming or self.replication.streaming
         return self.is_standby and receives and not self.replication.differing_bytes
+
+    def can_continue(self, slot: Slot) -> bool:
+        """Whether this standby has a usable copy of a slot of the primary."""
+        copies = (one for one in self.replication.slots if one.name == slot.name)
+        return bool(slot.failover) and any(one.synced and not (one.temporary or one.lost) for one in copies)
 
     @property
     def copy(self) -> Copy | None:

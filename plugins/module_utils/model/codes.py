@@ -35,6 +35,7 @@ class Topic(enum.StrEnum):
     STORAGE = "storage"
     FENCING = "fencing"
     VIPS = "vips"
+    BACKUPS = "backups"
     DRIFT = "drift"
 
 
@@ -183,6 +184,18 @@ class Code(enum.Enum):
     VIP_MISSING = (Topic.VIPS, _PROBLEM, "No reachable node holds a VIP.")
     VIP_DUPLICATED = (Topic.VIPS, _CRITICAL, "More than one node holds a VIP.")
     VIP_NOT_LISTENING = (Topic.VIPS, _PROBLEM, "PostgreSQL does not listen on a VIP that its node holds.")
+
+    REPOSITORY_UNAVAILABLE = (Topic.BACKUPS, _PROBLEM, "The primary cannot read the backup repository.")
+    ARCHIVE_LAGGING = (
+        Topic.BACKUPS,
+        _PROBLEM,
+        "WAL has waited for the archive for 5 minutes, or fills 25 % of its queue.",
+    )
+    ARCHIVE_GAP = (Topic.BACKUPS, _PROBLEM, "The latest backup cannot be recovered to the end of the archive.")
+    BACKUP_OVERDUE = (Topic.BACKUPS, _PROBLEM, "There is no backup, or the latest is older than max_age_hours.")
+    BACKUP_VERIFY_FAILED = (Topic.BACKUPS, _PROBLEM, "The last verification of a backup failed.")
+    BACKUP_NOT_VERIFIED = (Topic.BACKUPS, _WARNING, "No backup has been verified for max_verified_days.")
+    RESTORE_INCOMPLETE = (Topic.BACKUPS, _PROBLEM, "restore.yml is in progress or was interrupted.")
 
     CONFIGURATION_DRIFT = (
         Topic.DRIFT,

@@ -60,12 +60,16 @@ class Slot:
 
     :ivar kind: ``physical`` or ``logical``.
     :ivar lost: the WAL that it needs has been removed.
+    :ivar failover: its client has asked for it to be synchronised to the standbys; None before PostgreSQL 17.
+    :ivar synced: it is a standby's copy of such a slot. It is usable once it is no longer ``temporary``.
     """
 
     name: str
     kind: str = "physical"
     temporary: bool = False
     lost: bool = False
+    failover: bool | None = None
+    synced: bool = False
 
     @property
     def managed(self) -> bool:

@@ -33,6 +33,7 @@ class NodeConfig:
     :ivar standby: the arguments of the module pg_standby for this node.
     :ivar allowed: the addresses and networks that the health service answers.
     :ivar hook_user: the user that the alert hooks run as.
+    :ivar failover_slots: the standbys synchronise logical failover slots.
     """
 
     cluster: str
@@ -51,6 +52,7 @@ class NodeConfig:
     health_port: int = 0
     allowed: list[str] = field(default_factory=list)
     hook_user: str = ""
+    failover_slots: bool = False
 
     def login(self, user: str) -> dict[str, Any]:
         """Return libpq's parameters for the local PostgreSQL."""

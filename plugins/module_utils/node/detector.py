@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from . import backup_watch
 from .events import Event, Kind
 from .rejoin import plan
 from .snapshot import PRIMARY, RejoinView, Snapshot
@@ -30,6 +31,7 @@ class Memory:
     :ivar redundant: None until this node has been the primary of a redundant cluster, as during the first deploy.
     :ivar fencing: the last result of fencing each node that has not come back since.
     :ivar counts: the number of events of each kind.
+    :ivar backup: the codes of the current problems with the backups.
     """
 
     primary: str = ""
@@ -37,6 +39,7 @@ class Memory:
     paused: bool = False
     fencing: dict[str, str] = field(default_factory=dict)
     counts: dict[str, int] = field(default_factory=dict)
+    backup: list[str] = field(default_factory=list)
 
 
 class Detector:
@@ -74,7 +77,12 @@ class Detector:
             *self._maintenance(state),
             *self._redundancy(state, now),
             *self._rejoins(state),
+            *self._backups(state),
         ]
+
+    def _backups(self, state: Snapshot) -> Iterator[Event]:
+        if state.backup is not None:
+            yield from backup_watch.events(state.backup, self.memory.backup, state.name, primary=state.role == PRIMARY)
 
     def fencing_result(self, node: str, result: str, detail: str = "") -> list[Event]:
         """Return the event for a fencing result, unless it repeats the last one: a failed fencing is retried."""

@@ -50,6 +50,12 @@ class Kind(enum.Enum):
     REJOINED = ("info", "A former primary streams from the new one.")
     MAINTENANCE_STARTED = ("warning", "Failover is paused.")
     MAINTENANCE_ENDED = ("info", "Failover is resumed.")
+    REPOSITORY_UNAVAILABLE = ("warning", "The primary cannot read the backup repository.")
+    ARCHIVE_LAGGING = ("critical", "WAL has waited for the archive for 5 minutes, or fills 25 % of its queue.")
+    ARCHIVE_GAP = ("critical", "The latest backup cannot be recovered to the end of the archive.")
+    BACKUP_OVERDUE = ("critical", "There is no backup, or the latest is too old.")
+    BACKUP_VERIFY_FAILED = ("critical", "The verification of a backup failed.")
+    BACKUPS_HEALTHY = ("info", "The primary has none of these backup problems any more.")
 
 
 @dataclass(frozen=True)

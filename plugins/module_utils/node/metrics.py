@@ -10,13 +10,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
+from ..model.backups import BackupState
+from ..model.codes import Code
 from .events import Kind
 from .rejoin import plan
 from .snapshot import PRIMARY, STANDBY, Snapshot
 
 FRESH = ("pgha_state_fresh", "1 if pgha-observer has published a current state. Otherwise there is no other metric.")
 EVENTS = ("pgha_events_total", "The events that this node has recorded, by kind.")
-GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], int | None]]] = {
+
+
+def _backup(read: Callable[[BackupState], float | None]) -> Callable[[Snapshot], float | None]:
+    return lambda state: read(state.backup) if state.backup else None
+
+
+GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
     "pgha_is_primary": ("1 if the node answers /primary.", lambda state: state.role == PRIMARY),
     "pgha_is_standby": ("1 if the node answers /replica.", lambda state: state.role == STANDBY),
     "pgha_is_sync_standby": ("1 if the node answers /sync.", lambda state: state.synchronous),
@@ -38,6 +46,26 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], int | None]]] = {
         "The WAL that this standby, or the slowest standby of this primary, has not replayed.",
         lambda state: state.lag_bytes,
     ),
+    "pgha_backup_age_seconds": ("The age of the latest backup.", _backup(lambda one: one.backup_age)),
+    "pgha_backup_overdue": (
+        "1 if there is no backup, or the latest is too old.",
+        _backup(lambda one: one.has(Code.BACKUP_OVERDUE)),
+    ),
+    "pgha_backup_verified_age_seconds": (
+        "The time since this node last verified a backup.",
+        _backup(lambda one: one.verified_age),
+    ),
+    "pgha_backup_verify_failed": (
+        "1 if this node's last verification failed.",
+        _backup(lambda one: bool(one.verify_error)),
+    ),
+    "pgha_backup_repository_up": ("1 if the node can read the repository.", _backup(lambda one: not one.error)),
+    "pgha_archive_lag_bytes": ("The WAL that waits to be archived.", _backup(lambda one: one.lag_bytes)),
+    "pgha_archive_lagging": (
+        "1 if WAL has waited for the archive for 5 minutes, or fills 25 % of its queue.",
+        _backup(lambda one: one.has(Code.ARCHIVE_LAGGING)),
+    ),
+    "pgha_archive_gap": ("1 if WAL after the latest backup is missing.", _backup(lambda one: bool(one.gap))),
 }
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from ..agent.control.nagios import CRITICAL, LEVEL_NAMES, OK, UNKNOWN, WARNING
 from .rejoin import plan
-from .snapshot import STOPPED, Snapshot
+from .snapshot import PRIMARY, STOPPED, Snapshot
 
 STALE = "pgha-observer has published no current state: run 'systemctl status pgha-observer'"
 
@@ -38,6 +38,10 @@ def findings(state: Snapshot, *, streaming: bool) -> Iterator[tuple[int, str]]:
     elif not state.role and (streaming or manager.role or service.state != STOPPED):
         text = f"the service on {state.name} is {service.state}, and the cluster manager has it as "
         yield WARNING if manager.paused or manager.switchover else CRITICAL, text + (manager.role or "stopped")
+    if state.backup and state.role == PRIMARY:
+        yield from ((WARNING, one.message) for one in state.backup.problems())
+    if state.backup:
+        yield from ((WARNING, one.message) for one in state.backup.verification_problems())
     if manager.paused:
         yield WARNING, "maintenance mode is on: there is no automatic failover"
     elif manager.primary and not state.redundant:

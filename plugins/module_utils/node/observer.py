@@ -22,7 +22,7 @@ from typing import Protocol
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, run
-from . import alerts, events
+from . import alerts, backup_watch, events, failover_slots
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .detector import Detector, Memory
 from .events import Event
@@ -104,6 +104,7 @@ class Observer:
         self._view, self._situation, self._seen = ManagerView(), plan.Situation(), ServiceView()
         self._changed_at, self._launched_at = clock(), float("-inf")
         self._errors: dict[str, str] = {}
+        self._was_primary = False
 
     def _complain(self, what: str, error: Exception | None) -> None:
         """Log an error once, until it changes or ends."""
@@ -189,6 +190,28 @@ class Observer:
             self._runner(["systemctl", "start", "--no-block", REJOIN_UNIT], timeout=self._config.tolerance)
         return view
 
+    def _with_backups(self, state: Snapshot) -> Snapshot:
+        """Add the state of the backups. A new primary has the archive checked before it recycles its older WAL."""
+        cluster, promoted = self._config.cluster, state.role == PRIMARY and not self._was_primary
+        self._was_primary = state.role == PRIMARY
+        try:
+            backup = backup_watch.state_of(cluster)
+            if backup and backup.checked and promoted:
+                argv = ["systemctl", "start", "--no-block", f"pgha-backup-{cluster}-check.service"]
+                self._runner(argv, timeout=self._config.tolerance)
+        except (PghaError, OSError) as error:
+            self._complain("backups", error)
+            return state
+        return replace(state, backup=backup)
+
+    def _maintain_slots(self) -> None:
+        if self._config.failover_slots and isinstance(self._service, PostgresProbe):
+            try:
+                failover_slots.maintain(self._service.ask, self._seen, self._view.members, self._state_directory)
+                self._complain("failover slots", None)
+            except (PghaError, OSError) as error:
+                self._complain("failover slots", error)
+
     def _report(self, found: list[Event]) -> None:
         """Send the events before storing them: the disk may be the problem."""
         memory, config, recorded = self._detector.memory, self._config, []
@@ -220,6 +243,7 @@ class Observer:
             state = replace(state, rejoin=self._rejoin(state))
         except (PghaError, OSError) as error:
             self._complain("rejoin", error)
+        state = self._with_backups(state)
         self._publish(state)
         found = []
         for node, result, detail in alerts.take_spool(self._spool):
@@ -232,6 +256,7 @@ class Observer:
             self._report(found)
         except OSError as error:
             self._complain("event log", error)
+        self._maintain_slots()
 
 
 def _shape(service: ServiceView) -> object:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from typing import Any
 
 from ..common.errors import PghaError
 from ..postgres import pgdata
@@ -58,6 +59,16 @@ class PostgresProbe:
         if self._session is not None:
             self._session.close()
         self._session = None
+
+    def ask(self, statement: str) -> list[Any]:
+        """Run a statement over the connection of the last :meth:`read`."""
+        if self._session is None:
+            raise PghaError("PostgreSQL is not connected.")
+        try:
+            return self._session.ask(statement, seconds=QUERY_SECONDS)
+        except PghaError:
+            self.close()
+            raise
 
     def _without_connection(self) -> str:
         """Return the state of a server that would refuse a connection and log that; else an empty string."""

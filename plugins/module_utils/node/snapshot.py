@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, fields
 from pathlib import Path
 from typing import Any
 
+from ..model.backups import BackupState
 from .config import RUN_DIRECTORY
 
 PATH = RUN_DIRECTORY / "state.json"
@@ -96,6 +97,7 @@ class Snapshot:
     redundant: bool = False
     events: dict[str, int] = field(default_factory=dict)
     valid_until: float = 0.0
+    backup: BackupState | None = None
 
     @property
     def role(self) -> str:
@@ -134,7 +136,7 @@ def parse(text: str) -> Snapshot:
     data = _known(Snapshot, json.loads(text))
     for name, kind in (("manager", ManagerView), ("service", ServiceView), ("rejoin", RejoinView)):
         data[name] = kind(**_known(kind, data[name]))
-    return Snapshot(**data)
+    return Snapshot(**data | {"backup": BackupState.of(data["backup"]) if data.get("backup") else None})
 
 
 def read(now: float, path: Path = PATH) -> Snapshot | None:

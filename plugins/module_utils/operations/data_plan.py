@@ -165,7 +165,8 @@ def _refuse_missing_data(verified: Sequence[NodeData]) -> None:
         names = " and ".join(node.name for node in verified)
         raise PghaError(
             f"The cluster expects data on {names}, but there is none.",
-            next_step="check that the file system is mounted there. If the data is lost, restore a backup: "
+            next_step="check that the file system is mounted there. After a change of postgresql_version, run "
+            "upgrade.yml. If the data is lost, restore a backup: "
             "docs/runbooks/restore.md. Nothing was changed.",
         )
 

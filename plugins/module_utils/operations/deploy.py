@@ -16,7 +16,7 @@ from ..common.errors import PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..stacks.base import Stack
-from .data_plan import Action, Step, data_plan, node_data
+from .data_plan import Action, NodeData, Step, data_plan, node_data
 from .settings import refuse_lowered, refuse_too_few, refuse_without_logical
 
 
@@ -119,17 +119,20 @@ def refuse_bad_layout(node: NodeState, *, kept: bool) -> None:
         )
 
 
-def plan(stack: Stack, cluster: ClusterState, primary: str, leaving: str = "") -> DeployPlan:
+def plan(stack: Stack, cluster: ClusterState, primary: str, leaving: str = "", *, restored: bool = False) -> DeployPlan:
     """Check every precondition, and decide what each data directory needs.
 
     :param primary: ``pgha_primary``.
     :param leaving: a node that is being removed.
+    :param restored: the primary was just restored, so whatever an unverified node holds is replaced.
     :raises PghaError: for the first precondition that fails.
     """
     _refuse_unlisted(cluster, leaving)
     _refuse_other_versions(cluster)
     stack.check_deploy(cluster)
     data = [node_data(cluster, node) for node in cluster.nodes]
+    if restored:
+        data = [one if one.verified else NodeData(one.name, None, verified=False) for one in data]
     steps = data_plan(data, primary)
     actions = {step.node: step.action for step in steps}
     kept = {name for name, action in actions.items() if action is not Action.CLONE}

@@ -88,12 +88,13 @@ def interrupted_backup(node: NodeState) -> Iterator[Reason]:
         yield unsafe("backup_running", f"a base backup of {node.name} is running and would be interrupted.")
 
 
-def _side_effects(cluster: ClusterState, primary: NodeState) -> Iterator[Reason]:
+def _side_effects(cluster: ClusterState, primary: NodeState, target: NodeState) -> Iterator[Reason]:
     name, service = primary.name, primary.service
     if service.longest_transaction_seconds > LONG_TRANSACTION_SECONDS:
         ran = f"{service.longest_transaction_seconds:.0f} seconds"
         yield unsafe("long_transaction", f"a transaction on {name} has run for {ran} and would be aborted.")
-    left = [slot.name for slot in primary.replication.slots if not slot.managed and not slot.temporary]
+    own = [slot for slot in primary.replication.slots if not slot.managed and not slot.temporary]
+    left = [slot.name for slot in own if not target.can_continue(slot)]
     if left and cluster.capabilities.streaming:
         yield unsafe(
             "slot_left_behind", f"the replication slots {', '.join(left)} exist on {name} only and would be lost."
@@ -146,7 +147,7 @@ def switchover_verdict(cluster: ClusterState, target: str, accepted: Collection[
         if node.replication.owner_mismatch:
             message = f"the service's user has a different UID or GID on {node.name} than on {primary.name}."
             reasons.append(unsafe("other_numbers", message))
-        effects = (*_side_effects(cluster, primary), *interrupted_backup(primary), *interrupted_backup(node))
+        effects = (*_side_effects(cluster, primary, node), *interrupted_backup(primary), *interrupted_backup(node))
         reasons += [apply_acceptance(reason, accepted) for reason in effects]
     return judge(reasons)
 

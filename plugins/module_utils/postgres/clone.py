@@ -24,6 +24,7 @@ import json
 import os
 import shutil
 import subprocess
+import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -245,6 +246,24 @@ def write_json(path: Path, content: Mapping[str, Any]) -> None:
     write_atomically(path, json.dumps(content, indent=2, sort_keys=True) + "\n", 0o644)
 
 
+def utc_stamp() -> str:
+    """Return the time as it appears in the name of a moved-aside directory."""
+    return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+
+
+def seal(data_directory: Path, origin: Mapping[str, str], wal_directory: Path | None) -> None:
+    """Turn a verified ``<data>.pgha-clone`` into ``<data>.pgha-checked``, with the journal for the swap."""
+    place = beside(data_directory, "clone")
+    sync(place)
+    label = backup(place)
+    wal = {"timeline": label.timeline, "start": str(label.start), "end": str(label.end)} if label else {}
+    journal = {**origin, "wal": wal, "inode": place.stat().st_ino, "in_place": False}
+    journal |= {"wal_directory": str(wal_directory)} if wal_directory else {}
+    write_json(beside(data_directory, "clone.json"), journal)
+    place.rename(beside(data_directory, "checked"))
+    sync(data_directory.parent)
+
+
 def clone(
     data_directory: Path,
     bin_directory: Path,
@@ -272,13 +291,6 @@ def clone(
     signal = place / "standby.signal"
     signal.touch(mode=0o600)
     sync(signal)
-    sync(place)
-    label = backup(place)
-    wal = {"timeline": label.timeline, "start": str(label.start), "end": str(label.end)} if label else {}
-    journal = {**origin, "wal": wal, "inode": place.stat().st_ino, "in_place": False}
-    journal |= {"wal_directory": str(options.wal_directory)} if options.wal_directory else {}
-    write_json(beside(data_directory, "clone.json"), journal)
-    place.rename(beside(data_directory, "checked"))
-    sync(data_directory.parent)
+    seal(data_directory, origin, options.wal_directory)
     progress.seek(0)
     return parse.copied_bytes(progress.read())

@@ -17,7 +17,7 @@ CONFIGURED = """
 WITH files AS (
     SELECT DISTINCT ON (lower(name)) lower(name) AS name, setting AS value, sourcefile AS source,
            CASE WHEN sourcefile LIKE '%/postgresql.auto.conf' THEN 'system'
-                WHEN sourcefile LIKE '/var/lib/pgha/%' OR EXISTS (
+                WHEN sourcefile ~ '^/var/lib/pgha(-node)?/' OR EXISTS (
                     SELECT FROM pg_file_settings AS ours WHERE ours.sourcefile LIKE '%/conf.d/50-pgha.conf'
                     AND lower(ours.name) = lower(one.name) AND ours.setting = one.setting) THEN 'deploy'
                 ELSE 'file' END AS origin

@@ -60,8 +60,9 @@ FROM pg_stat_replication ORDER BY application_name
 SLOTS = """
 SELECT slot_name AS name, slot_type AS type, active, temporary, wal_status, restart_lsn::text AS restart_lsn,
        pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
-                       restart_lsn)::bigint AS retained_bytes
-FROM pg_replication_slots ORDER BY slot_name
+                       restart_lsn)::bigint AS retained_bytes,
+       (to_jsonb(slot) -> 'failover')::bool AS failover, (to_jsonb(slot) -> 'synced')::bool AS synced
+FROM pg_replication_slots AS slot ORDER BY slot_name
 """
 SETTINGS = f"""
 SELECT name, setting FROM pg_settings

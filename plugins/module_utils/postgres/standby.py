@@ -19,7 +19,7 @@ from typing import Any, TextIO
 
 from ..common.errors import PghaError
 from . import auto_conf, gateway, pgdata, wal_directory
-from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers
+from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers, utc_stamp
 from .model import Control
 from .pgdata_swap import drop_older, mark_standby, put_in_place
 from .plan import CloneStep, Decision, Source, Target, clone_plan, position_of, refuse_source
@@ -52,6 +52,10 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 """The options of pg_basebackup and pg_standby, documented in the fragment C(standby)."""
 
 
+Restorer = Callable[[Mapping[str, str], TextIO], str]
+"""Creates ``<data>.pgha-checked`` from a backup, given the origin and the progress file; returns the backup's name."""
+
+
 class CloneNotAllowedError(PghaError):
     """The data directory needs a clone, and the argument ``clone`` is false. The message is the reason."""
 
@@ -77,6 +81,7 @@ class Job:
     :ivar given: the module's arguments. The automatic rejoin adds ``clone``, whether a clone is allowed.
     :ivar log: writes a line to the node's system log, for the operator to watch during a long clone.
     :ivar estimate: report the size of a rewind, if it can be known in advance.
+    :ivar restorer: makes the copy in place of pg_basebackup.
     """
 
     given: Mapping[str, Any]
@@ -84,6 +89,7 @@ class Job:
     binaries: Path
     log: Callable[[str], None]
     estimate: bool = False
+    restorer: Restorer | None = None
 
     @property
     def connection(self) -> dict[str, Any]:
@@ -175,6 +181,10 @@ class Job:
     def clone(self, source: Source, progress: TextIO) -> dict[str, Any]:
         """Copy, verify and swap."""
         given = self.given
+        origin = {"stamp": utc_stamp(), "source": given["host"], "system_identifier": source.system_identifier}
+        if self.restorer:
+            label = self.restorer(origin, progress)
+            return {"backup": label, "moved_aside": put_in_place(self.data), "progress_file": progress.name}
         self.log(f"cloning {given['host']} for {self.data}; progress in {progress.name}")
         options = CloneOptions(
             connection={**gateway.KEEPALIVE, **self.connection},
@@ -186,7 +196,6 @@ class Job:
             password=given["password"],
             wal_directory=self.wal_directory(),
         )
-        origin = {"stamp": _stamp(), "source": given["host"], "system_identifier": source.system_identifier}
         copied = clone(self.data, self.binaries, options, origin, progress)
         moved = put_in_place(self.data)
         self.log(f"cloned {copied} bytes from {given['host']}; the old data directory is {moved or 'none'}")
@@ -201,7 +210,7 @@ class Job:
             return {}
         self.log(f"rewinding {self.data} to {self.given['host']}; progress in {progress.name}")
         try:
-            done = self.rewinder.rewind(target.control, source.history, _stamp(), progress)
+            done = self.rewinder.rewind(target.control, source.history, utc_stamp(), progress)
         except (PghaError, OSError) as failed:
             if not pgdata.half_rewound(self.data):
                 raise
@@ -263,7 +272,7 @@ class Job:
             aside = set[str]()
             if step.decision is not Decision.FINISH:
                 # A rewind needs the disk space too, and so will the running server.
-                remove_leftovers(self.data, self.tablespaces(source), _stamp())
+                remove_leftovers(self.data, self.tablespaces(source), utc_stamp())
             # A completed clone may be too old by now, and a rewind may fail. Either takes one more step.
             while pending.decision is not Decision.KEEP and pending.decision not in done:
                 done.add(pending.decision)
@@ -287,11 +296,9 @@ def _with_rewind_failure(step: CloneStep, failed: str) -> CloneStep:
     return replace(step, reason=f"a rewind failed ({failed.splitlines()[-1]})") if failed else step
 
 
-def _stamp() -> str:
-    return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
-
-
-def work(given: Mapping[str, Any], *, check_mode: bool, log: Callable[[str], None]) -> dict[str, Any]:
+def work(
+    given: Mapping[str, Any], *, check_mode: bool, log: Callable[[str], None], restorer: Restorer | None = None
+) -> dict[str, Any]:
     """Run the module.
 
     :raises PghaError: anything that needs the operator's attention.
@@ -300,7 +307,7 @@ def work(given: Mapping[str, Any], *, check_mode: bool, log: Callable[[str], Non
         # Resolve links, or the link would be moved aside instead of the directory.
         data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
         check_options(given, data)
-        job = Job(given, data, binaries, log, estimate=check_mode)
+        job = Job(given, data, binaries, log, estimate=check_mode, restorer=restorer)
         step, source, _target = job.plan(force=given["force"])
         announced = job.result(step, source)
         if check_mode or not announced["changed"]:

@@ -13,6 +13,7 @@ from typing import Any
 
 from ..common.verdict import Value
 from ..fencing.check import WRONG_TARGET_CODES
+from ..model.backups import BackupState
 from ..model.cluster import FenceCheck, FenceReason, NodeState, Rejoin
 from ..model.manager import Member
 from ..model.replication import Replica, ReplicationState, Slot
@@ -76,7 +77,14 @@ def wal_of(extent: Extent) -> Wal:
 
 def _slots(facts: Facts) -> tuple[Slot, ...]:
     return tuple(
-        Slot(one["name"], one.get("type", "physical"), bool(one.get("temporary")), one.get("wal_status") == "lost")
+        Slot(
+            one["name"],
+            one.get("type", "physical"),
+            bool(one.get("temporary")),
+            one.get("wal_status") == "lost",
+            failover=one.get("failover"),
+            synced=bool(one.get("synced")),
+        )
         for one in facts.get("slots") or ()
     )
 
@@ -184,4 +192,5 @@ def read_node(server: Facts, member: Member) -> NodeState:
         rejoin=_rejoin(server.get("rejoin") or {}),
         package_version=str(server.get("version") or ""),
         updates_available=bool(server.get("updates")),
+        backup=BackupState.of(server["backup"]) if server.get("backup") else None,
     )

@@ -27,7 +27,8 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
         message = f"the nodes hold data of different clusters (system identifiers {listing})"
         yield Finding(Code.SYSTEM_IDENTIFIER_MISMATCH, message)
     for node in cluster.nodes:
-        if backlog := node.service.archive_backlog:
+        # With pgha_backup the queue is limited, and has its own findings.
+        if (backlog := node.service.archive_backlog) and not (node.backup and list(node.backup.problems())):
             yield Finding(
                 Code.ARCHIVING_FAILING,
                 f"WAL archiving is failing on {node.name}: {backlog} files are waiting, and pg_wal will grow until "

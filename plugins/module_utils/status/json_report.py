@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from ..model.cluster import ClusterState, FenceCheck, NodeState
 from ..model.findings import actions, problems, warnings
+from . import backups
 from .fencing import check_of
 from .report import Status
 from .text import disk_lines
@@ -68,6 +69,7 @@ def as_json(status: Status) -> dict[str, object]:
         "disks": disk_lines(cluster),
         "fencing": {node.name: _fence_check(check_of(cluster, node.name)) for node in cluster.nodes},
         "servers": [_node(cluster, node) for node in cluster.nodes],
+        "backup": backups.as_json(cluster),
         "failures": list(cluster.manager.failures),
         "restart_pending": {
             node.name: list(node.settings.restart_pending) for node in cluster.nodes if node.settings.restart_pending

@@ -55,9 +55,10 @@ COSTLY_WHEN_STREAMING: dict[str, tuple[Accepts, str]] = {
     "wal_log_hints": (_ON, "without data checksums a former primary cannot be rewound, and is cloned"),
     "max_slot_wal_keep_size": (within("MB", 1), "a standby that is down loses its slot at once (0), or fills the disk"),
     "idle_replication_slot_timeout": (within("s", 0, 0), "a standby that is down for that long must be cloned"),
-    "sync_replication_slots": (_OFF, "it has no effect, because the cluster's primary_conninfo names no database"),
+    "sync_replication_slots": (_OFF, "the cluster sets it itself, where wal_level is logical"),
     "synchronized_standby_slots": (_EMPTY, "logical replication stops while one of these slots is inactive or missing"),
 }
+FAILOVER_SLOTS = ("sync_replication_slots", "synchronized_standby_slots")
 COSTLY_FOR_AGENT: dict[str, tuple[Accepts, str]] = {
     "track_counts": (_ON, "without autovacuum the heartbeat of pgha-agent bloats pg_class"),
     "session_preload_libraries": (_EMPTY, "pgha-agent cannot connect while one of these libraries is missing"),
@@ -150,9 +151,11 @@ def _costly(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     capabilities = cluster.capabilities
     costly = COSTLY | (COSTLY_WHEN_STREAMING if capabilities.streaming else {})
     costly |= COSTLY_FOR_AGENT if capabilities.agent else {}
+    logical = node.settings.effective.get("wal_level") == "logical"
     for one in _assignments(node):
         read_only_role = one.origin is Origin.CATALOG and one.name == "default_transaction_read_only"
-        if one.name in costly and not costly[one.name][0](one.value) and not read_only_role:
+        ours = one.name in FAILOVER_SLOTS and logical and one.origin is Origin.DEPLOY
+        if one.name in costly and not costly[one.name][0](one.value) and not (read_only_role or ours):
             yield Finding(Code.SETTING_COSTLY, f"{_describe(node, one)}: {costly[one.name][1]}")
         elif one.origin is Origin.ALTER_SYSTEM and one.deployed and one.name not in _WRITTEN_BY_MANAGER:
             yield Finding(
@@ -177,15 +180,19 @@ def _differing(cluster: ClusterState) -> Iterator[Finding]:
             )
 
 
-def _left_behind(node: NodeState) -> Iterator[Finding]:
+def _left_behind(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
     """Report what stays on a node when the primary moves."""
     slots = node.replication.slots or (node.data.stored.slots if node.data.stored else ())
     for slot in (slot for slot in slots if not slot.managed and not slot.temporary):
         what = f"the {slot.kind} replication slot {slot.name}"
         if node.is_primary:
-            message = f"{what} on {node.name} is not replicated: a failover or switchover would lose it"
-            yield Finding(Code.SLOT_NOT_REPLICATED, message)
-        else:
+            standbys = [one for one in cluster.others(node.name) if one.is_standby]
+            if not standbys or not all(one.can_continue(slot) for one in standbys):
+                message = f"{what} on {node.name} is not replicated: a failover or switchover would lose it"
+                hints = {False: ". Create it with failover = true", True: ". Not every standby has a copy yet"}
+                logical = slot.kind == "logical" and slot.failover is not None
+                yield Finding(Code.SLOT_NOT_REPLICATED, message + (hints[bool(slot.failover)] if logical else ""))
+        elif not slot.synced:
             yield Finding(
                 Code.SLOT_LEFT_BEHIND,
                 f"{what} is on {node.name}, which is not the primary: a client of the write VIP has lost it. It "
@@ -211,5 +218,5 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
         yield from _unsupported(cluster, node)
         yield from _costly(cluster, node)
         if streaming:
-            yield from _left_behind(node)
+            yield from _left_behind(cluster, node)
     yield from cluster.stack_findings_on(Topic.SETTINGS)

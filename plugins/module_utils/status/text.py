@@ -14,6 +14,7 @@ from ..common.verdict import Value
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
 from ..model.findings import actions, problems, warnings
+from . import backups
 from .fencing import check_of
 from .report import Health, Status
 from .units import size
@@ -79,6 +80,7 @@ def details(cluster: ClusterState) -> Iterator[str]:
     for vip in vips_of(cluster):
         yield f"{vip.kind} VIP {vip.address}: {' and '.join(vip.holders) or nowhere}"
     yield from disk_lines(cluster)
+    yield from backups.lines(cluster)
     votes, witness = cluster.manager.votes, cluster.config.witness or cluster.advice.witness
     counted = f"{votes.present} of {votes.expected} votes" if votes else "votes unknown"
     yield f"quorum: {'yes' if cluster.manager.quorum else 'NO'}, {counted}; witness: {witness}"

@@ -6,6 +6,8 @@
   loop:
     - "{{ role_path }}/vars/{{ ansible_facts['os_family'] | lower }}.yml"
     - "{{ role_path }}/vars/{{ ansible_facts['distribution'] | lower }}_{{ ansible_facts['distribution_major_version'] }}.yml"
+    # Debian testing has no number.
+    - "{{ role_path }}/vars/{{ ansible_facts['distribution'] | lower }}_{{ ansible_facts['distribution_release'] | default('') }}.yml"
   loop_control:
     loop_var: __common_vars_file
     label: "{{ __common_vars_file | basename }}"

@@ -36,7 +36,10 @@
     sslrootcert: "{{ postgresql_config_directory }}/pgha-ca.crt"
     checkpoint: fast
     max_rate: "{{ __common_agent_input_clone_max_rate }}"
-    force: "{{ __common_agent_input_rebuild == 'clone' }}"
+    # After a restore, the old data of a standby may look valid.
+    force: "{{ __common_agent_input_rebuild != 'cheapest' or __pgha_deploy_for | default('') == 'restore' }}"
+    replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
+    backups_of: "{{ __common_agent_input_cluster_name if __common_agent_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
   become: true
   become_user: postgres
   register: __common_agent_clone

@@ -27,7 +27,7 @@ __common_agent_settings: >-
 __common_agent_conninfo: >-
   {{ ['host=' ~ __common_agent_topology.peers[__common_agent_peer], 'port=' ~ postgresql_port,
   'user=' ~ postgresql_replication_user, 'application_name=' ~ inventory_hostname, 'passfile=' ~ postgresql_password_file,
-  'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt', 'connect_timeout=3',
+  'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt', 'connect_timeout=3', 'dbname=postgres',
   __common_agent_timeouts.conninfo] | join(' ') }}
 
 # The write VIP and the read VIP, where there are any.

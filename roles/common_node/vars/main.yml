@@ -41,6 +41,7 @@ __common_node_config:
   health_port: "{{ __common_node_input_health_port }}"
   allowed: "{{ pgha_health_sources }}"
   hook_user: "{{ __common_node_hook_user }}"
+  failover_slots: "{{ __postgresql_syncs_slots | default(false) }}"
 __common_node_files:
   - {path: /etc/pgha, state: directory, mode: "0755"}
   - path: /etc/pgha/node.json

@@ -109,6 +109,46 @@ groups:
         annotations:
           summary: "WAL archiving is failing on {{ $labels.node }} of {{ $labels.cluster }}."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaRepositoryUnavailable
+        expr: pgha_backup_repository_up == 0 and pgha_is_primary == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup repository of {{ $labels.cluster }} cannot be read."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaArchiveLagging
+        expr: pgha_archive_lagging == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "WAL of {{ $labels.cluster }} is waiting for the archive, and may be dropped."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaArchiveGap
+        expr: pgha_archive_gap == 1 and pgha_is_primary == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The latest backup of {{ $labels.cluster }} cannot be recovered to the present."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaBackupOverdue
+        expr: pgha_backup_overdue == 1 and pgha_is_primary == 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} has no recent backup."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaBackupVerifyFailed
+        expr: pgha_backup_verify_failed == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The verification of a backup of {{ $labels.cluster }} has failed."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
       - alert: PghaExporterDown
         expr: up{job=~"pgha-.+"} == 0 unless on (cluster, node) up{job="pgha"} == 0
         for: 5m

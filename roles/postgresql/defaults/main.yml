@@ -36,6 +36,8 @@ postgresql_locale: C.UTF-8
 postgresql_packages_from: distribution
 # The WAL archive, such as a directory on a mounted share. Empty for none.
 postgresql_archive_directory: ""
+postgresql_archive_command: ""
+postgresql_failover_slots: false
 # A WAL directory on a separate disk. Empty leaves the WAL where it is.
 postgresql_wal_directory: ""
 # Tablespace directories, identical on every node.

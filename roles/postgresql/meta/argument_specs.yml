@@ -202,6 +202,14 @@ argument_specs:
         description:
           - A WAL directory, to which C(pg_wal) links after initdb or a clone. Choose a subdirectory of the disk's mount point. Empty
             leaves the WAL where it is.
+      postgresql_archive_command:
+        type: str
+        default: ""
+        description: Archive with this command, which must also serve O(postgresql_archive_directory). The playbooks set it for C(pgha_backup).
+      postgresql_failover_slots:
+        type: bool
+        default: false
+        description: Synchronise logical failover slots to the standbys, if the version is 17 or later and C(wal_level) is C(logical).
       postgresql_archive_directory:
         type: str
         default: ""

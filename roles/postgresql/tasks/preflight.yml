@@ -7,7 +7,7 @@
   ansible.builtin.assert:
     that:
       - __postgresql_packages is defined
-      - postgresql_version | length > 0
+      - postgresql_version | string | length > 0
     fail_msg: "Set postgresql_version: this platform has no default. Supported: Debian 12 (15) and Debian 13 (17)."
     quiet: true
 

@@ -15,6 +15,17 @@ __postgresql_archive:
   archive_command: ""
   basic_archive.archive_directory: "{{ postgresql_archive_directory }}"
 
+__postgresql_archive_by_command:
+  archive_mode: "{{ 'always' if postgresql_archive_directory else 'on' }}"
+  archive_library: ""
+  archive_command: "{{ postgresql_archive_command }}"
+  # What the loss of all nodes can cost.
+  archive_timeout: 5min
+__postgresql_syncs_slots: >-
+  {{ postgresql_failover_slots and postgresql_version | int >= 17 and postgresql_settings.wal_level | default('') | lower == 'logical' }}
+__postgresql_slot_settings:
+  sync_replication_slots: true
+  hot_standby_feedback: true
 # PGOPTIONS for the cluster's own scripts: as postgres, and as an unprivileged role.
 __postgresql_session: "{{ postgresql_version | pgha.cluster.session_options }}"
 __postgresql_unprivileged_session: "{{ postgresql_version | pgha.cluster.session_options(superuser=false) }}"
@@ -91,7 +102,9 @@ __postgresql_release: "{{ postgresql_version }} of {{ ansible_facts['distributio
 
 # The contents of 50-pgha.conf.
 __postgresql_wanted: >-
-  {{ __postgresql_settings | combine(__postgresql_archive if postgresql_archive_directory else {},
+  {{ __postgresql_settings | combine(__postgresql_archive_by_command if postgresql_archive_command
+  else __postgresql_archive if postgresql_archive_directory else {},
+  __postgresql_slot_settings if __postgresql_syncs_slots else {},
   __postgresql_ident if postgresql_socket_users else {}, postgresql_settings) }}
 
 # Validates a settings file without starting a server. The role's defaults are known to be consistent; custom settings need the full

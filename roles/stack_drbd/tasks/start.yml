@@ -16,7 +16,11 @@
     name: pgha
     config: "{{ lookup('ansible.builtin.template', 'cluster.crm.j2') }}"
     # The resource agents read these on every call. They change with a new release of this collection.
-    without_restart: {disk: [unfence_if_all_uptodate], postgresql: [pgctl, psql, logfile], write-address: [preferred_lft]}
+    # upgrade.yml has already started PostgreSQL with its new configuration.
+    without_restart:
+      disk: [unfence_if_all_uptodate]
+      postgresql: "{{ ['pgctl', 'psql', 'logfile'] + (['config'] if __pgha_deploy_for | default('') == 'upgrade' else []) }}"
+      write-address: [preferred_lft]
     # The last member of the group, which also stops when any earlier member does.
     keep_running: "{{ [] if 'restart' in __stack_drbd_input_accept else [__stack_drbd_service] }}"
     wait: "{{ stack_drbd_wait_seconds }}"

@@ -31,7 +31,10 @@
     checkpoint: fast
     connection_elsewhere: true
     max_rate: "{{ __stack_pacemaker_input_clone_max_rate }}"
-    force: "{{ __stack_pacemaker_input_rebuild == 'clone' }}"
+    # After a restore, the old data of a standby may look valid.
+    force: "{{ __stack_pacemaker_input_rebuild != 'cheapest' or __pgha_deploy_for | default('') == 'restore' }}"
+    replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
+    backups_of: "{{ __stack_pacemaker_input_cluster_name if __stack_pacemaker_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
   become: true
   become_user: postgres
   register: __stack_pacemaker_clone

@@ -30,7 +30,7 @@
 
 - name: Complete crash recovery
   ansible.builtin.include_tasks: recover.yml
-  when: stack_pacemaker_discovered.postgres.role in ['stopped', 'not answering']
+  when: __stack_pacemaker_recovered is not defined and stack_pacemaker_discovered.postgres.role in ['stopped', 'not answering']
 
 - name: Allow Pacemaker to start PostgreSQL
   pgha.cluster.crm_node:

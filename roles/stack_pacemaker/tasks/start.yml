@@ -36,7 +36,11 @@
     config: "{{ lookup('ansible.builtin.template', 'cluster.crm.j2') }}"
     # The resource agent reads these on every call, and a restart would stop all nodes. They change when a node is added or removed,
     # when the replication mode changes, and with a new release of this collection.
-    without_restart: {postgresql: [node_list, rep_mode, pgctl, psql, pgdb, logfile, primary_conninfo_opt]}
+    # upgrade.yml has already started PostgreSQL with its new paths.
+    without_restart:
+      postgresql: >-
+        {{ ['node_list', 'rep_mode', 'pgctl', 'psql', 'pgdb', 'logfile', 'primary_conninfo_opt']
+        + (['pgdata', 'config'] if __pgha_deploy_for | default('') == 'upgrade' else []) }}
     # Any other change would cause a failover and leave the old primary to be rebuilt.
     keep_running: "{{ [] if 'restart' in __stack_pacemaker_input_accept else ['postgresql'] }}"
     # A new cluster has no transition to wait for. It starts PostgreSQL as soon as pgha-data is set below.

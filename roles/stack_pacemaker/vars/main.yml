@@ -81,7 +81,7 @@ __stack_pacemaker_promote_seconds: 14400
 # The password comes from the password file; no part of a connection string is a secret. files/pgsql adds the timeouts.
 __stack_pacemaker_standby_conninfo: >-
   {{ ['passfile=' ~ postgresql_password_file, 'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt',
-  'connect_timeout=3'] | join(' ') }}
+  'connect_timeout=3', 'dbname=postgres'] | join(' ') }}
 # For the queries of our scripts to the primary, which time out after five seconds.
 __stack_pacemaker_conninfo: >-
   {{ __stack_pacemaker_standby_conninfo }} tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 keepalives_count=3

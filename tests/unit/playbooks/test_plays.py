@@ -16,7 +16,7 @@ import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 
 PLAYBOOKS = PROJECT / "playbooks"
-NO_VERBS = ("lab", "refuse", "set_up", "set_up_clients")
+NO_VERBS = ("confirm", "converge", "lab", "refuse", "set_up", "set_up_backups", "set_up_clients")
 VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
 
 

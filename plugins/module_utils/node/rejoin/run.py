@@ -9,38 +9,20 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import logging
-import multiprocessing
-import os
-import pwd
 import time
 from collections.abc import Callable, Mapping, Sequence
-from concurrent.futures import BrokenExecutor, ProcessPoolExecutor
+from concurrent.futures import BrokenExecutor
 from typing import Any
 
 from ...common.errors import PghaError
+from ...common.users import as_owner
 from ..config import NodeConfig, load
 from ..manager import Manager, manager_of
 from . import data, plan
 from .ledger import LedgerFile
 
 LOG = data.LOG
-OWNER = "postgres"
 Step = Callable[[Mapping[str, Any]], str]
-
-
-def _become(user: str) -> None:
-    entry = pwd.getpwnam(user)
-    os.initgroups(user, entry.pw_gid)
-    os.setgid(entry.pw_gid)
-    os.setuid(entry.pw_uid)
-    os.umask(0o077)
-    os.environ.update(HOME=entry.pw_dir, USER=user, LOGNAME=user)
-
-
-def as_owner(step: Step, given: Mapping[str, Any]) -> str:
-    """Run a step in a child process as the owner of the data directory."""
-    with ProcessPoolExecutor(1, multiprocessing.get_context("fork"), _become, (OWNER,)) as child:
-        return child.submit(step, given).result()
 
 
 def attempt(

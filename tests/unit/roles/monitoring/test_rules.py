@@ -38,6 +38,10 @@ CASES = [
     ({AVAILABLE: 1e11, SIZE: 1e13}, {}, ""),
     ({ARCHIVE: "0+1"}, {}, "PghaArchivingFailing"),
     ({EXPORTER: 0}, {}, "PghaExporterDown"),
+    ({"pgha_backup_repository_up": 0}, {}, "PghaRepositoryUnavailable"),
+    ({"pgha_archive_lagging": 1, "pgha_archive_gap": 1}, {}, "PghaArchiveLagging PghaArchiveGap"),
+    ({"pgha_backup_overdue": 1}, {"pgha_backup_verify_failed": 1}, "PghaBackupOverdue PghaBackupVerifyFailed"),
+    ({"pgha_backup_repository_up": 1}, {"pgha_backup_overdue": 1, "pgha_backup_repository_up": 0}, ""),
 ]
 
 

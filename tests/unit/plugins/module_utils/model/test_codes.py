@@ -18,7 +18,7 @@ def first_arguments() -> list[str]:
     return [
         ast.unparse(node.args[0])
         for path in (PROJECT / "plugins").rglob("*.py")
-        if "model.findings import" in (source := path.read_text(encoding="utf-8"))
+        if "findings import" in (source := path.read_text(encoding="utf-8"))
         for node in ast.walk(ast.parse(source))
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "Finding"
     ]

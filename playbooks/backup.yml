@@ -1,0 +1,33 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Takes a backup now, from a standby if there is one, and expires the backups beyond the retention.
+#
+#   ansible-playbook -i <inventory> playbooks/backup.yml [-e pgha_backup_type=full|differential|incremental]
+- name: Read the cluster state
+  ansible.builtin.import_playbook: discover.yml
+
+- name: Check that a backup can be taken
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Check the preconditions
+      pgha.cluster.cluster_backup_check:
+        operation: backup
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+      register: pgha_backup_order
+
+- name: Take the backup
+  hosts: "{{ [hostvars['localhost']['pgha_backup_order']['node'] | default('pgha_database')] + groups['pgha_backup'] | default([]) }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Take the backup
+      ansible.builtin.import_tasks: tasks/take_backup.yml
+      vars:
+        __pgha_backup_primary: "{{ hostvars['localhost']['pgha_backup_order']['node'] }}"
+        __pgha_backup_kind: "{{ __pgha_backup_type }}"

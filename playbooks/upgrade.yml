@@ -1,0 +1,177 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Upgrades PostgreSQL in place to the major version in postgresql_version, with pg_upgrade --link. Clients are disconnected for some
+# seconds, whatever the size of the data. A failure before the new version first starts rolls back. After an interruption, run it again.
+# It installs the new packages before it asks for the cluster's name. With --check it installs nothing and only shows the plan.
+#
+#   ansible-playbook -i <inventory> playbooks/upgrade.yml [-e pgha_confirm=<cluster>] [-e pgha_accept=slot_left_behind,collation_mismatch]
+- name: Validate the inventory
+  ansible.builtin.import_playbook: refuse.yml
+
+- name: Read the state of the nodes
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: true
+  gather_subset: ["!all", "!min", distribution]
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Require all hosts
+      ansible.builtin.import_tasks: tasks/all_servers.yml
+
+    - name: Load the PostgreSQL paths of the new version
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: preflight
+        public: true
+
+    - name: Inspect the node
+      pgha.cluster.pg_upgrade:
+        state: inspected
+        new:
+          version: "{{ postgresql_version }}"
+          cluster: "{{ postgresql_cluster }}"
+          data_directory: "{{ postgresql_data_directory }}"
+          bin_directory: "{{ postgresql_bin_directory }}"
+          config_directory: "{{ postgresql_config_directory }}"
+          port: "{{ postgresql_port }}"
+      register: __pgha_inspected
+
+- name: Plan the upgrade
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Check the preconditions
+      pgha.cluster.cluster_upgrade_check:
+        nodes: "{{ dict(groups['pgha_database'] | zip(groups['pgha_database'] | map('extract', hostvars, ['__pgha_inspected', 'node']))) }}"
+        streaming: "{{ (__pgha_stack | pgha.cluster.capabilities).streaming }}"
+        accept: "{{ __pgha_accept }}"
+      register: pgha_upgrade_order
+
+    # The deploy that follows the point of no return needs it.
+    - name: Read the cluster secrets
+      ansible.builtin.include_role:
+        name: pgha.cluster.secrets
+      vars:
+        secrets_file: "{{ pgha_secrets_file }}"
+        secrets_new_cluster: false
+
+    - name: Show the plan
+      ansible.builtin.debug:
+        msg: "{{ pgha_upgrade_order.lines }}"
+
+- name: Install and check the new version
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/upgrade.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop unless an upgrade is to begin
+      ansible.builtin.meta: end_play
+      when: __pgha_upgrade.action != 'upgrade' or ansible_check_mode
+
+    - name: Load the package list of the new version
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+
+    - name: Install the new version
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: install
+
+    - name: Check the extensions, the collations and the data
+      pgha.cluster.pg_upgrade:
+        state: checked
+        order: "{{ __pgha_upgrade.orders[inventory_hostname] }}"
+        extensions: "{{ __pgha_upgrade.extensions }}"
+        accept_collations: "{{ 'collation_mismatch' in __pgha_accept }}"
+
+- name: Confirm the upgrade
+  ansible.builtin.import_playbook: confirm.yml
+  when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none'
+
+- name: Upgrade the data
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/upgrade.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop if there is nothing to do
+      ansible.builtin.meta: end_play
+      when: __pgha_upgrade.action == 'none' or ansible_check_mode
+
+    - name: Upgrade the data, or roll back
+      ansible.builtin.include_tasks: tasks/upgrade_data.yml
+      when: __pgha_upgrade.action != 'complete'
+
+    - name: "Point of no return: start the new version"
+      pgha.cluster.pg_upgrade:
+        state: switched
+
+    - name: Collect rough statistics
+      pgha.cluster.pg_upgrade:
+        state: sampled
+
+    - name: Say what is left
+      ansible.builtin.debug:
+        msg: The new version accepts writes. Failover stays paused until the deploy is complete; if that fails, run upgrade.yml again.
+
+- name: Deploy the new version
+  ansible.builtin.import_playbook: converge.yml
+  vars:
+    pgha_thorough: true
+    __pgha_operation: upgrade
+  when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
+
+- name: Complete the upgrade
+  hosts: "{{ ['pgha_database'] + groups['pgha_backup'] | default([]) }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/upgrade.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop if there is nothing to do
+      ansible.builtin.meta: end_play
+      when: __pgha_upgrade.action == 'none' or ansible_check_mode
+
+    - name: Finish on the nodes
+      when: inventory_hostname in groups['pgha_database']
+      block:
+        - name: Resume failover
+          pgha.cluster.maintenance_mode:
+            enabled: false
+            manager: "{{ __pgha_manager }}"
+            name: "{{ inventory_hostname }}"
+          throttle: 1
+
+        - name: Collect the statistics, and retire the old configuration
+          pgha.cluster.pg_upgrade:
+            state: finished
+          register: __pgha_finished
+
+        - name: Show what is left for you
+          ansible.builtin.debug:
+            msg: "{{ __pgha_finished.lines }}"
+
+        - name: Wait for the standbys
+          ansible.builtin.include_role:
+            name: "pgha.cluster.stack_{{ __pgha_stack }}"
+            tasks_from: joined
+          when: __pgha_finished.role == 'standby'
+
+    - name: Back up the new version
+      ansible.builtin.include_tasks: tasks/take_backup.yml
+      vars:
+        __pgha_backup_kind: full
+      when: __pgha_backup | length > 0
+
+- name: Show the status
+  ansible.builtin.import_playbook: status.yml
+  when: not ansible_check_mode

@@ -1,0 +1,6 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# What upgrade.yml has decided.
+__pgha_upgrade: "{{ hostvars['localhost']['pgha_upgrade_order'] }}"
+__pgha_upgrade_role: "{{ __pgha_upgrade.orders[inventory_hostname].role }}"
+__pgha_upgrade_primary: "{{ __pgha_upgrade.orders | dict2items | selectattr('value.role', 'eq', 'primary') | map(attribute='key') | first }}"

@@ -1,0 +1,34 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Restores the latest backup to a scratch directory, replays the archive, starts the copy and checks it with pg_amcheck. It runs on a
+# standby if there is one, and needs space for a second copy of the data there. The copy is removed afterwards.
+#
+#   ansible-playbook -i <inventory> playbooks/verify_backup.yml [-e pgha_target=n2]
+- name: Read the cluster state
+  ansible.builtin.import_playbook: discover.yml
+
+- name: Choose the node
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Check the preconditions
+      pgha.cluster.cluster_backup_check:
+        operation: verify
+        node: "{{ __pgha_target }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+      register: pgha_backup_order
+
+- name: Verify the latest backup
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Restore and check it
+      ansible.builtin.import_tasks: tasks/backup_job.yml
+      vars:
+        __pgha_job: {host: "{{ hostvars['localhost']['pgha_backup_order']['node'] }}", arguments: [verify]}

@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Archives the WAL that a primary has and the archive lacks (docs/adr/backups.md).
+
+A standby counts the WAL that it receives as archived. After a failover, the files that the old primary had not
+archived exist only on the new one, which keeps them for ``wal_keep_size``.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Callable, Collection, Iterable
+from pathlib import Path
+
+from ..postgres import pgdata
+from ..postgres.model import History
+from .catalog import BackupSet, Catalog, is_on, start_of
+from .pgbackrest import Archive, PgBackRest
+
+QUIET_SECONDS = 5.0
+"""After a switchover the old primary may still be archiving. Two writers of one file would corrupt it."""
+
+
+def lacking(done: Iterable[str], history: History, backup: BackupSet, archived: Collection[str]) -> list[str]:
+    """Return the segments that recovery of a backup reads, that PostgreSQL is done with, and that are not archived."""
+    size = backup.segment_bytes
+    segments = (name for name in done if re.fullmatch("[0-9A-F]{24}", name) and name not in archived)
+    first = backup.start.segment_start(size)
+    return sorted(name for name in segments if is_on(history, name, size) and start_of(name, size) >= first)
+
+
+def _lacking_files(tool: PgBackRest, catalog: Catalog, data: Path) -> list[Path]:
+    wal, backup, archive = data / "pg_wal", catalog.backups[-1], Archive(tool, catalog)
+    histories = sorted(wal.glob("????????.history"))
+    timeline = int(histories[-1].stem, 16) if histories else 1
+    history = pgdata.history(data, timeline) or History(1)
+    done = [one.stem for one in (wal / "archive_status").glob("*.done")]
+    names = [one.name for one in histories[-1:] if one.name not in archive.names]
+    names += lacking(done, history, backup, archive.segments(backup.start))
+    waiting = {one.stem for one in (wal / "archive_status").glob("*.ready")}
+    return [wal / name for name in names if name not in waiting and (wal / name).exists()]
+
+
+def repair(tool: PgBackRest, catalog: Catalog, data: Path, pause: Callable[[float], None] = time.sleep) -> list[str]:
+    """Archive what is lacking; return the names of the files. Call it only on a primary."""
+    if not catalog.backups:
+        return []
+    before, now = None, _lacking_files(tool, catalog, data)
+    while now and (before is None or not set(before) <= set(now)):
+        pause(QUIET_SECONDS)
+        before, now = now, _lacking_files(tool, catalog, data)
+    for path in now:
+        tool.must("archive-push", str(path))
+    return [path.name for path in now]

@@ -1,0 +1,77 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings of ``pgha-backup`` on one host, and where it keeps its state.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field, fields
+from pathlib import Path
+
+from ..common.errors import PghaError
+
+CONFIG_DIRECTORY = Path("/etc/pgha/backup")
+STATE_DIRECTORY = Path("/var/lib/pgha-backup")
+
+
+@dataclass(frozen=True)
+class BackupConfig:
+    """The content of ``<cluster>.json``. It holds no secret; pgBackRest has its own file.
+
+    :ivar stanza: the name of the cluster.
+    :ivar data_directory: empty on a repository host.
+    :ivar standbys: the cluster has standbys that a backup can read from.
+    :ivar tablespaces: the configured tablespace directories.
+    :ivar verify_directory: empty for the parent of the data directory.
+    """
+
+    stanza: str
+    data_directory: str = ""
+    bin_directory: str = ""
+    config_directory: str = ""
+    wal_directory: str = ""
+    tablespaces: list[str] = field(default_factory=list)
+    port: int = 5432
+    standbys: bool = False
+    processes: int = 1
+    verify_directory: str = ""
+    queue_bytes: int = 0
+    max_age: float = 0.0
+    max_verified_age: float = 0.0
+    state_directory: str = str(STATE_DIRECTORY)
+
+    @property
+    def data(self) -> Path:
+        """The data directory. Links are resolved, or a swap would move the link."""
+        return Path(self.data_directory).resolve()
+
+    @property
+    def binaries(self) -> Path:
+        """The directory of PostgreSQL's programs."""
+        return Path(self.bin_directory)
+
+    def state_file(self, name: str) -> Path:
+        """Return the path of a state file."""
+        return Path(self.state_directory, self.stanza, name)
+
+
+def is_configured(cluster: str, directory: Path = CONFIG_DIRECTORY) -> bool:
+    """Return whether this host takes part in the backups of a cluster."""
+    return (directory / f"{cluster}.json").exists()
+
+
+def load(cluster: str, directory: Path = CONFIG_DIRECTORY) -> BackupConfig:
+    """Read the settings. Unknown keys are ignored, because a newer release may have written them."""
+    path = directory / f"{cluster}.json"
+    try:
+        data = json.loads(path.read_text(encoding="utf-8"))
+        return BackupConfig(**{one.name: data[one.name] for one in fields(BackupConfig) if one.name in data})
+    except (OSError, ValueError, TypeError) as error:
+        raise PghaError(
+            f"Backups of {cluster} are not set up on this host: {error}.",
+            next_step="set pgha_backup and run the deploy playbook",
+        ) from error

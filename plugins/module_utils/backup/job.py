@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs ``pgha-backup`` as a transient systemd unit, which outlives the SSH session, and reports its progress.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..common.errors import PghaError
+from ..common.runner import Runner
+from ..common.wait import wait_until
+from .config import BackupConfig
+from .health import stored
+
+PROGRAM = "/usr/local/sbin/pgha-backup"
+REPORT = "job.json"
+"""``token``, and ``progress`` while it runs; then ``lines`` or ``error``."""
+
+
+@dataclass(frozen=True)
+class Job:
+    """One job of a playbook run.
+
+    :ivar token: tells it from the job of an earlier run, which is left to finish first.
+    """
+
+    config: BackupConfig
+    arguments: Sequence[str]
+    token: str
+    runner: Runner
+
+    @property
+    def unit(self) -> str:
+        """The name of the unit."""
+        return f"pgha-backup-{self.config.stanza}-job.service"
+
+    def _is_active(self) -> bool:
+        state = self.runner(["systemctl", "is-active", self.unit], timeout=30).stdout.strip()
+        return state in ("active", "activating", "deactivating")
+
+    def _report(self) -> dict[str, Any]:
+        report = stored(self.config.state_file(REPORT))
+        return report if report.get("token") == self.token else {}
+
+    def _start(self) -> None:
+        argv = ["systemd-run", "--quiet", "--collect", "--service-type=exec", f"--unit={self.unit}", "--"]
+        # systemd expands variables in a command line.
+        words = (one.replace("$", "$$") for one in (self.config.stanza, f"--token={self.token}", *self.arguments))
+        done = self.runner([*argv, PROGRAM, *words], timeout=60)
+        if done.rc != 0:
+            raise PghaError(f"{self.unit} could not be started.", ran=argv, said=done.stderr)
+        wait_until(lambda: bool(self._report()), time.monotonic() + 60, f"{self.unit} reports", 0.02)
+
+    def follow(self, seconds: float) -> dict[str, Any]:
+        """Start the job if that is due, and wait for it at most this long."""
+        deadline = time.monotonic() + seconds
+        if not self._report():
+            with contextlib.suppress(PghaError):
+                wait_until(lambda: not self._is_active(), deadline, "the earlier job ends", 0.5)
+            if self._is_active():
+                return {"finished": False, "progress": "waiting for the job of an earlier run"}
+            self._start()
+        with contextlib.suppress(PghaError):
+            wait_until(lambda: "progress" not in self._report(), deadline, "the job ends", 0.05)
+        active, report = self._is_active(), self._report()
+        if "error" in report:
+            raise PghaError(**report["error"])
+        if "lines" in report:
+            return {"finished": True, "lines": report["lines"]}
+        if not active:
+            raise PghaError(f"{self.unit} was killed.", next_step=f"see `journalctl -u {self.unit}`; run this again")
+        return {"finished": False, "progress": report["progress"]}

@@ -1,0 +1,134 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""All calls of pgBackRest.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import collections
+import re
+import subprocess
+from collections.abc import Callable, Sequence
+
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
+from ..postgres import parse
+from ..postgres.model import History, Lsn
+from .catalog import BackupSet, Catalog, Reach, parse_info, reach, tablespaces_in
+
+Progress = Callable[[str], None]
+QUERY_SECONDS = 150.0
+"""Several of pgBackRest's own I/O timeouts, whose message says more."""
+_PERCENT = re.compile(r" (\d+)(?:\.\d+)?%\)")
+_ARCHIVED = re.compile(r"([0-9A-F]{24})-[0-9a-f]{40}(\.[a-z0-9]+)?")
+_DIRECTORY = re.compile(r"[0-9A-F]{16}")
+
+
+class PgBackRestError(PghaError):
+    """pgBackRest failed.
+
+    :ivar code: its exit status.
+    """
+
+    code = 0
+
+
+def _failure(argv: list[str], code: int, said: str) -> PgBackRestError:
+    error = PgBackRestError(f"pgbackrest {argv[2]} failed.", ran=argv, said=said)
+    error.code = code
+    return error
+
+
+def brief(error: PghaError) -> str:
+    """Return an error as one short line, for the status and alerts."""
+    return " ".join(f"{error.message} {error.said or ''}".split())[:400]
+
+
+class PgBackRest:
+    """One stanza."""
+
+    def __init__(self, stanza: str, runner: Runner = run) -> None:
+        self.stanza, self._run = stanza, runner
+
+    def argv(self, command: str, *words: str) -> list[str]:
+        """Return a command line."""
+        return ["pgbackrest", f"--stanza={self.stanza}", command, *words]
+
+    def must(self, command: str, *words: str) -> str:
+        """Run a short command, and return its output."""
+        argv = self.argv(command, *words)
+        done = self._run(argv, timeout=QUERY_SECONDS)
+        if done.rc != 0:
+            raise _failure(argv, done.rc, done.stderr or done.stdout)
+        return done.stdout
+
+    def copy(self, words: Sequence[str], what: str, progress: Progress, prefix: Sequence[str] = ()) -> None:
+        """Run a backup or a restore, for as long as it takes.
+
+        :param prefix: the command that it runs under.
+        """
+        argv = self.argv(*words, "--log-level-console=detail", "--log-level-stderr=off", "--no-log-timestamp")
+        said: collections.deque[str] = collections.deque(maxlen=8)
+        progress(what)
+        with subprocess.Popen(
+            ["setpriv", "--pdeathsig", "TERM", *prefix, *argv],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            errors="replace",
+        ) as process:
+            for line in process.stdout or ():
+                if found := _PERCENT.search(line):
+                    progress(f"{what}: {found[1]} %")
+                elif not re.match(r"P\d+ +(DETAIL|INFO):", line):
+                    said.append(line.strip())
+        if process.returncode != 0:
+            raise _failure(argv, process.returncode, "\n".join(said))
+
+    def catalog(self, version: int | None = None) -> Catalog:
+        """Return the backups of a major version; by default of the current one."""
+        return parse_info(self.must("info", "--output=json"), version)
+
+    def tablespaces(self, backup: BackupSet) -> list[str]:
+        """Return the tablespace directories of a backup."""
+        return tablespaces_in(self.must("repo-get", f"backup/{self.stanza}/{backup.label}/backup.manifest"))
+
+
+class Archive:
+    """The archived WAL of one catalog, as it was when this was created."""
+
+    def __init__(self, tool: PgBackRest, catalog: Catalog) -> None:
+        self._tool, self._path = tool, f"archive/{tool.stanza}/{catalog.archive_id}"
+        self.names = tool.must("repo-ls", self._path).split()
+        self._directories = [name for name in self.names if _DIRECTORY.fullmatch(name)]
+
+    @property
+    def timeline(self) -> int:
+        """The newest timeline."""
+        return max((int(name[:8], 16) for name in self.names if re.match("[0-9A-F]{8}", name)), default=1)
+
+    def history(self, timeline: int = 0) -> History:
+        """Return the history of a timeline; by default of the newest."""
+        timeline = timeline or self.timeline
+        if timeline == 1:
+            return History(1)
+        if (name := f"{timeline:08X}.history") not in self.names:
+            raise PghaError(f"The archive has no history of timeline {timeline}: {name} is missing.")
+        return parse.history(timeline, self._tool.must("repo-get", f"{self._path}/{name}"))
+
+    def segments(self, start: Lsn) -> set[str]:
+        """Return the segments of all timelines, at least from a position on."""
+        wanted = [name for name in self._directories if int(name[8:], 16) >= start.value >> 32]
+        listed = (line for name in wanted for line in self._tool.must("repo-ls", f"{self._path}/{name}").split())
+        return {found[1] for found in map(_ARCHIVED.fullmatch, listed) if found}
+
+    def reach(self, backup: BackupSet, timeline: int = 0) -> Reach:
+        """Return how far a backup can be recovered."""
+        timeline = timeline or self.timeline
+        if timeline > 1 and (name := f"{timeline:08X}.history") not in self.names:
+            return Reach(backup.start, f"the WAL file {name} is missing from the archive")
+        return reach(backup, self.history(timeline), self.segments(backup.start))

@@ -1,0 +1,174 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of ``restore.yml`` on the node that becomes the primary.
+
+The journal ``<data>.pgha-restore.json`` holds the phase, from which a second run continues:
+
+- ``recovered``: the copy is complete beside the live data. A second run recovers again.
+- ``stopping``: the cluster is being stopped, and the copy swapped in.
+- ``swapped``: the restored data is in place.
+- ``started``: it is the primary; the standbys are being cloned.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import time
+from dataclasses import asdict
+from typing import Any
+
+from ..common.errors import PghaError
+from ..common.wait import wait_until
+from ..postgres import pgdata
+from ..postgres.clone import locked, seal, utc_stamp
+from ..postgres.gateway import SUPERUSER, Session
+from ..postgres.pgdata_swap import put_in_place
+from .catalog import BackupSet
+from .config import BackupConfig
+from .health import RECOVERED, RESTORE_JOURNAL, check, is_primary, store, stored
+from .pgbackrest import PgBackRest, Progress, brief
+from .restore_plan import RestorePlan, new_history, plan
+from .scratch import NotReachedError
+from .staging import move_wal, refuse_obstacles, staged, wal_directory_of
+from .target import LATEST, UNTOUCHED, Target, shown
+
+STOPPING, SWAPPED, STARTED = "stopping", "swapped", "started"
+ARCHIVE_SECONDS = 120.0
+_LAST_COMMIT = re.compile("last completed transaction was at log time (.*)")
+
+
+def journal_of(config: BackupConfig) -> dict[str, Any]:
+    """Return the journal; empty if no restore is in progress."""
+    return stored(pgdata.beside(config.data, RESTORE_JOURNAL))
+
+
+def _record(config: BackupConfig, **changes: Any) -> None:
+    store(pgdata.beside(config.data, RESTORE_JOURNAL), journal_of(config) | changes)
+
+
+def _is_live(config: BackupConfig, tool: PgBackRest) -> bool:
+    """Return whether this node is the primary of the database in the repository."""
+    control = pgdata.control(config.data, config.binaries) if is_primary(config.data) else None
+    return control is not None and control.system_identifier == tool.catalog().system_identifier
+
+
+def _archive_now(config: BackupConfig, tool: PgBackRest) -> list[str]:
+    """Have the primary archive its current WAL, after a commit: recovery ends at a time only if it sees a later one."""
+    try:
+        login: dict[str, Any] = {"host": "/var/run/postgresql", "port": config.port, "user": SUPERUSER}
+        with contextlib.closing(Session(options="-c synchronous_commit=local", **login)) as session:
+            session.ask("SELECT pg_logical_emit_message(true, 'pgha', 'restore')")
+            ((segment,),) = session.ask("SELECT pg_walfile_name(pg_switch_wal())")
+        # Not `pgbackrest check`, which fails while any node is down.
+        done = config.data / "pg_wal" / "archive_status" / f"{segment}.done"
+        wait_until(done.exists, time.monotonic() + ARCHIVE_SECONDS, f"{segment} is archived", 0.05)
+        check(config, tool)
+    except PghaError as error:
+        return [f"The primary could not archive its latest WAL, so the restore cannot include it: {brief(error)}"]
+    return []
+
+
+def describe(config: BackupConfig, tool: PgBackRest, target: Target) -> dict[str, Any]:
+    """Check the target and the disk space; return the ``phase`` to continue from, and ``lines`` for the operator."""
+    journal = journal_of(config)
+    if (phase := journal.get("phase", RECOVERED)) != RECOVERED:
+        if journal["target"] != asdict(target):
+            raise PghaError(
+                f"The restore to {journal['shown']} was interrupted.",
+                next_step="complete it with the same target first, then restore again",
+            )
+        return {"phase": phase, "lines": [f"The interrupted restore to {target} is completed."]}
+    live = _is_live(config, tool)
+    lines = _archive_now(config, tool) if live else []
+    planned = plan(config, tool, target)
+    backup = planned.backups[0]
+    if not any(pgdata.beside(config.data, name).exists() for name in ("clone", "checked")):
+        # Otherwise the space is checked once those leftovers are removed.
+        refuse_obstacles(config, tool, backup)
+    lines.append(f"{backup.label} of {shown(backup.finished)} ({backup.size // 2**20} MB) is recovered to {target}.")
+    if planned.reach.gap:
+        lines.append(f"That fails if the target is later than this gap: {planned.reach.gap}.")
+    after = "that is not in the archive now" if target.kind == LATEST else f"after {target}"
+    lines.append(
+        f"DISCARDED: every commit {after}, in all databases."
+        if live or not pgdata.has_data(config.data)
+        else f"DISCARDED: the data that the nodes hold now, and every commit {after}."
+    )
+    return {"phase": "", "lines": lines}
+
+
+def _recover_from(
+    config: BackupConfig, tool: PgBackRest, planned: RestorePlan, backup: BackupSet, progress: Progress
+) -> list[str]:
+    began = time.monotonic()
+    with staged(config, tool, backup, progress) as scratch:
+        scratch.restore(backup, planned.timeline)
+        move_wal(scratch)
+        with scratch.recovered(planned.timeline, planned.target.settings()) as own:
+            planned.refuse_early_end(scratch.place)
+            commit = _LAST_COMMIT.search((own / "log").read_text(encoding="utf-8", errors="replace"))
+        history = new_history(scratch.place)
+        # The private instance archived nothing.
+        (scratch.place / "pg_wal" / "archive_status" / f"{history.timeline:08X}.history.ready").touch()
+    origin = {"stamp": utc_stamp(), "source": backup.label, "system_identifier": planned.system_identifier}
+    seal(config.data, origin, wal_directory_of(config))
+    target = planned.target
+    known = {"timeline": history.timeline, "system_identifier": planned.system_identifier}
+    _record(config, phase=RECOVERED, target=asdict(target), shown=str(target), **known)
+    last = f"The last commit is of {commit[1]}." if commit else "There is no commit after the backup."
+    end, seconds = history.switches[-1].lsn, time.monotonic() - began
+    return [f"{backup.label} was recovered to LSN {end} in {seconds:.1f} s, beside the live data. {last}"]
+
+
+def recover(config: BackupConfig, tool: PgBackRest, target: Target, progress: Progress) -> list[str]:
+    """Restore and recover beside the live data."""
+    with locked(config.data):
+        if journal_of(config).get("phase", RECOVERED) != RECOVERED:
+            raise PghaError("Another restore is stopping or starting the cluster.", next_step="run restore.yml again")
+        planned = plan(config, tool, target)
+        for backup in planned.backups[:-1]:
+            with contextlib.suppress(NotReachedError):
+                return _recover_from(config, tool, planned, backup, progress)
+        try:
+            return _recover_from(config, tool, planned, planned.backups[-1], progress)
+        except NotReachedError as error:
+            raise PghaError(
+                f"Recovery did not reach {target}: {planned.reach.gap or 'the archive ends before'}. {UNTOUCHED}",
+                said=error.said,
+                next_step="choose an earlier target, or latest",
+            ) from error
+
+
+def _refuse_overtaken(config: BackupConfig, journal: dict[str, Any]) -> None:
+    """Two timelines with one number could not be told apart, in the archive or by a standby."""
+    control = pgdata.control(config.data, config.binaries)
+    same = control is not None and control.system_identifier == journal["system_identifier"]
+    overtaken = same and control is not None and control.reached_timeline >= journal["timeline"]
+    if overtaken or not pgdata.beside(config.data, "checked").exists():
+        pgdata.beside(config.data, RESTORE_JOURNAL).unlink()
+        raise PghaError(
+            f"The cluster has changed its timeline or cloned this node since the copy was recovered. {UNTOUCHED}",
+            next_step="check with the status playbook that archiving works, and run restore.yml again",
+        )
+
+
+def advance(config: BackupConfig, phase: str) -> list[str]:
+    """Enter a phase; after ``started`` comes ``complete``, which removes the journal."""
+    journal, lines = journal_of(config), []
+    if phase == "complete":
+        pgdata.beside(config.data, RESTORE_JOURNAL).unlink(missing_ok=True)
+        return []
+    if not journal:
+        raise PghaError("No restored copy is ready on this node.", next_step="run restore.yml again")
+    if phase == STOPPING and not pgdata.in_service(config.data):
+        _refuse_overtaken(config, journal)
+    if phase == SWAPPED:
+        with locked(config.data):
+            if old := put_in_place(config.data):
+                lines.append(f"The previous data is in {old}. Delete it when you no longer need it.")
+    _record(config, phase=phase)
+    return lines

@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Proves the latest backup: restores it to a scratch directory, replays the archive, and runs pg_amcheck.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import shutil
+import time
+from pathlib import Path
+
+from ..common.errors import PghaError
+from ..common.runner import run
+from ..postgres import pgdata, private_instance
+from . import health
+from .config import BackupConfig
+from .pgbackrest import PgBackRest, Progress, brief
+from .restore_plan import plan
+from .scratch import Scratch, refuse_without_space, tablespaces_of
+from .target import Target
+
+CHECK_SECONDS = 7 * 86400
+
+
+def _amcheck(config: BackupConfig, socket_directory: Path) -> None:
+    argv = [str(config.binaries / "pg_amcheck"), "--all", "--install-missing", f"--jobs={config.processes}"]
+    version = pgdata.major_version(config.binaries) or 0
+    environment = private_instance.environment(socket_directory, private_instance.PORT, version)
+    done = run(argv, timeout=CHECK_SECONDS, env=environment)
+    if done.rc != 0:
+        raise PghaError("pg_amcheck found damage.", ran=argv, said=(done.stdout + done.stderr)[:2000])
+
+
+def _verify(config: BackupConfig, tool: PgBackRest, place: Path, progress: Progress) -> str:
+    planned = plan(config, tool, Target())
+    backup, timeline = planned.backups[0], planned.timeline
+    refuse_without_space(backup, [place.parent])
+    place.mkdir(mode=0o700)
+    private = {live: place / f"tablespace-{n}" for n, live in enumerate(tablespaces_of(config, tool, backup))}
+    scratch = Scratch(config, tool, place / "data", private, progress)
+    scratch.restore(backup, timeline)
+    with scratch.recovered(timeline, {"fsync": "off"}) as socket_directory:
+        planned.refuse_early_end(scratch.place)
+        progress("pg_amcheck")
+        _amcheck(config, socket_directory)
+    return backup.label
+
+
+def verify(config: BackupConfig, tool: PgBackRest, progress: Progress) -> list[str]:
+    """Verify, record the result, and remove the copy."""
+    began, path = time.time(), config.state_file(health.VERIFIED)
+    place = Path(config.verify_directory or config.data.parent, pgdata.beside(config.data, "verify").name)
+    with config.state_file("verify.lock").open("a", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        try:
+            with contextlib.suppress(FileNotFoundError):
+                shutil.rmtree(place)
+            label = _verify(config, tool, place, progress)
+        except (PghaError, OSError) as error:
+            said = brief(error) if isinstance(error, PghaError) else str(error)
+            health.store(path, health.stored(path) | {"attempted": time.time(), "error": said})
+            raise
+        finally:
+            shutil.rmtree(place, ignore_errors=True)
+        now = time.time()
+        health.store(path, {"attempted": now, "succeeded": now, "label": label, "error": ""})
+    return [f"{label} was restored, recovered to the end of the archive and checked in {now - began:.1f} s."]

@@ -1,0 +1,107 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The command ``pgha-backup``, which the timers and the playbooks run.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import sys
+import time
+from collections.abc import Sequence
+from typing import Any
+
+from ..backup import config as backup_config
+from ..backup import health, job, restore, take, verify
+from ..backup.pgbackrest import PgBackRest, Progress
+from ..backup.target import Target
+from ..common import users
+from ..common.errors import PghaError
+from . import snapshot
+
+REPORT_SECONDS = 1.0
+
+
+def parser() -> argparse.ArgumentParser:
+    """Return the argument parser."""
+    top = argparse.ArgumentParser(prog="pgha-backup", description="The backups of a pgha.cluster cluster.")
+    top.add_argument("cluster")
+    top.add_argument("--token", default="", help="report to the playbook that has given this token")
+    verbs = top.add_subparsers(dest="verb", required=True, metavar="COMMAND")
+    backup = verbs.add_parser("backup", help="take a backup")
+    backup.add_argument("--type", choices=list(take.TYPES), default="incremental")
+    proof = verbs.add_parser("verify", help="restore the latest backup to a scratch directory, and check it")
+    for one in (backup, proof):
+        one.add_argument("--scheduled", action="store_true", help="do nothing if it is the turn of another node")
+    verbs.add_parser("check", help="query the repository for the status, and fill gaps in the archive")
+    recover = verbs.add_parser("recover", help="recover beside the live data (used by restore.yml)")
+    for name in ("kind", "value", "timeline"):
+        recover.add_argument(f"--{name}", required=True)
+    return top
+
+
+def verifies(state: snapshot.Snapshot | None, *, standbys: bool) -> bool:
+    """Return whether a node runs the scheduled verification: the first standby that could take over, or the primary."""
+    if state is None:
+        return False
+    return state.name == min(state.manager.candidates if standbys else [], default=state.manager.primary)
+
+
+def _run(options: argparse.Namespace, config: backup_config.BackupConfig, progress: Progress) -> list[str]:
+    tool = PgBackRest(config.stanza)
+    if options.verb == "backup":
+        if options.scheduled and config.data_directory and not health.is_primary(config.data):
+            return ["The primary takes the backup."]
+        return take.take(config, tool, options.type, progress)
+    if not config.data_directory:
+        raise PghaError(f"Run 'pgha-backup {config.stanza} {options.verb}' on a database node.")
+    if options.verb == "verify":
+        if options.scheduled and not verifies(snapshot.read(time.monotonic()), standbys=config.standbys):
+            return ["Another node verifies the backup."]
+        return verify.verify(config, tool, progress)
+    if options.verb == "recover":
+        return restore.recover(config, tool, Target(options.kind, options.value, int(options.timeline)), progress)
+    return health.check(config, tool)
+
+
+class Report:
+    """The file through which a playbook follows a job."""
+
+    def __init__(self, config: backup_config.BackupConfig, token: str) -> None:
+        self._path, self._token, self._written = config.state_file(job.REPORT), token, float("-inf")
+
+    def write(self, **content: Any) -> None:
+        """Replace the report."""
+        if self._token:
+            health.store(self._path, {"token": self._token, **content})
+
+    def progress(self, text: str) -> None:
+        """Report progress, but not for each file."""
+        if time.monotonic() - self._written >= REPORT_SECONDS:
+            self._written = time.monotonic()
+            self.write(progress=text)
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Run a command line and return the exit status."""
+    options, report = parser().parse_args(arguments), None
+    try:
+        config = backup_config.load(options.cluster)
+        if os.geteuid() == 0:
+            users.become(users.OWNER)
+        report = Report(config, options.token)
+        report.write(progress="starting")
+        lines = _run(options, config, report.progress)
+    except (PghaError, OSError) as failed:
+        result = (failed if isinstance(failed, PghaError) else PghaError(str(failed))).as_result()
+        sys.stderr.write(result["msg"] + "\n")
+        if report:
+            report.write(error=result["error"])
+        return 1
+    report.write(lines=lines)
+    sys.stdout.writelines(f"{line}\n" for line in lines)
+    return 0

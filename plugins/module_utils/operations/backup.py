@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Chooses the hosts for ``backup.yml``, ``verify_backup.yml`` and ``restore.yml``, and checks their preconditions.
+
+Pure. This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ..common.errors import PghaError
+from ..model.cluster import ClusterState, NodeState
+
+STATUS = "run the status playbook. Nothing was changed."
+
+
+def _configured(cluster: ClusterState) -> list[NodeState]:
+    nodes = [node for node in cluster.nodes if node.backup]
+    if not nodes:
+        raise PghaError("No reachable node is set up for backups.", next_step="set pgha_backup, and run deploy.yml")
+    return nodes
+
+
+def backup_node(cluster: ClusterState) -> str:
+    """Return the primary, without which pgBackRest takes no backup."""
+    _configured(cluster)
+    if len(cluster.primaries) != 1:
+        raise PghaError("A backup needs exactly one reachable primary.", next_step=STATUS)
+    if "archive_mode" in cluster.primaries[0].settings.restart_pending:
+        raise PghaError("WAL archiving begins only with a restart.", next_step="run rolling_restart.yml first")
+    return cluster.primaries[0].name
+
+
+def verify_node(cluster: ClusterState, wanted: str) -> str:
+    """Return the named node; or else a standby with a disk of its own, to spare the primary."""
+    nodes = _configured(cluster)
+    if wanted and wanted not in [node.name for node in nodes]:
+        raise PghaError(f"{wanted} is not a reachable node with backups.", next_step=STATUS)
+    streaming = cluster.capabilities.streaming
+    return wanted or min(nodes, key=lambda node: (not (streaming and node.is_standby), not node.is_primary)).name
+
+
+@dataclass(frozen=True)
+class RestoreOrder:
+    """Where a restore runs.
+
+    :ivar node: it recovers the copy, and becomes the primary.
+    :ivar bare: the cluster must be installed first.
+    """
+
+    node: str
+    bare: bool
+
+
+def restore_order(cluster: ClusterState, primary: str) -> RestoreOrder:
+    """Choose the node.
+
+    :param primary: ``pgha_primary``, for a cluster that has none.
+    :raises PghaError: not every node can be proven stopped (S1).
+    """
+    if missing := [node.name for node in cluster.nodes if not node.reached]:
+        raise PghaError(
+            f"The restore is refused: {', '.join(missing)} cannot be reached, and might go on with the old data.",
+            next_step="bring it back, or replace it with a new machine of that name. Nothing was changed.",
+        )
+    if begun := [node.name for node in cluster.nodes if node.backup and node.backup.restoring]:
+        return RestoreOrder(begun[0], bare=False)
+    if cluster.manager.maintenance or cluster.manager.maintenance_until:
+        raise PghaError("The restore is refused: failover is paused, or a switchover is in progress.", next_step=STATUS)
+    has_disk = [node.name for node in cluster.nodes if node.disk and node.disk.active]
+    node = next(iter([*(one.name for one in cluster.primaries), *has_disk]), primary)
+    deployed = any(one.member.verified or one.disk_configured for one in cluster.nodes)
+    return RestoreOrder(node, bare=not (deployed and all(one.backup for one in cluster.nodes)))

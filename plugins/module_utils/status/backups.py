@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about the backups, and their summary.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ..model.backups import BackupState, age
+from ..model.cluster import ClusterState
+from ..model.codes import Code
+from ..model.findings import Finding
+from .units import size
+
+
+def state_of(cluster: ClusterState) -> BackupState | None:
+    """Combine the primary's view of the repository with the latest verification on any node; None without backups."""
+    nodes = sorted(cluster.nodes, key=lambda node: not node.is_primary)
+    states = [node.backup for node in nodes if node.backup]
+    if not states:
+        return None
+    attempts = [(one.verify_age, one.verify_error) for one in states if one.verify_age is not None]
+    return replace(
+        states[0],
+        verified_age=min((one.verified_age for one in states if one.verified_age is not None), default=None),
+        verify_error=min(attempts)[1] if attempts else "",
+        restoring=max(one.restoring for one in states),
+    )
+
+
+def findings(cluster: ClusterState) -> Iterator[Finding]:
+    """Report an interrupted restore, and what is wrong with the repository, the archive and the backups."""
+    state, play = state_of(cluster), cluster.config.play
+    if state is None:
+        return
+    if state.restoring:
+        message = f"the restore to {state.restoring} is in progress or was interrupted"
+        yield Finding(Code.RESTORE_INCOMPLETE, message, f"run it again with the same target: {play('restore')}")
+    repair = 'repair the repository: docs/runbooks/status.md, "Backups are failing"'
+    actions = {Code.ARCHIVE_GAP: play("backup"), Code.BACKUP_OVERDUE: play("backup")}
+    actions[Code.BACKUP_VERIFY_FAILED] = f"fix the cause or take a full backup; then {play('verify_backup')}"
+    for one in (*state.problems(), *state.verification_problems()):
+        yield replace(one, action=actions.get(one.code, repair))
+    unverified = state.oldest_age if state.verified_age is None else state.verified_age
+    if state.max_verified_age and (unverified or 0) > state.max_verified_age:
+        message = f"no backup has been verified for {age(unverified or 0)}: {play('verify_backup')}"
+        yield Finding(Code.BACKUP_NOT_VERIFIED, message)
+
+
+def lines(cluster: ClusterState) -> list[str]:
+    """Return the line of the text report."""
+    state = state_of(cluster)
+    if state is None:
+        return []
+    latest = "none" if state.backup_age is None else f"{state.label}, {age(state.backup_age)} old"
+    verified = "never" if state.verified_age is None else f"{age(state.verified_age)} ago"
+    return [f"backup: {latest}; verified: {verified}; archive lag: {size(state.lag_bytes)}"]
+
+
+def as_json(cluster: ClusterState) -> dict[str, object] | None:
+    """Return the part of the JSON report."""
+    state = state_of(cluster)
+    if state is None:
+        return None
+    return {
+        "label": state.label or None,
+        "age_seconds": state.backup_age,
+        "verified_age_seconds": state.verified_age,
+        "archive_lag_bytes": state.lag_bytes,
+        "archive_lag_seconds": state.lag_seconds,
+    }

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the databases hold that an upgrade depends on: extensions, collations, slots and statistics. Runs as postgres.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from typing import Any
+
+from ..common.errors import PghaError
+from ..common.runner import run
+from ..postgres import private_instance
+from ..postgres.gateway import COPY_QUERY_SECONDS, Session
+from ..postgres.switchover import SLOT
+from .places import Places
+
+ANALYZE_SECONDS = 7 * 86400
+COLLATIONS = """
+SELECT 'the default collation', datlocprovider::text, datcollversion FROM pg_database
+WHERE datname = current_database() AND datcollversion IS NOT NULL
+UNION ALL
+SELECT 'the collation ' || collname, collprovider::text, collversion FROM pg_collation
+WHERE collversion IS NOT NULL
+  AND oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass
+              UNION SELECT attcollation FROM pg_attribute)
+"""
+OUTDATED = "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version ORDER BY name"
+
+
+def ask(places: Places, statement: str, values: tuple[Any, ...] = (), database: str = "postgres") -> list[Any]:
+    """Run one statement."""
+    with contextlib.closing(Session(**places.login, dbname=database)) as session:  # type: ignore[arg-type]
+        return session.ask(statement, values, seconds=COPY_QUERY_SECONDS)
+
+
+def everywhere(places: Places, statement: str) -> Iterator[tuple[Any, ...]]:
+    """Yield the rows of a statement in every database, each after the name of its database."""
+    for (database,) in ask(places, "SELECT datname FROM pg_database WHERE datallowconn ORDER BY datname"):
+        yield from ((database, *row) for row in ask(places, statement, database=database))
+
+
+def survey(places: Places) -> dict[str, Any]:
+    """Return the extensions and the slots of a primary."""
+    extensions = {name for _database, name in everywhere(places, "SELECT extname FROM pg_extension")}
+    slots = ask(places, "SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary")
+    streaming = ask(places, "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'")
+    return {"extensions": sorted(extensions), "slots": dict(slots), "streaming": [name for (name,) in streaming]}
+
+
+def changed_collations(used: list[tuple[Any, ...]], libc: str, icu: str) -> list[str]:
+    """Return the collations whose rules the new version takes from another library version.
+
+    :param used: the rows of :data:`COLLATIONS` in all databases.
+    :param icu: the version of ICU's root collation, with which that of every other begins.
+    """
+    current = {"c": libc, "i": icu}
+    return [
+        f"{what} of the database {database} ({recorded}, now {current[provider]})"
+        for database, what, provider, recorded in used
+        if provider in current and not f"{recorded}.".startswith(f"{current[provider]}.")
+    ]
+
+
+def make_slots(places: Places, names: list[str]) -> None:
+    """Create the slots of the standbys, which pg_upgrade does not keep."""
+    for name in names:
+        ask(places, SLOT, (name, name))
+
+
+def analyze(places: Places, rough: bool) -> list[str]:
+    """Collect the statistics that pg_upgrade has not kept.
+
+    :param rough: with the smallest sample, which takes seconds and prevents the worst plans.
+    :return: what is left for the operator.
+    """
+    argv = [places.program("vacuumdb"), "--all", "--analyze-only", "--jobs=2", "--quiet"]
+    environment = private_instance.environment("/var/run/postgresql", places.port, places.version)
+    if places.version >= 18:
+        if rough:
+            return []
+        argv.append("--missing-stats-only")
+    environment["PGOPTIONS"] += " -c default_statistics_target=1" * rough
+    done = run(argv, timeout=ANALYZE_SECONDS, env=environment)
+    if done.rc != 0:
+        failed = PghaError("The statistics could not be collected.", ran=argv, said=done.stderr)
+        # The cluster manager must be resumed in any case.
+        return [] if rough else failed.as_result()["msg"].splitlines()
+    outdated = [] if rough else everywhere(places, OUTDATED)
+    return [f'In the database {database}, run: ALTER EXTENSION "{name}" UPDATE' for database, name in outdated]

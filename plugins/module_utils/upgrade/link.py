@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""pg_upgrade on the primary, and how to undo it. Runs as postgres.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shutil
+import signal
+import time
+from pathlib import Path
+
+from ..common.errors import PghaError
+from ..common.runner import run
+from ..common.wait import wait_until
+from ..postgres import auto_conf, pgdata, private_instance
+from ..postgres.clone import links
+from ..postgres.gateway import CHECKPOINT_SECONDS, checkpoint
+from ..postgres.model import Control, State
+from ..postgres.shutdown import Shutdown
+from . import catalogs
+from .places import Places, Upgrade
+
+UPGRADE_SECONDS = 86400
+ARCHIVER_SECONDS = 5.0
+
+
+def _must(argv: list[str], failure: str, stdin: str | None = None) -> str:
+    done = run(argv, timeout=UPGRADE_SECONDS, stdin=stdin)
+    if done.rc != 0:
+        raise PghaError(failure, ran=argv, said=done.stderr or done.stdout)
+    return done.stdout
+
+
+def control_of(places: Places) -> Control:
+    """Return the control data."""
+    if (control := pgdata.control(places.data, Path(places.bin_directory))) is None:
+        raise PghaError(f"The control data in {places.data} cannot be read.")
+    return control
+
+
+def new_tablespaces(upgrade: Upgrade) -> list[Path]:
+    """Return the directories of the new version in the tablespaces."""
+    return [one for target in links(upgrade.old.data).values() for one in target.glob(f"PG_{upgrade.new.version}_*")]
+
+
+def _initdb(upgrade: Upgrade) -> None:
+    """Since PostgreSQL 16, pg_upgrade copies the encoding and the locale itself."""
+    control = control_of(upgrade.old)
+    if upgrade.staging.exists():
+        shutil.rmtree(upgrade.staging)
+    argv = [upgrade.new.program("initdb"), f"--pgdata={upgrade.staging}", "--no-sync", "--auth=peer", "--locale=C"]
+    argv += ["--encoding=UTF8", f"--wal-segsize={control.segment_bytes // 2**20}"]
+    argv += ["--data-checksums"] if control.checksums else ["--no-data-checksums"] * (upgrade.new.version >= 18)
+    _must(argv, "initdb of the new version failed.")
+
+
+def _reports(staging: Path) -> str:
+    """Return the lists of objects that pg_upgrade has rejected, and the errors of the servers that it has started."""
+    output = staging / "pg_upgrade_output.d"
+    texts = [one.read_text(encoding="utf-8", errors="replace")[:2000] for one in sorted(output.rglob("*.txt"))]
+    logs = (one.read_text(encoding="utf-8", errors="replace") for one in sorted(output.rglob("pg_upgrade_*.log")))
+    return "\n".join([*texts, *dict.fromkeys(re.findall(r"(?m)^.*(?:FATAL|ERROR|unrecognized).*$", "".join(logs)))])
+
+
+def _pg_upgrade(upgrade: Upgrade, *words: str) -> None:
+    old, new = upgrade.old, upgrade.new
+    with private_instance.directory(old.config) as for_old, private_instance.directory(old.config) as for_new:
+        argv = [new.program("pg_upgrade"), "--link", f"--jobs={os.cpu_count()}", f"--socketdir={for_new}", *words]
+        argv += ["-b", old.bin_directory, "-B", new.bin_directory, "-d", str(old.data), "-D", str(upgrade.staging)]
+        for option, own, data in (("-o", for_old, old.data), ("-O", for_new, upgrade.staging)):
+            # In the file, because pg_upgrade passes options through a shell.
+            settings = private_instance.settings(own, {"shared_buffers": "128MB", "huge_pages": "off"}, data)
+            file = Path(settings.pop("config_file"))
+            file.write_text(auto_conf.assigned(file.read_text(encoding="utf-8"), settings), encoding="utf-8")
+            argv += [option, f"-c config_file={file}"]
+        # It writes scripts to its working directory.
+        os.chdir(for_new)
+        try:
+            done = run(argv, timeout=UPGRADE_SECONDS, env={"PGUSER": "postgres"})
+        finally:
+            os.chdir("/")
+    if done.rc != 0:
+        said = [line for line in (done.stdout + done.stderr).splitlines() if line.strip() and not line.endswith("ok")]
+        outcome = "refuses the upgrade. The cluster is unchanged" if words else "failed"
+        raise PghaError(f"pg_upgrade {outcome}.", said="\n".join([*said[-15:], _reports(upgrade.staging)]))
+
+
+def _icu_version(upgrade: Upgrade) -> str:
+    query = "SELECT collversion FROM pg_collation WHERE collname = 'und-x-icu'\n"
+    argv = [upgrade.new.program("postgres"), "--single", "-D", str(upgrade.staging), "template1"]
+    found = re.search(r'collversion = "(.*?)"', _must(argv, "The new version does not start.", query))
+    return found[1] if found else "none"
+
+
+def check(upgrade: Upgrade) -> list[str]:
+    """Create the new data directory, and run the checks against the running server; return the changed collations."""
+    try:
+        _initdb(upgrade)
+        used = list(catalogs.everywhere(upgrade.old, catalogs.COLLATIONS))
+        icu = _icu_version(upgrade) if any(row[2] == "i" for row in used) else ""
+        _pg_upgrade(upgrade, "--check", f"--old-port={upgrade.old.port}", f"--new-port={private_instance.PORT}")
+    except PghaError:
+        shutil.rmtree(upgrade.staging, ignore_errors=True)
+        raise
+    return catalogs.changed_collations(used, str(os.confstr("CS_GNU_LIBC_VERSION")).split()[-1], icu)
+
+
+def stop(places: Places, standbys: list[str]) -> None:
+    """Shut a server down cleanly. These standbys receive its last checkpoint; no other client delays it."""
+    senders = "SELECT pid FROM pg_stat_replication WHERE application_name = ANY (%s)"
+    spared = [pid for (pid,) in catalogs.ask(places, senders, (standbys,))]
+    shutdown = Shutdown(places.data, spared, archiver_seconds=ARCHIVER_SECONDS)
+    os.kill(shutdown.postmaster, signal.SIGINT)
+
+    def stopped() -> bool:
+        shutdown.step()
+        return not shutdown.runs()
+
+    wait_until(stopped, time.monotonic() + CHECKPOINT_SECONDS, "PostgreSQL has shut down", 0.02)
+
+
+def flush(places: Places) -> None:
+    """Write the dirty buffers while the clients still work. On a standby this is a restartpoint."""
+    checkpoint(places.login)
+
+
+def link(upgrade: Upgrade, standbys: list[str]) -> str:
+    """Stop the primary and upgrade its data; return the LSN of the checkpoint that the standbys must have."""
+    if catalogs.ask(upgrade.old, "SELECT pg_is_in_recovery()")[0][0]:
+        raise PghaError("This node is no longer the primary.")
+    stop(upgrade.old, standbys)
+    control = control_of(upgrade.old)
+    if control.state is not State.PRIMARY_STOPPED:
+        raise PghaError(f"PostgreSQL did not shut down cleanly: it is {control.state.value}.")
+    _pg_upgrade(upgrade)
+    return str(control.checkpoint_lsn)
+
+
+def undo(upgrade: Upgrade) -> None:
+    """Make the old data directory usable again. The new version has not written to the files that they share."""
+    for directory in (*new_tablespaces(upgrade), upgrade.staging):
+        with contextlib.suppress(FileNotFoundError):
+            shutil.rmtree(directory)
+    disabled = upgrade.old.data / "global" / "pg_control.old"
+    if disabled.exists():
+        disabled.rename(disabled.with_suffix(""))

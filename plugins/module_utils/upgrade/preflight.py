@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a node must be like before an upgrade. Runs as root.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterable
+from dataclasses import asdict, replace
+from pathlib import Path
+from typing import Any
+
+from ..common.errors import PghaError
+from ..common.runner import run
+from ..common.users import OWNER, as_owner
+from ..postgres import pgdata, wal_directory
+from . import catalogs, link
+from .places import Places, Upgrade
+
+UNCHANGED = "The cluster is unchanged."
+
+
+def running(data: Path, new: Places) -> dict[str, Any]:
+    """Describe the server in a data directory: its ``role``, its ``places``, and for a primary its contents."""
+    pid = pgdata.postmaster_pid(data)
+    if pid is None:
+        return {"role": "stopped"}
+    port = int((data / "postmaster.pid").read_text(encoding="utf-8").splitlines()[3])
+    program = Path(str(Path(f"/proc/{pid}/exe").readlink()).removesuffix(" (deleted)"))
+    places = replace(new, data_directory=str(data), bin_directory=str(program.parent), port=port)
+    standby, config = as_owner(catalogs.ask, places, "SELECT pg_is_in_recovery(), current_setting('config_file')")[0]
+    places = replace(places, version=pgdata.data_version(data) or 0, config_directory=str(Path(config).parent))
+    found = {"role": "standby" if standby else "primary", "places": asdict(places)}
+    return found if standby else found | as_owner(catalogs.survey, places)
+
+
+def _refuse_missing(new: Places, extensions: Iterable[str]) -> None:
+    shared = Path(run([new.program("pg_config"), "--sharedir"], timeout=20).stdout.strip())
+    if missing := [name for name in extensions if not (shared / "extension" / f"{name}.control").exists()]:
+        raise PghaError(
+            f"PostgreSQL {new.version} on this node lacks the extensions {', '.join(missing)}. {UNCHANGED}",
+            next_step=f"install their packages (postgresql-{new.version}-...) on every node, and run this again",
+        )
+
+
+def _refuse_layout(upgrade: Upgrade) -> None:
+    old, new = upgrade.old, upgrade.new
+    taken = [upgrade.retired, *link.new_tablespaces(upgrade)]
+    taken += [new.data] if new.data != old.data and not pgdata.is_placeholder(new.data) else []
+    if existing := [str(one) for one in taken if one.exists()]:
+        raise PghaError(f"{existing[0]} is in the way. {UNCHANGED}", next_step="find out whose it is, and move it away")
+    if old.data.is_symlink() or old.data.is_mount() or wal_directory.is_mounted(old.data):
+        raise PghaError(
+            f"{old.data} cannot be renamed: it is a link, or it or its pg_wal is a mount point. {UNCHANGED}"
+        )
+    nearest = next(one for one in new.data.parents if one.exists())
+    if nearest.stat().st_dev != old.data.stat().st_dev:
+        raise PghaError(
+            f"{new.data} is on another file system than {old.data}, so the files cannot be linked. {UNCHANGED}",
+            next_step=f"keep the path: set postgresql_data_directory: {old.data}",
+        )
+
+
+def check(upgrade: Upgrade, role: str, extensions: Iterable[str], *, accept_collations: bool) -> list[str]:
+    """Check one node, on the primary with pg_upgrade; return the warnings."""
+    new = upgrade.new
+    _refuse_missing(new, extensions)
+    if (new.config / "postgresql.conf").exists():
+        raise PghaError(
+            f"{new.config} holds the configuration of another instance. {UNCHANGED}",
+            next_step="move it away; or, if you have set postgresql_config_directory, give the new version its own",
+        )
+    if role == "passive":
+        return []
+    _refuse_layout(upgrade)
+    if not new.data.parent.exists():
+        new.data.parent.mkdir(mode=0o755, parents=True)
+        shutil.chown(new.data.parent, OWNER, OWNER)
+    changed = as_owner(link.check, upgrade) if role == "primary" else []
+    if changed and not accept_collations:
+        as_owner(link.undo, upgrade)
+        raise PghaError(
+            f"Text indexes would be corrupt, because the sorting rules change for {'; '.join(changed)}. {UNCHANGED}",
+            next_step="add -e pgha_accept=collation_mismatch, and REINDEX before the application writes again",
+        )
+    return [f"After the upgrade, REINDEX what uses {one}, and refresh its version." for one in changed]

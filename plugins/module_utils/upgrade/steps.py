@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of ``upgrade.yml`` on one node. Runs as root, while failover is paused (docs/adr/major-upgrade.md).
+
+The journal holds the paths, the role and the phase: ``begun`` can be rolled back, ``switched`` only completed.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shutil
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from ..common.errors import PghaError
+from ..common.files import write_atomically
+from ..common.runner import run
+from ..common.users import OWNER, as_owner
+from ..postgres import pgdata, start_guard
+from . import catalogs, link, standby, switch
+from .places import Places, Upgrade
+
+JOURNAL = Path("/var/lib/pgha-upgrade.json")
+BEGUN, SWITCHED = "begun", "switched"
+PRIMARY, STANDBY, PASSIVE = "primary", "standby", "passive"
+START_SECONDS = 900
+REPOINTED = (Path("/etc/pgha/agent.json"), Path("/etc/pgha/node.json"), start_guard.PROGRAM)
+"""What the VIPs, the health endpoints and the start need. The deploy that follows writes the rest."""
+UNITS = Path("/etc/systemd/system")
+IN_PACEMAKER = 'echo $$ >/sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs; exec "$@"'
+"""In the SSH session's control group, a reboot would end PostgreSQL before Pacemaker has stopped it."""
+
+
+def _must(argv: Sequence[str]) -> None:
+    done = run(argv, timeout=START_SECONDS + 30)
+    if done.rc != 0:
+        raise PghaError("A command failed.", ran=list(argv), said=done.stderr or done.stdout)
+
+
+def read_journal() -> dict[str, Any]:
+    """Return the journal; empty if no upgrade is in progress."""
+    return dict(json.loads(JOURNAL.read_text(encoding="utf-8"))) if JOURNAL.exists() else {}
+
+
+@dataclass(frozen=True)
+class Node:
+    """One node of an upgrade.
+
+    :ivar agent: pgha-agent is the cluster manager, and PostgreSQL runs as a systemd unit.
+    :ivar standbys: their names, and ``slots`` those of their slots.
+    """
+
+    upgrade: Upgrade
+    role: str
+    agent: bool
+    standbys: list[str]
+    slots: list[str]
+    phase: str = BEGUN
+
+    @classmethod
+    def of(cls, data: dict[str, Any]) -> Node:
+        """Read the journal, or the order from the controller."""
+        upgrade = Upgrade(Places(**data["upgrade"]["old"]), Places(**data["upgrade"]["new"]))
+        return cls(**{**data, "upgrade": upgrade})
+
+    @property
+    def bundle(self) -> Path:
+        """The file that the primary sends to the standbys."""
+        return pgdata.beside(self.upgrade.new.data, "upgrade.tar.gz")
+
+    def _record(self, phase: str) -> None:
+        write_atomically(JOURNAL, json.dumps(asdict(replace(self, phase=phase)), indent=2), 0o644)
+
+    def begin(self) -> None:
+        """Do what can be done while the clients work."""
+        self._record(BEGUN)
+        config = self.upgrade.new.config
+        config.mkdir(mode=0o755, parents=True, exist_ok=True)
+        shutil.chown(config, OWNER, OWNER)
+        as_owner(switch.copy_configuration, self.upgrade)
+        if self.role == STANDBY:
+            as_owner(link.undo, self.upgrade)
+        if self.role != PASSIVE:
+            as_owner(link.flush, self.upgrade.old)
+
+    def link(self) -> str:
+        """Stop and upgrade the primary; return its last checkpoint."""
+        checkpoint = as_owner(link.link, self.upgrade, self.standbys)
+        if self.standbys:
+            as_owner(standby.pack, self.upgrade, self.bundle)
+        return checkpoint
+
+    def receive(self, checkpoint: str) -> None:
+        """Stop and upgrade a standby."""
+        as_owner(standby.receive, self.upgrade, self.bundle, checkpoint)
+
+    def _start(self, places: Places) -> None:
+        if self.role == PASSIVE or pgdata.in_use(places.data):
+            return
+        log = f"/var/log/postgresql/postgresql-{places.instance}.log"
+        pg_ctl = [places.program("pg_ctl"), "start", "-w", "-t", str(START_SECONDS), "-D", str(places.data), "-l", log]
+        pg_ctl += ["-o", f"-c config_file='{places.config}/postgresql.conf'"]
+        direct = ["sh", "-c", IN_PACEMAKER, "sh", "runuser", "-u", OWNER, "--", "env", "--chdir=/", *pg_ctl]
+        unit = ["systemctl", "restart", f"postgresql@{places.instance}.service"]
+        _must(start_guard.permitted(unit if self.agent else direct))
+        if not pgdata.in_use(places.data):
+            raise PghaError(f"PostgreSQL {places.version} did not start.", next_step=f"see {log}, and run this again")
+
+    def roll_back(self, *, paused: bool) -> None:
+        """Return to the old version.
+
+        :param paused: otherwise another node may be the primary by now, and only the cluster manager may start it (S2).
+        """
+        if self.role != PASSIVE:
+            as_owner(link.undo, self.upgrade)
+        if paused:
+            self._start(self.upgrade.old)
+        self.bundle.unlink(missing_ok=True)
+        with contextlib.suppress(FileNotFoundError):
+            shutil.rmtree(self.upgrade.new.config)
+
+    def switch(self, *, paused: bool) -> None:
+        """Pass the point of no return, and start the new version."""
+        self._record(SWITCHED)
+        as_owner(switch.switch_placeholder if self.role == PASSIVE else switch.switch_data, self.upgrade)
+        # Before the deploy records the node's files, or the status would report it as drift.
+        with contextlib.suppress(FileNotFoundError):
+            shutil.rmtree(UNITS / f"postgresql@{self.upgrade.old.instance}.service.d")
+        for path in REPOINTED:
+            switch.repoint_file(self.upgrade, path)
+        if not paused:
+            return
+        _must(["systemctl", "restart", "--no-block", "pgha-observer.service", *["pgha-agent.service"] * self.agent])
+        self._start(self.upgrade.new)
+        if self.role == PRIMARY:
+            as_owner(catalogs.make_slots, self.upgrade.new, self.slots)
+
+    def finish(self) -> list[str]:
+        """Retire the old configuration: purging the old packages would delete the data directory that it names."""
+        old = self.upgrade.old
+        self.bundle.unlink(missing_ok=True)
+        if old.config.exists():
+            shutil.move(old.config, f"/etc/pgha/postgresql-{old.instance}.old")
+        left = [] if self.role == PASSIVE else switch.leftovers(self.upgrade)
+        return [f"The old data is no longer usable, and keeps dropped tables on disk. Delete {' '.join(left)}"] * bool(
+            left
+        )

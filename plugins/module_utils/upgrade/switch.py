@@ -1,0 +1,95 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Moves the configuration and the data of a node to the new version. Runs as postgres; every step is idempotent.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from pathlib import Path
+
+from ..common.files import sync, write_atomically
+from ..postgres import auto_conf, pgdata, wal_directory
+from ..postgres.clone import links
+from .places import Upgrade
+
+
+def repoint_file(upgrade: Upgrade, path: Path) -> None:
+    """Replace the old version's paths in a file, if it exists."""
+    if path.is_file():
+        seen, text = path.stat(), path.read_text(encoding="utf-8", errors="surrogateescape")
+        if (changed := upgrade.repoint(text)) != text:
+            write_atomically(path, changed, seen.st_mode & 0o7777, (seen.st_uid, seen.st_gid))
+
+
+def copy_configuration(upgrade: Upgrade) -> None:
+    """Give the new version the configuration of the old one, with the operator's own files."""
+    shutil.copytree(upgrade.old.config, upgrade.new.config, symlinks=True, dirs_exist_ok=True, ignore=_drafts)
+    for path in upgrade.new.config.rglob("*.conf"):
+        repoint_file(upgrade, path)
+
+
+def _drafts(_directory: str, names: list[str]) -> list[str]:
+    return [name for name in names if name.startswith(".")]
+
+
+def _old_wal(upgrade: Upgrade, directory: Path) -> Path:
+    return directory / f"pgha-v{upgrade.old.version}"
+
+
+def _move_wal(upgrade: Upgrade) -> None:
+    """Put the new WAL into a separate WAL directory. The old WAL stays on that disk, so this takes no time."""
+    own, directory = upgrade.staging / "pg_wal", wal_directory.present(upgrade.retired)
+    if directory is None or own.is_symlink():
+        return
+    aside = _old_wal(upgrade, directory)
+    if not aside.exists():
+        draft = aside.with_suffix(".moving")
+        draft.mkdir(mode=0o700, exist_ok=True)
+        for one in wal_directory.contents(directory):
+            one.rename(draft / one.name)
+        draft.rename(aside)
+    if own.exists():
+        shutil.copytree(own, directory, dirs_exist_ok=True)
+        os.sync()
+        shutil.rmtree(own)
+    own.symlink_to(directory)
+
+
+def switch_data(upgrade: Upgrade) -> None:
+    """Retire the old data directory, and put the new one in its place."""
+    old, staging = upgrade.old.data, upgrade.staging
+    if staging.exists():
+        if not upgrade.retired.exists():
+            auto_conf.replace(staging, upgrade.repoint(auto_conf.read(old)))
+            # As pg_upgrade does on the primary: the old version would corrupt the files that they share.
+            if (control := old / "global" / "pg_control").exists():
+                control.rename(control.with_suffix(".old"))
+            old.rename(upgrade.retired)
+        _move_wal(upgrade)
+        staging.rename(upgrade.new.data)
+        sync(upgrade.new.data.parent)
+    # The resource agent keeps the standby's connection in a file of its own.
+    main = (upgrade.new.config / "postgresql.conf").read_text(encoding="utf-8", errors="replace")
+    for included in re.findall(r"(?m)^\s*include\s*=?\s*'(/[^']+)'", main):
+        repoint_file(upgrade, Path(included))
+
+
+def switch_placeholder(upgrade: Upgrade) -> None:
+    """Update the empty data directory below the mount point, on a node that does not have the disk."""
+    if upgrade.new.data.exists() and pgdata.is_placeholder(upgrade.new.data):
+        write_atomically(upgrade.new.data / "PG_VERSION", f"{upgrade.new.version}\n", 0o600)
+
+
+def leftovers(upgrade: Upgrade) -> list[str]:
+    """Return what remains of the old data."""
+    found = [upgrade.retired]
+    found += [one for target in links(upgrade.retired).values() for one in target.glob(f"PG_{upgrade.old.version}_*")]
+    if directory := wal_directory.present(upgrade.retired):
+        found.append(_old_wal(upgrade, directory))
+    return [str(one) for one in found if one.exists()]

@@ -1,0 +1,98 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Take, verify or recover a backup, with progress."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pgbackrest_job
+short_description: Take, verify or recover a backup, with progress
+version_added: 0.2.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - Runs C(pgha-backup) as a transient systemd unit, so that a lost SSH connection does not end it.
+  - Each call waits for a while and returns the progress. Repeat it with the same O(token) until it has finished.
+extends_documentation_fragment:
+  - pgha.cluster.attributes
+options:
+  cluster:
+    description: The name of the cluster, which is that of its stanza.
+    type: str
+    required: true
+  arguments:
+    description: The command of C(pgha-backup) and its options.
+    type: list
+    elements: str
+    required: true
+  token:
+    description: A value that no earlier job had.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Take a full backup
+  pgha.cluster.pgbackrest_job:
+    cluster: main
+    arguments: [backup, --type=full]
+    token: before-the-migration
+  register: job
+  until: job.finished | default(true)
+  retries: 10000
+  delay: 0
+"""
+
+RETURN = r"""
+finished:
+  description: Whether the job has ended.
+  returned: success
+  type: bool
+progress:
+  description: What it is doing.
+  returned: while it runs
+  type: str
+lines:
+  description: What was done, as text.
+  returned: when it has finished
+  type: list
+  elements: str
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.backup.config import load
+from ..module_utils.backup.job import Job
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import run
+
+WAIT_SECONDS = 10.0
+
+
+def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
+    """Start or follow the job."""
+    if check_mode:
+        return {"changed": True, "finished": True, "lines": []}
+    job = Job(load(params["cluster"]), params["arguments"], params["token"], run)
+    return {"changed": True, **job.follow(WAIT_SECONDS)}
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "cluster": {"type": "str", "required": True},
+            "arguments": {"type": "list", "elements": "str", "required": True},
+            "token": {"type": "str", "required": True, "no_log": False},
+        },
+        supports_check_mode=True,
+    )
+    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,15 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# A repository host may serve several clusters, so every name contains the cluster's.
+__pgbackrest_files: "/etc/pgha/backup/{{ pgbackrest_cluster }}"
+__pgbackrest_config: "/etc/pgbackrest/conf.d/pgha-{{ pgbackrest_cluster }}.conf"
+__pgbackrest_unit: "pgha-backup-{{ pgbackrest_cluster }}"
+__pgbackrest_commands:
+  full: backup --type=full --scheduled
+  incremental: backup --type=incremental --scheduled
+  verify: verify --scheduled
+  check: check
+__pgbackrest_schedules: "{{ pgbackrest_layout.schedules | combine({'check': 'minutely'} if pgbackrest_postgresql else {}) }}"
+__pgbackrest_settings: "{{ pgbackrest_layout.settings | combine(pgbackrest_postgresql, {'stanza': pgbackrest_cluster}) }}"
+# False in check mode before the packages are installed.
+__pgbackrest_installed: "{{ not ansible_check_mode or __pgbackrest_packages is subset((host_installed | default('')).split()) }}"

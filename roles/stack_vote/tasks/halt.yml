@@ -1,0 +1,6 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Stop the cluster
+  ansible.builtin.include_role:
+    name: pgha.cluster.common_agent
+    tasks_from: halt

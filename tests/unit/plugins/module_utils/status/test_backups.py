@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups and failover slots in the status and in the preconditions."""
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
+from ansible_collections.pgha.cluster.plugins.module_utils.model.replication import ReplicationState, Slot
+from ansible_collections.pgha.cluster.plugins.module_utils.operations import backup
+from ansible_collections.pgha.cluster.plugins.module_utils.status import backups, settings
+from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, node_state
+
+HEALTHY = BackupState(True, label="A", backup_age=10, oldest_age=10, queue_bytes=1, max_age=100, max_verified_age=500)
+
+
+def pair(standby=None, primary=None, role="primary"):
+    changes = {"n1": ("standby", standby), "n2": (role, primary)}
+    return cluster_of(
+        [
+            replace(node_state(name, role, verified=True), backup=replace(HEALTHY, **change or {}))
+            for name, (role, change) in changes.items()
+        ]
+    )
+
+
+def codes(cluster):
+    return [one.code.code for one in backups.findings(cluster)]
+
+
+def test_the_primary_reports_the_repository_and_the_latest_attempt_the_verification():
+    failed, passed = {"verify_age": 50, "verify_error": "damage"}, {"verify_age": 5, "verified_age": 5}
+    assert codes(pair({"error": "refused"})) == []
+    assert codes(pair(primary={"error": "refused"})) == ["repository_unavailable"]
+    assert codes(pair(failed)) == ["backup_verify_failed"]
+    assert codes(pair(failed, passed)) == []
+    assert codes(pair(primary={"oldest_age": 501})) == ["backup_not_verified"]
+    assert codes(pair({"restoring": "LSN 0/1"})) == ["restore_incomplete"]
+    assert backups.lines(pair(passed)) == ["backup: A, 10 s old; verified: 5 s ago; archive lag: 0 B"]
+    assert backups.as_json(cluster_of([node_state("n1", "primary")])) is None
+
+
+def test_the_node_of_a_restore():
+    assert backup.restore_order(pair(), "n1") == backup.RestoreOrder("n2", bare=False)
+    assert backup.restore_order(pair({"restoring": "LSN 0/1"}), "n2").node == "n1"
+    empty = cluster_of([node_state(name, "none", "unknown") for name in ("n1", "n2")])
+    assert backup.restore_order(empty, "n1") == backup.RestoreOrder("n1", bare=True)
+    with pytest.raises(PghaError, match="n2 cannot be reached"):
+        backup.restore_order(pair(role=""), "n1")
+
+
+@pytest.mark.parametrize(
+    ("failover", "copy", "said"),
+    [
+        (None, None, "would lose it"),
+        (False, None, "failover = true"),
+        (True, None, "has a copy yet"),
+        (True, {"temporary": True}, "has a copy yet"),
+        (True, {"lost": True}, "has a copy yet"),
+        (True, {}, ""),
+    ],
+)
+def test_a_slot_is_safe_only_with_a_usable_copy(failover, copy, said):
+    slot = Slot("cdc", "logical", failover=failover)
+    copies = () if copy is None else (replace(slot, synced=True, **copy),)
+    nodes = [
+        replace(node_state(name, role), replication=ReplicationState(slots=slots))
+        for name, role, slots in (("n1", "primary", (slot,)), ("n2", "standby", copies))
+    ]
+    found = [one.message for one in settings.findings(cluster_of(nodes)) if "slot" in one.code.code]
+    assert [one.endswith(said) for one in found] == [True] * bool(said)

@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module cluster_backup_check."""
+
+from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+
+
+def check(operation, primary=None, backup=True, **options):
+    nodes = [
+        {
+            "name": name,
+            "postgres": {"role": role, "running": True, **(more or {})},
+            "backup": {"checked": True} if backup else {},
+        }
+        for name, role, more in (("n1", "primary", primary), ("n2", "standby", None))
+    ]
+    return run_module("cluster_backup_check", {"servers": nodes, "operation": operation, **options})
+
+
+def test_a_backup_needs_an_archiving_primary():
+    assert check("backup")["node"] == "n1"
+    assert "set up for backups" in check("backup", backup=False)["msg"]
+    assert "rolling_restart" in check("backup", {"restart_pending": ["archive_mode"]})["msg"]
+
+
+def test_a_standby_verifies_unless_a_node_is_named():
+    assert (check("verify")["node"], check("verify", node="n1")["node"]) == ("n2", "n1")
+    assert "n9 is not" in check("verify", node="n9")["msg"]
+
+
+def test_a_restore_needs_a_target_with_a_zone():
+    assert check("restore", restore_to="latest")["target"] == {"kind": "latest", "value": "", "timeline": 0}
+    assert "no time zone" in check("restore", restore_to="2026-01-31T11:59")["msg"]

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module pgbackrest_job, and how it follows its unit."""
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.backup import health, job
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.modules.pgbackrest_job import work
+
+
+class Systemd:
+    def __init__(self, tmp_path):
+        (tmp_path / "main").mkdir()
+        self.config, self.active, self.started = BackupConfig("main", state_directory=str(tmp_path)), False, []
+
+    def report(self, token="now", **content):
+        health.store(self.config.state_file(job.REPORT), {"token": token, **content})
+
+    def __call__(self, argv, **_options):
+        if argv[0] == "systemd-run":
+            self.started.append(argv[-1])
+            self.active = True
+            self.report(progress="10 %")
+        return Completed(0, "active" if self.active else "inactive", "")
+
+    def follow(self):
+        return job.Job(self.config, ["--value=$HOME"], "now", self).follow(0)
+
+
+def test_a_job_starts_once_after_that_of_an_earlier_run_and_never_returns_its_result(tmp_path):
+    systemd = Systemd(tmp_path)
+    systemd.active = True
+    systemd.report("earlier", lines=["stale"])
+    assert "earlier run" in systemd.follow()["progress"]
+    systemd.active = False
+    assert [systemd.follow()["progress"] for _call in range(2)] == ["10 %"] * 2
+    assert systemd.started == ["--value=$$HOME"]
+    systemd.report(lines=["done"])
+    assert systemd.follow() == {"finished": True, "lines": ["done"]}
+
+
+@pytest.mark.parametrize(
+    ("report", "why"), [({"progress": "1 %"}, "was killed"), ({"error": {"message": "full"}}, "full")]
+)
+def test_a_failure_is_raised(tmp_path, report, why):
+    systemd = Systemd(tmp_path)
+    systemd.report(**report)
+    with pytest.raises(PghaError, match=why):
+        systemd.follow()
+
+
+def test_check_mode_starts_nothing():
+    assert work({}, check_mode=True)["finished"]
