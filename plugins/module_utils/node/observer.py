@@ -22,6 +22,7 @@ from typing import Protocol
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, run
+from ..model.backups import BackupState
 from . import alerts, backup_watch, events, failover_slots
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .detector import Detector, Memory
@@ -104,7 +105,8 @@ class Observer:
         self._view, self._situation, self._seen = ManagerView(), plan.Situation(), ServiceView()
         self._changed_at, self._launched_at = clock(), float("-inf")
         self._errors: dict[str, str] = {}
-        self._was_primary = False
+        self._was_primary, self._housekeeping = False, Poll()
+        self._backup: BackupState | None = None
 
     def _complain(self, what: str, error: Exception | None) -> None:
         """Log an error once, until it changes or ends."""
@@ -170,6 +172,7 @@ class Observer:
             service=self._seen,
             redundant=is_redundant(self._view, self._seen, streaming=config.streaming),
             events=self._detector.memory.counts,
+            backup=self._backup,
             valid_until=self._clock() + POLL_SECONDS + config.tolerance,
         )
 
@@ -190,19 +193,18 @@ class Observer:
             self._runner(["systemctl", "start", "--no-block", REJOIN_UNIT], timeout=self._config.tolerance)
         return view
 
-    def _with_backups(self, state: Snapshot) -> Snapshot:
-        """Add the state of the backups. A new primary has the archive checked before it recycles its older WAL."""
-        cluster, promoted = self._config.cluster, state.role == PRIMARY and not self._was_primary
-        self._was_primary = state.role == PRIMARY
+    def _poll_backups(self, *, primary: bool) -> None:
+        """Read the state of the backups. A new primary has the archive checked before it recycles its older WAL."""
+        cluster, promoted = self._config.cluster, primary and not self._was_primary
+        self._was_primary = primary
         try:
-            backup = backup_watch.state_of(cluster)
-            if backup and backup.checked and promoted:
+            self._backup = backup_watch.state_of(cluster)
+            if self._backup and self._backup.checked and promoted:
                 argv = ["systemctl", "start", "--no-block", f"pgha-backup-{cluster}-check.service"]
                 self._runner(argv, timeout=self._config.tolerance)
         except (PghaError, OSError) as error:
             self._complain("backups", error)
-            return state
-        return replace(state, backup=backup)
+            self._backup = None
 
     def _maintain_slots(self) -> None:
         if self._config.failover_slots and isinstance(self._service, PostgresProbe):
@@ -243,8 +245,16 @@ class Observer:
             state = replace(state, rejoin=self._rejoin(state))
         except (PghaError, OSError) as error:
             self._complain("rejoin", error)
-        state = self._with_backups(state)
+        # First, because the load balancers wait for it.
         self._publish(state)
+        chores = self._housekeeping
+        due = chores.hinted((state.role, _shape(self._seen))) or self._clock() - chores.asked >= POLL_SECONDS
+        if due:
+            chores.asked = self._of_service.asked
+            self._poll_backups(primary=state.role == PRIMARY)
+            if self._backup != state.backup:
+                state = replace(state, backup=self._backup)
+                self._publish(state)
         found = []
         for node, result, detail in alerts.take_spool(self._spool):
             # Pacemaker alerts every node. The first by name reports it; the DC may be the node that was fenced.
@@ -256,7 +266,8 @@ class Observer:
             self._report(found)
         except OSError as error:
             self._complain("event log", error)
-        self._maintain_slots()
+        if due:
+            self._maintain_slots()
 
 
 def _shape(service: ServiceView) -> object:

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
 from ansible_collections.pgha.cluster.plugins.module_utils.node import observer, snapshot
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import plan
@@ -104,3 +105,21 @@ def test_a_rejoin_is_started_only_while_postgresql_is_stopped_and_is_then_forgot
     )
     node.after(2)
     assert (node.sent[-1], ledger.read()) == ("rejoined", plan.Ledger())
+
+
+def test_a_promotion_is_published_before_the_backups_are_read(node, monkeypatch):
+    published = []
+
+    def state_of(_cluster):
+        published.append(snapshot.read(node.now, node.directory / "state.json").role)
+        return BackupState(checked=True, backup_age=0)
+
+    node.manager.answer, node.service.answer = (STANDBY.manager, plan.Situation()), STANDBY.service
+    node.after(30)
+    monkeypatch.setattr(observer.backup_watch, "state_of", state_of)
+    node.manager.answer, node.service.answer = (PRIMARY.manager, plan.Situation()), PRIMARY.service
+    node.service.changes += 1
+    assert node.after(0).backup.checked
+    node.after(3)
+    assert published[0] == "primary" and len(published) <= 4
+    assert [argv[-1] for argv in node.commands] == ["pgha-backup-demo-check.service"]
