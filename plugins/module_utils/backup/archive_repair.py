@@ -18,7 +18,8 @@ from pathlib import Path
 
 from ..postgres import pgdata
 from ..postgres.model import History
-from .catalog import BackupSet, Catalog, is_on, start_of
+from ..postgres.wal_files import start_of
+from .catalog import BackupSet, Catalog, is_on
 from .pgbackrest import Archive, PgBackRest
 
 QUIET_SECONDS = 5.0

@@ -16,7 +16,7 @@ from typing import Any
 
 from ..common.errors import ParseError, PghaError
 from ..postgres.model import History, Lsn, Position
-from ..postgres.wal_files import segment_name
+from ..postgres.wal_files import segment_name, start_of
 
 SEGMENT_SIZES = tuple(2**power for power in (24, *range(20, 24), *range(25, 31)))
 """The default first."""
@@ -34,7 +34,6 @@ class BackupSet:
     """
 
     label: str
-    kind: str
     finished: int
     timeline: int
     start: Lsn
@@ -59,7 +58,6 @@ def _backup_set(one: Mapping[str, Any]) -> BackupSet:
     first, start = one["archive"]["start"], Lsn.parse(one["lsn"]["start"])
     return BackupSet(
         label=one["label"],
-        kind=one["type"],
         finished=one["timestamp"]["stop"],
         timeline=int(first[:8], 16),
         start=start,
@@ -108,11 +106,6 @@ def segment_on(history: History, position: Lsn, segment_bytes: int) -> str:
     end = position.segment_start(segment_bytes).value + segment_bytes
     timeline = next((one.timeline for one in history.switches if one.lsn.value >= end), history.timeline)
     return segment_name(timeline, position, segment_bytes)
-
-
-def start_of(segment: str, segment_bytes: int) -> Lsn:
-    """Return the position at which a segment begins."""
-    return Lsn((int(segment[8:16], 16) << 32) + int(segment[16:24], 16) * segment_bytes)
 
 
 def is_on(history: History, segment: str, segment_bytes: int) -> bool:

@@ -16,9 +16,9 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
-from ..common.files import write_atomically
 from ..model.backups import BackupState
 from ..postgres import pgdata
+from ..postgres.clone import write_json
 from .archive_repair import repair
 from .config import BackupConfig
 from .pgbackrest import Archive, PgBackRest, brief
@@ -35,11 +35,6 @@ def stored(path: Path) -> dict[str, Any]:
         return dict(json.loads(path.read_text(encoding="utf-8")))
     except (FileNotFoundError, NotADirectoryError, ValueError):
         return {}
-
-
-def store(path: Path, content: dict[str, Any]) -> None:
-    """Replace a state file."""
-    write_atomically(path, json.dumps(content, indent=2, sort_keys=True) + "\n", 0o644)
 
 
 def is_primary(data: Path) -> bool:
@@ -72,7 +67,7 @@ def check(config: BackupConfig, tool: PgBackRest) -> list[str]:
             found = stored(path) | {"error": brief(error), "repaired": []}
         repaired = found.pop("repaired", [])
         if found != stored(path):
-            store(path, found)
+            write_json(path, found)
     return [f"Archived {name}, which the archive lacked." for name in repaired]
 
 

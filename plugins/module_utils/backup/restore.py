@@ -24,12 +24,12 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..postgres import pgdata
-from ..postgres.clone import locked, seal, utc_stamp
+from ..postgres.clone import locked, seal, utc_stamp, write_json
 from ..postgres.gateway import SUPERUSER, Session
 from ..postgres.pgdata_swap import put_in_place
 from .catalog import BackupSet
 from .config import BackupConfig
-from .health import RECOVERED, RESTORE_JOURNAL, check, is_primary, store, stored
+from .health import RECOVERED, RESTORE_JOURNAL, check, is_primary, stored
 from .pgbackrest import PgBackRest, Progress, brief
 from .restore_plan import RestorePlan, new_history, plan
 from .scratch import NotReachedError
@@ -47,7 +47,7 @@ def journal_of(config: BackupConfig) -> dict[str, Any]:
 
 
 def _record(config: BackupConfig, **changes: Any) -> None:
-    store(pgdata.beside(config.data, RESTORE_JOURNAL), journal_of(config) | changes)
+    write_json(pgdata.beside(config.data, RESTORE_JOURNAL), journal_of(config) | changes)
 
 
 def _is_live(config: BackupConfig, tool: PgBackRest) -> bool:

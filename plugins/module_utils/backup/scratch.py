@@ -14,7 +14,6 @@ from __future__ import annotations
 import contextlib
 import re
 import shlex
-import shutil
 import signal
 import subprocess
 import time
@@ -25,12 +24,12 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..postgres import auto_conf, pgdata, private_instance
 from ..postgres.clone import links
+from ..postgres.disk_space import spare_bytes
 from .catalog import BackupSet
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress
 
 POLL_SECONDS = 0.05
-RESERVE_BYTES, RESERVE_SHARE = 2**30, 0.05
 """The smaller of these stays free for the live database."""
 WAL_BYTES = 2**30
 SETTINGS = {
@@ -52,12 +51,6 @@ SETTINGS = {
 
 class NotReachedError(PghaError):
     """The WAL after the backup does not contain the target."""
-
-
-def spare_bytes(directory: Path) -> int:
-    """Return the free space of a file system, without the reserve."""
-    usage = shutil.disk_usage(directory)
-    return usage.free - min(RESERVE_BYTES, int(usage.total * RESERVE_SHARE))
 
 
 def refuse_without_space(backup: BackupSet, directories: list[Path]) -> None:

@@ -17,6 +17,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import run
 from ..postgres import pgdata, private_instance
+from ..postgres.clone import write_json
 from . import health
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress, brief
@@ -63,10 +64,10 @@ def verify(config: BackupConfig, tool: PgBackRest, progress: Progress) -> list[s
             label = _verify(config, tool, place, progress)
         except (PghaError, OSError) as error:
             said = brief(error) if isinstance(error, PghaError) else str(error)
-            health.store(path, health.stored(path) | {"attempted": time.time(), "error": said})
+            write_json(path, health.stored(path) | {"attempted": time.time(), "error": said})
             raise
         finally:
             shutil.rmtree(place, ignore_errors=True)
         now = time.time()
-        health.store(path, {"attempted": now, "succeeded": now, "label": label, "error": ""})
+        write_json(path, {"attempted": now, "succeeded": now, "label": label, "error": ""})
     return [f"{label} was restored, recovered to the end of the archive and checked in {now - began:.1f} s."]

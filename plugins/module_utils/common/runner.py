@@ -81,3 +81,11 @@ def run(
             next_step="check whether the host or the queried service is hanging, then run this again",
         ) from late
     return Completed(done.returncode, done.stdout, done.stderr)
+
+
+def output_of(argv: Sequence[str], failure: str, *, timeout: float, stdin: str | None = None) -> str:
+    """Run a command that must succeed, and return its standard output."""
+    done = run(argv, timeout=timeout, stdin=stdin)
+    if done.rc != 0:
+        raise PghaError(failure, ran=list(argv), said=done.stderr or done.stdout)
+    return done.stdout

@@ -108,6 +108,8 @@ def backup_problems(inventory: Inventory) -> Iterator[Problem]:
         return
     yield from _hosts(inventory, backup)
     if not backup:
+        if inventory.values.get("rebuild") == "backup":
+            yield Problem("pgha_rebuild", "backup needs a repository; set pgha_backup, or choose cheapest or clone")
         return
     yield from (Problem(f"pgha_backup.{key}", what) for key, what in (*_keys(backup), *_s3(backup)))
     if backup["port"] in (*TAKEN, inventory.values["health_port"]):

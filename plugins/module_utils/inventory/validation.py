@@ -38,6 +38,7 @@ CHECKED = (
     "ping_targets",
     "client_networks",
     "clone_max_rate",
+    "rebuild",
 )
 """The variables that are checked with the controller's value. The others are checked per host."""
 NAME = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?")

@@ -21,6 +21,7 @@ from ..backup.pgbackrest import PgBackRest, Progress
 from ..backup.target import Target
 from ..common import users
 from ..common.errors import PghaError
+from ..postgres.clone import write_json
 from . import snapshot
 
 REPORT_SECONDS = 1.0
@@ -77,7 +78,7 @@ class Report:
     def write(self, **content: Any) -> None:
         """Replace the report."""
         if self._token:
-            health.store(self._path, {"token": self._token, **content})
+            write_json(self._path, {"token": self._token, **content})
 
     def progress(self, text: str) -> None:
         """Report progress, but not for each file."""

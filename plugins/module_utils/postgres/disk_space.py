@@ -10,8 +10,18 @@ from __future__ import annotations
 
 import contextlib
 import os
+import shutil
 from pathlib import Path
 from typing import Any
+
+RESERVE_BYTES, RESERVE_SHARE = 2**30, 0.05
+"""The smaller of these stays free beside a copy of the data, for the WAL that arrives meanwhile."""
+
+
+def spare_bytes(directory: Path) -> int:
+    """Return the free space of a file system, without the reserve."""
+    usage = shutil.disk_usage(directory)
+    return usage.free - min(RESERVE_BYTES, int(usage.total * RESERVE_SHARE))
 
 
 def file_systems(data_directory: Path) -> list[dict[str, Any]]:

@@ -22,6 +22,11 @@ def segment_name(timeline: int, position: Lsn, segment_bytes: int) -> str:
     return f"{timeline:08X}{position.file_name(segment_bytes)}"
 
 
+def start_of(segment: str, segment_bytes: int) -> Lsn:
+    """Return the position at which a segment begins."""
+    return Lsn((int(segment[8:16], 16) << 32) + int(segment[16:24], 16) * segment_bytes)
+
+
 def is_written(path: Path, segment_bytes: int) -> bool:
     """Return whether a segment exists and holds WAL, as opposed to being preallocated or recycled."""
     try:
@@ -29,7 +34,7 @@ def is_written(path: Path, segment_bytes: int) -> bool:
             magic, _flags, _timeline, address = PAGE_HEADER.unpack(segment.read(PAGE_HEADER.size))
     except (FileNotFoundError, struct.error):
         return False
-    return bool(magic) and address == (int(path.name[8:16], 16) << 32) + int(path.name[16:24], 16) * segment_bytes
+    return bool(magic) and address == start_of(path.name, segment_bytes).value
 
 
 def waldump(binaries: Path, data: Path, timeline: int, start: Lsn, end: Lsn, *, segment_bytes: int) -> list[str]:

@@ -28,7 +28,8 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
         yield Finding(Code.SYSTEM_IDENTIFIER_MISMATCH, message)
     for node in cluster.nodes:
         # With pgha_backup the queue is limited, and has its own findings.
-        if (backlog := node.service.archive_backlog) and not (node.backup and list(node.backup.problems())):
+        explained = node.backup and (node.backup.error or node.backup.has(Code.ARCHIVE_LAGGING))
+        if (backlog := node.service.archive_backlog) and not explained:
             yield Finding(
                 Code.ARCHIVING_FAILING,
                 f"WAL archiving is failing on {node.name}: {backlog} files are waiting, and pg_wal will grow until "

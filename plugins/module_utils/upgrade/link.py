@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..common.runner import run
+from ..common.runner import output_of, run
 from ..common.wait import wait_until
 from ..postgres import auto_conf, pgdata, private_instance
 from ..postgres.clone import links
@@ -29,13 +29,6 @@ from .places import Places, Upgrade
 
 UPGRADE_SECONDS = 86400
 ARCHIVER_SECONDS = 5.0
-
-
-def _must(argv: list[str], failure: str, stdin: str | None = None) -> str:
-    done = run(argv, timeout=UPGRADE_SECONDS, stdin=stdin)
-    if done.rc != 0:
-        raise PghaError(failure, ran=argv, said=done.stderr or done.stdout)
-    return done.stdout
 
 
 def control_of(places: Places) -> Control:
@@ -58,7 +51,7 @@ def _initdb(upgrade: Upgrade) -> None:
     argv = [upgrade.new.program("initdb"), f"--pgdata={upgrade.staging}", "--no-sync", "--auth=peer", "--locale=C"]
     argv += ["--encoding=UTF8", f"--wal-segsize={control.segment_bytes // 2**20}"]
     argv += ["--data-checksums"] if control.checksums else ["--no-data-checksums"] * (upgrade.new.version >= 18)
-    _must(argv, "initdb of the new version failed.")
+    output_of(argv, "initdb of the new version failed.", timeout=UPGRADE_SECONDS)
 
 
 def _reports(staging: Path) -> str:
@@ -95,7 +88,8 @@ def _pg_upgrade(upgrade: Upgrade, *words: str) -> None:
 def _icu_version(upgrade: Upgrade) -> str:
     query = "SELECT collversion FROM pg_collation WHERE collname = 'und-x-icu'\n"
     argv = [upgrade.new.program("postgres"), "--single", "-D", str(upgrade.staging), "template1"]
-    found = re.search(r'collversion = "(.*?)"', _must(argv, "The new version does not start.", query))
+    said = output_of(argv, "The new version does not start.", timeout=UPGRADE_SECONDS, stdin=query)
+    found = re.search(r'collversion = "(.*?)"', said)
     return found[1] if found else "none"
 
 
@@ -117,6 +111,8 @@ def stop(places: Places, standbys: list[str]) -> None:
     senders = "SELECT pid FROM pg_stat_replication WHERE application_name = ANY (%s)"
     spared = [pid for (pid,) in catalogs.ask(places, senders, (standbys,))]
     shutdown = Shutdown(places.data, spared, archiver_seconds=ARCHIVER_SECONDS)
+    if not shutdown.runs():
+        raise PghaError("PostgreSQL has stopped by itself, so its last checkpoint may not have reached the standbys.")
     os.kill(shutdown.postmaster, signal.SIGINT)
 
     def stopped() -> bool:

@@ -13,14 +13,13 @@ from __future__ import annotations
 import contextlib
 import json
 import shutil
-from collections.abc import Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..common.runner import run
+from ..common.runner import output_of
 from ..common.users import OWNER, as_owner
 from ..postgres import pgdata, start_guard
 from . import catalogs, link, standby, switch
@@ -35,12 +34,6 @@ REPOINTED = (Path("/etc/pgha/agent.json"), Path("/etc/pgha/node.json"), start_gu
 UNITS = Path("/etc/systemd/system")
 IN_PACEMAKER = 'echo $$ >/sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs; exec "$@"'
 """In the SSH session's control group, a reboot would end PostgreSQL before Pacemaker has stopped it."""
-
-
-def _must(argv: Sequence[str]) -> None:
-    done = run(argv, timeout=START_SECONDS + 30)
-    if done.rc != 0:
-        raise PghaError("A command failed.", ran=list(argv), said=done.stderr or done.stdout)
 
 
 def read_journal() -> dict[str, Any]:
@@ -108,7 +101,8 @@ class Node:
         pg_ctl += ["-o", f"-c config_file='{places.config}/postgresql.conf'"]
         direct = ["sh", "-c", IN_PACEMAKER, "sh", "runuser", "-u", OWNER, "--", "env", "--chdir=/", *pg_ctl]
         unit = ["systemctl", "restart", f"postgresql@{places.instance}.service"]
-        _must(start_guard.permitted(unit if self.agent else direct))
+        argv = start_guard.permitted(unit if self.agent else direct)
+        output_of(argv, "PostgreSQL did not start.", timeout=START_SECONDS + 30)
         if not pgdata.in_use(places.data):
             raise PghaError(f"PostgreSQL {places.version} did not start.", next_step=f"see {log}, and run this again")
 
@@ -136,7 +130,8 @@ class Node:
             switch.repoint_file(self.upgrade, path)
         if not paused:
             return
-        _must(["systemctl", "restart", "--no-block", "pgha-observer.service", *["pgha-agent.service"] * self.agent])
+        argv = ["systemctl", "restart", "--no-block", "pgha-observer.service", *["pgha-agent.service"] * self.agent]
+        output_of(argv, "The services did not restart.", timeout=START_SECONDS)
         self._start(self.upgrade.new)
         if self.role == PRIMARY:
             as_owner(catalogs.make_slots, self.upgrade.new, self.slots)

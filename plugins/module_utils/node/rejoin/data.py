@@ -9,7 +9,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import logging
-import shutil
 import sys
 from collections.abc import Mapping
 from pathlib import Path
@@ -17,11 +16,10 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...postgres import standby
+from ...postgres.disk_space import spare_bytes
 from ...postgres.plan import Decision, Source, Target
 
 LOG = logging.getLogger("pgha-rejoin")
-RESERVE_BYTES, RESERVE_SHARE = 2**30, 0.05
-"""The smaller of these stays free, for the copy and for the WAL that the standby then receives."""
 
 
 class NeedsOperatorError(PghaError):
@@ -57,14 +55,12 @@ def check(given: Mapping[str, Any]) -> str:
     except standby.CloneNotAllowedError as error:
         advice = "run rebuild_standby.yml, or set pgha_rejoin: clone"
         raise NeedsOperatorError(f"a full clone is needed, because {error}; {advice}") from error
-    if step.decision in (Decision.REWIND, Decision.CLONE):
-        usage = shutil.disk_usage(job.data.parent)
-        reserve = min(RESERVE_BYTES, int(usage.total * RESERVE_SHARE))
-        if (missing := _needed_bytes(job, step.decision, source, target) + reserve - usage.free) > 0:
-            raise NeedsOperatorError(
-                f"{job.data.parent} needs {missing // 2**20 + 1} MB more free space; remove the copies "
-                f"{job.data.name}.pgha-diverged-* and {job.data.name}.pgha-old-* that you no longer need"
-            )
+    copies = step.decision in (Decision.REWIND, Decision.CLONE)
+    if copies and (missing := _needed_bytes(job, step.decision, source, target) - spare_bytes(job.data.parent)) > 0:
+        raise NeedsOperatorError(
+            f"{job.data.parent} needs {missing // 2**20 + 1} MB more free space; remove the copies "
+            f"{job.data.name}.pgha-diverged-* and {job.data.name}.pgha-old-* that you no longer need"
+        )
     return f"{step.decision.value}: {step.reason}"
 
 

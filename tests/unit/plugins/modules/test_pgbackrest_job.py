@@ -2,10 +2,11 @@
 """The module pgbackrest_job, and how it follows its unit."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.backup import health, job
+from ansible_collections.pgha.cluster.plugins.module_utils.backup import job
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import write_json
 from ansible_collections.pgha.cluster.plugins.modules.pgbackrest_job import work
 
 
@@ -15,7 +16,7 @@ class Systemd:
         self.config, self.active, self.started = BackupConfig("main", state_directory=str(tmp_path)), False, []
 
     def report(self, token="now", **content):
-        health.store(self.config.state_file(job.REPORT), {"token": token, **content})
+        write_json(self.config.state_file(job.REPORT), {"token": token, **content})
 
     def __call__(self, argv, **_options):
         if argv[0] == "systemd-run":

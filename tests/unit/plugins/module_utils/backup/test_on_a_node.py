@@ -21,6 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup import (
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, private_instance
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import write_json
 from ansible_collections.pgha.cluster.tests.support.backup_repository import NOON, Repository, backup, segment, segments
 
 FORK = "1\t0/5000100\tno recovery target specified\n"
@@ -114,7 +115,7 @@ def test_a_standby_is_not_built_from_the_backups_of_another_database(node, monke
 
 def test_an_interrupted_restore_continues_only_with_its_target(node):
     journal = {"phase": "swapped", "target": asdict(Target("lsn", "0/1")), "shown": "LSN 0/1"}
-    health.store(pgdata.beside(node.data, health.RESTORE_JOURNAL), journal)
+    write_json(pgdata.beside(node.data, health.RESTORE_JOURNAL), journal)
     assert restore.describe(node, None, Target("lsn", "0/1"))["phase"] == "swapped"
     assert health.read(node).restoring == "LSN 0/1"
     with pytest.raises(PghaError, match="was interrupted"):
@@ -126,7 +127,7 @@ def test_an_interrupted_restore_continues_only_with_its_target(node):
 def test_a_copy_is_not_swapped_in_after_the_cluster_has_taken_its_timeline(node, monkeypatch):
     pgdata.beside(node.data, "checked").mkdir()
     journal = {"phase": "recovered", "timeline": 3, "system_identifier": "7", "shown": "x"}
-    health.store(pgdata.beside(node.data, health.RESTORE_JOURNAL), journal)
+    write_json(pgdata.beside(node.data, health.RESTORE_JOURNAL), journal)
     control = SimpleNamespace(system_identifier="7", reached_timeline=2)
     monkeypatch.setattr(pgdata, "control", lambda *_paths: control)
     restore.advance(node, "stopping")

@@ -157,3 +157,8 @@ def test_without_one_each_node_is_pg1_and_reaches_the_others():
     options = layout(S3, "n2")["options"]
     assert (options["pg1-path"], options["pg2-host"], options["repo1-s3-key-type"]) == ("/data/n2", "10.0.0.1", "auto")
     assert "pg1-host" not in options
+
+
+def test_a_standby_cannot_be_built_from_a_repository_that_is_not_declared():
+    assert "pgha_rebuild" in problems({}, rebuild="backup")
+    assert not problems(DIRECTORY, rebuild="backup")

@@ -8,7 +8,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
 from ansible_collections.pgha.cluster.plugins.module_utils.model.replication import ReplicationState, Slot
 from ansible_collections.pgha.cluster.plugins.module_utils.operations import backup
-from ansible_collections.pgha.cluster.plugins.module_utils.status import backups, settings
+from ansible_collections.pgha.cluster.plugins.module_utils.status import backups, data, settings
 from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, node_state
 
 HEALTHY = BackupState(True, label="A", backup_age=10, oldest_age=10, queue_bytes=1, max_age=100, max_verified_age=500)
@@ -69,3 +69,10 @@ def test_a_slot_is_safe_only_with_a_usable_copy(failover, copy, said):
     ]
     found = [one.message for one in settings.findings(cluster_of(nodes)) if "slot" in one.code.code]
     assert [one.endswith(said) for one in found] == [True] * bool(said)
+
+
+@pytest.mark.parametrize(("change", "reported"), [({"backup_age": 101}, True), ({"error": "down"}, False)])
+def test_failing_archiving_is_reported_unless_a_backup_finding_explains_it(change, reported):
+    node = pair(primary=change).nodes[1]
+    cluster = cluster_of([replace(node, service=replace(node.service, archive_backlog=3))])
+    assert ("archiving_failing" in [one.code.code for one in data.findings(cluster)]) == reported

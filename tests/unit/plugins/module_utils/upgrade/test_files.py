@@ -122,3 +122,10 @@ def test_a_rollback_starts_nothing_once_failover_is_active_again(tmp_path, monke
 def test_a_step_runs_as_postgres():
     binaries()
     assert users.as_owner(os.getuid) == pwd.getpwnam("postgres").pw_uid != os.getuid()
+
+
+def test_no_process_is_signalled_when_the_postmaster_has_vanished(tmp_path, monkeypatch):
+    monkeypatch.setattr(catalogs, "ask", lambda *_arguments: [])
+    monkeypatch.setattr(os, "kill", lambda pid, _signal: pytest.fail(f"signalled {pid}"))
+    with pytest.raises(PghaError, match="stopped by itself"):
+        link.stop(node(tmp_path, {}).old, [])
