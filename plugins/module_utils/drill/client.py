@@ -54,7 +54,6 @@ class Client:
     """
 
     def __init__(self, address: str, login: Login, timeouts: Timeouts, name: str) -> None:
-        self.address = address
         # libpq would not give up on a silent host by itself, because it is polled.
         self.hosts = itertools.cycle(address.split(","))
         self.login = login
@@ -82,12 +81,12 @@ class Client:
         """Return whether there is a connection that is not known to have failed."""
         return self.connection is not None and not self.connection.closed
 
-    def connect(self) -> None:
-        """Connect over TLS."""
+    def connect(self, address: str = "") -> None:
+        """Connect over TLS, to the next of its own addresses unless one is given."""
         self.close()
         self.deadline = time.monotonic() + self.timeouts.connect
         self.connection = self.driver.connect(
-            host=next(self.hosts),
+            host=address or next(self.hosts),
             port=self.login.port,
             dbname=self.login.database,
             user=self.login.user,

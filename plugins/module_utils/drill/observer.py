@@ -45,9 +45,8 @@ class Observer:
         """Connect; if that fails, return the node's state."""
         worst = State.SILENT
         for address in self.addresses:
-            self.client.address = address
             try:
-                self.client.connect()
+                self.client.connect(address)
             except NoAnswerError:
                 continue
             except self.client.driver.OperationalError as problem:
