@@ -30,7 +30,7 @@ HISTORY = BUILD / "test-all"
 CORE_MINUTES = 45
 DEADLINE_MINUTES = 60
 # After the deadline, for the core on a slow host, the test in progress, and removing the labs.
-GRACE_MINUTES = 20
+GRACE_MINUTES = 24
 
 
 def git(*arguments: str) -> bytes:
