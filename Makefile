@@ -50,7 +50,7 @@ $(READY): requirements.txt
 	@touch $@
 
 .PHONY: demo
-demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie PREFIX=172.28)
+demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
 	$(if $(filter-out haproxy pgpool,$(PROXY)),$(error PROXY must be haproxy or pgpool))
 	$(if $(filter-out yes true 1 no false 0,$(BACKUP)),$(error BACKUP must be yes or no))
 	$(PLAY) playbooks/lab.yml
@@ -88,6 +88,10 @@ test-slice: venv ## Only one slice of the other server tests (SLICE=number; defa
 test-all: venv programs ## Everything, for hours; resumes (PARTS="drbd web" KEEP=1 REMAINING=1 AGAIN=1 MATCH=regex LABS=2)
 	@python -m tests.runner all $(PARTS) $(if $(KEEP),--keep) $(if $(REMAINING),--remaining) $(if $(AGAIN),--again) \
 		$(if $(value MATCH),--match '$(value MATCH)') $(if $(LABS),--labs $(LABS))
+
+.PHONY: test-debian-testing
+test-debian-testing: ## The short fault list on Debian testing, which gates nothing (STACK=pacemaker|keepalived|vote)
+	+PGHA_FAULTS=short $(MAKE) molecule-$(STACK) RELEASE=forky
 
 .PHONY: test-plan
 test-plan: venv ## List the parts, the core and the slices of the server tests

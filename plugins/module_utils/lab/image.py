@@ -21,6 +21,7 @@ from .gateway import LOCKS
 
 BUILD_SECONDS = 900.0
 QUERY_SECONDS = 60.0
+VALID_UNTIL = "Acquire::Check-Valid-Until"
 REPOSITORY = "localhost/pgha-lab"
 
 # Files that must differ between servers, or that come from the build host.
@@ -98,11 +99,17 @@ class Images:
                 next_step="check that `apt-get update` works, then run this again",
             )
 
+    def _apt_options(self) -> list[str]:
+        """The servers use this host's mirror, so they accept its expired snapshots if this host does."""
+        done = self.runner(["apt-config", "shell", "CHECK", f"{VALID_UNTIL}/b"], timeout=QUERY_SECONDS)
+        return [f'--aptopt={VALID_UNTIL} "false"'] if "false" in done.stdout else []
+
     def build(self, name: str, release: str, packages: Sequence[str], files: Path) -> None:
         """Build an image. It is tagged last, so that an interrupted build leaves none."""
         with tempfile.TemporaryDirectory(prefix="pgha-lab-", dir="/var/tmp") as directory:
             archive = Path(directory) / "root.tar"
-            self._run(build_argv(release, packages, files, archive))
+            program, *words = build_argv(release, packages, files, archive)
+            self._run([program, *self._apt_options(), *words])
             self._run(
                 [
                     *("podman", "import", "--quiet", "--change", 'CMD ["/sbin/init"]'),

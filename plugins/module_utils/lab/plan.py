@@ -21,7 +21,9 @@ from .parse import Container
 
 # An interface name has at most 15 characters, and one interface is named bmc-<lab>.
 _LAB_NAME = re.compile(r"[a-z][a-z0-9]{0,10}")
-RELEASES = ("bookworm", "trixie")
+RELEASES = ("bookworm", "trixie", "forky")
+_UNIFIED_INIT = ("unshare", "--cgroup", "sh", "-c", "mount -t cgroup2 cgroup2 /sys/fs/cgroup && exec /sbin/init")
+"""systemd 258 has dropped cgroup v1. On a hybrid host this gives it the container's own branch of the v2 hierarchy."""
 
 
 def is_lab_name(name: str) -> bool:
@@ -191,6 +193,7 @@ def create_argv(lab: Lab, server: Server, template: ServerTemplate) -> tuple[str
     """
     directory = f"{lab.directory}/{server.name}"
     networks = {network.name: network for network in lab.networks}
+    init = _UNIFIED_INIT if (lab.release, template.runtime) == ("forky", "runc") else ()
     return (
         *(
             "podman",
@@ -219,7 +222,7 @@ def create_argv(lab: Lab, server: Server, template: ServerTemplate) -> tuple[str
         *(word for mount in server_volumes(lab, server) for word in ("--volume", mount)),
         *(launcher_options(lab, server, template.guest) if server.is_machine else ("--systemd=always",)),
         template.image,
-        *(launcher_command(lab, server) if server.is_machine else ()),
+        *(launcher_command(lab, server) if server.is_machine else init),
     )
 
 

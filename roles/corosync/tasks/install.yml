@@ -20,3 +20,9 @@
 - name: Move the state of the package's default cluster aside
   pgha.cluster.corosync_leftover:
   register: __corosync_left
+
+# Newer packages leave it to the unit, but the validation of corosync.conf needs it before the first start.
+- name: Create the state directory of Corosync
+  ansible.builtin.file:  # noqa: risky-file-permissions - an existing directory keeps its mode
+    path: /var/lib/corosync
+    state: directory

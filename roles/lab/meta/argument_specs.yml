@@ -19,9 +19,9 @@ argument_specs:
         description: Whether the lab exists. C(absent) removes the servers, their data, the networks and the BMCs.
       lab_release:
         type: str
-        choices: [bookworm, trixie]
+        choices: [bookworm, trixie, forky]
         default: bookworm
-        description: Debian release of the servers.
+        description: Debian release of the servers; forky is Debian testing.
       lab_root:
         type: path
         default: /var/lib/pgha-lab

@@ -62,14 +62,14 @@ class FakeRunner:
 def test_an_image_is_tagged_after_it_was_built() -> None:
     runner = FakeRunner()
     Images(runner).build("name", "bookworm", ["a"], Path("/files"))
-    assert runner.ran == ["mmdebstrap --quiet", "podman import"]
+    assert runner.ran == ["apt-config shell", "mmdebstrap --quiet", "podman import"]
 
 
 def test_a_failed_build_imports_nothing() -> None:
     runner = FakeRunner(fails="mmdebstrap")
     with pytest.raises(PghaError, match="could not be built"):
         Images(runner).build("name", "bookworm", ["a"], Path("/files"))
-    assert runner.ran == ["mmdebstrap --quiet"]
+    assert runner.ran == ["apt-config shell", "mmdebstrap --quiet"]
 
 
 @pytest.mark.parametrize(("rc", "exists"), [(0, True), (1, False)])
@@ -80,3 +80,10 @@ def test_the_exit_status_of_podman_shows_whether_an_image_exists(rc: int, exists
 def test_a_podman_that_does_not_work_is_not_a_missing_image() -> None:
     with pytest.raises(PghaError, match="podman does not work"):
         Images(lambda *_args, **_options: Completed(125, "", "no cgroups")).exists("name")
+
+
+@pytest.mark.parametrize(("shown", "accepted"), [("", False), ("CHECK='true'\n", False), ("CHECK='false'\n", True)])
+def test_an_expired_mirror_is_accepted_only_if_the_host_accepts_it(shown: str, accepted: bool) -> None:
+    ran = []
+    Images(lambda argv, **_options: ran.append(argv) or Completed(0, shown, "")).build("name", "forky", [], Path("/"))
+    assert any("Valid-Until" in word for word in ran[1]) is accepted

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ipaddress
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -185,6 +186,14 @@ def test_with_runc_each_server_has_a_top_level_cgroup() -> None:
     }
     assert argv["runc"][argv["runc"].index("--cgroup-parent") + 1] == "/"
     assert "--cgroup-parent" not in argv["crun"]
+
+
+@pytest.mark.parametrize(
+    ("release", "runtime", "mounts"), [("forky", "runc", True), ("forky", "crun", False), ("trixie", "runc", False)]
+)
+def test_only_a_systemd_without_cgroup_v1_mounts_the_unified_hierarchy(release, runtime, mounts):
+    argv = create_argv(replace(LAB, release=release), LAB.servers[0], ServerTemplate("image", runtime, 1024))
+    assert ("mount -t cgroup2" in argv[-1]) is mounts
 
 
 def test_a_partial_lab_is_removed() -> None:
