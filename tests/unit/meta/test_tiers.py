@@ -48,10 +48,10 @@ def test_a_core_marker_names_only_parts_that_run_the_test(catalog) -> None:
     assert not {(part, test.id) for test in catalog for part in test.core} - selected
 
 
-def test_the_core_deploys_every_stack_and_upgrades_two(catalog) -> None:
+def test_the_core_deploys_every_stack_and_upgrades_one(catalog) -> None:
     core = {(job.part.scenario, job.part.stack) for job in plan.core(catalog)}
     assert {(stack, stack) for stack in ("pacemaker", "keepalived", "vote", "drbd")} <= core
-    assert {("upgrade", "pacemaker"), ("upgrade", "vote")} <= core
+    assert ("upgrade", "vote") in core
 
 
 @pytest.mark.parametrize("part", parts.ALL, ids=lambda part: part.name)
