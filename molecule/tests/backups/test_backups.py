@@ -158,3 +158,17 @@ def test_a_standby_is_rebuilt_from_the_repository_and_can_take_over(clients: Clu
     assert clients.primary().name == standby.name
     assert clients.written()[name] == len(rows)
     assert clients.must_sql(standby, "SELECT count(*) FROM bulk; DROP TABLE bulk", DATABASE) == "1000000"
+
+
+@streaming
+@full_only
+def test_a_new_machine_is_added_from_the_repository(clients: Cluster) -> None:
+    name, rows = write_some(clients, "before the replacement")
+    standby = clients.other(clients.primary())
+    clients.playbooks.must("lab", lab_drop=[standby.name])
+    standby.wait_booted()
+    clients.playbooks.must("add_standby", pgha_target=standby.name, pgha_rebuild="backup")
+    assert "pg_basebackup" not in standby.must(f"cat {data_directory(standby)}.pgha-progress")
+    clients.wait_healthy()
+    clients.playbooks.must("switchover")
+    assert (clients.primary().name, clients.written()[name]) == (standby.name, len(rows))

@@ -76,3 +76,14 @@ def test_a_directory_must_be_shared_and_works_beside_the_archive_directory(clien
         clients.playbooks.must("backup")
         prove(clients)
         assert all(server.must(f"ls {ARCHIVE}") for server in clients.servers())
+
+
+def test_removing_the_variable_ends_the_backups_and_keeps_the_repository(clients: Cluster) -> None:
+    with without_repository_host(clients, pgha_backup={}):
+        clients.playbooks.must("deploy")
+        clients.playbooks.must("rolling_restart")
+        assert clients.must_sql(clients.primary(), "SHOW archive_mode") == "off"
+        assert not any(one.must("systemctl list-timers --no-legend 'pgha-backup-*'") for one in clients.servers())
+        assert clients.status()["backup"] is None
+        assert not clients.finding_codes()
+        assert backups(clients)
