@@ -18,6 +18,8 @@ from ansible_collections.pgha.cluster.tests.support.lab import Server
 
 SCALE_PER_GIGABYTE = 68
 PREVIOUS_RELEASE = "cd /etc/apt && sed -n '1s/trixie/bookworm/p' sources.list >sources.list.d/previous.list"
+RECOVER = "recover --kind=latest --value= --timeline=0"
+"""The step of restore.yml that corresponds to the baseline."""
 BARE = "/var/lib/postgresql/bare"
 BARE_START = f"""cd / && : >{BARE}/postgresql.conf &&
 runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl start -w -t 600 -D {BARE} -l {BARE}/log \
@@ -77,11 +79,8 @@ def measure(cluster: Cluster, size: float, runs: int) -> list[Row]:
     for _run in range(runs):
         restore.raw.append(timed(lambda: bare_restore(cluster, primary)))
         primary.must(f"rm -r {BARE}")
-        result = cluster.playbooks.must("restore", pgha_restore_to="latest", pgha_confirm=cluster.name)
-        restore.ours.append(reported(result.output))
-        whole.ours.append(result.seconds)
-        for server in cluster.servers():
-            server.must("rm -r /var/lib/postgresql/15/main.pgha-old-*", timeout=300)
+        restore.ours.append(timed(lambda: primary.must(f"pgha-backup {cluster.name} {RECOVER}", timeout=1200)))
+    whole.ours.append(cluster.playbooks.must("restore", pgha_restore_to="latest", pgha_confirm=cluster.name).seconds)
     cluster.wait_healthy()
     cluster.prepare_clients()
     outage.ours.append(upgrade_outage(cluster))
@@ -91,7 +90,7 @@ def measure(cluster: Cluster, size: float, runs: int) -> list[Row]:
 def main() -> None:
     """Measure each size on a new lab, and print the table."""
     runs = int(os.environ.get("PGHA_BENCH_RUNS", "3"))
-    print(f"median (min to max) of {runs}; the upgrade once\n{HEADING}")
+    print(f"median (min to max) of {runs}; restore.yml and the upgrade once\n{HEADING}")
     for size in listed(os.environ.get("PGHA_BENCH_SIZES", "0.4,4")):
         with tempfile.TemporaryDirectory() as directory:
             place = {**raw.PLACE, **os.environ, "PGHA_RELEASE": "trixie", "MOLECULE_SCENARIO_NAME": "major_upgrade"}
