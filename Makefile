@@ -50,7 +50,7 @@ $(READY): requirements.txt
 	@touch $@
 
 .PHONY: demo
-demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
+demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd|patroni PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
 	$(if $(filter-out haproxy pgpool,$(PROXY)),$(error PROXY must be haproxy or pgpool))
 	$(if $(filter-out yes true 1 no false 0,$(BACKUP)),$(error BACKUP must be yes or no))
 	$(PLAY) playbooks/lab.yml
@@ -161,6 +161,10 @@ molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|t
 .PHONY: bench
 bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench$(if $(PROXY),.proxies,$(if $(WITH_BACKUP),.backups))
+
+.PHONY: bench-compare
+bench-compare: venv ## Measure the same faults on every stack, Patroni included, for hours; resumes (STACKS="vote patroni")
+	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.compare $(STACKS)
 
 .PHONY: bench-outages
 bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pacemaker|keepalived|vote)

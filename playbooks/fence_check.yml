@@ -9,6 +9,20 @@
 - name: Validate the inventory
   ansible.builtin.import_playbook: refuse.yml
 
+- name: Check that the stack uses fencing
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Refuse a stack without fencing
+      ansible.builtin.assert:
+        that: not (__pgha_stack | pgha.cluster.capabilities).lease
+        fail_msg: >-
+          There is nothing to check: the stack {{ __pgha_stack }} has no fence devices. A primary that loses its lease demotes itself.
+        quiet: true
+
 - name: Query the fence devices
   hosts: pgha_database
   gather_facts: false

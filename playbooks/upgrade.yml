@@ -8,6 +8,21 @@
 - name: Validate the inventory
   ansible.builtin.import_playbook: refuse.yml
 
+- name: Check that the stack can be upgraded
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Refuse an unsupported stack
+      ansible.builtin.assert:
+        that: (__pgha_stack | pgha.cluster.capabilities).major_upgrade
+        fail_msg: >-
+          The upgrade is refused: it starts and stops PostgreSQL through Pacemaker or pgha-agent, and the stack {{ __pgha_stack }} has neither.
+          Nothing was changed. See docs/guides/{{ __pgha_stack }}.md.
+        quiet: true
+
 - name: Read the state of the nodes
   hosts: pgha_database
   any_errors_fatal: true

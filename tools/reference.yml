@@ -12,6 +12,9 @@ ports:
   - {stacks: [keepalived, vote], port: UDP, role: stack_keepalived, variable: stack_keepalived_agent_port, to: nodes, from: nodes}
   - {stacks: [keepalived], port: IP protocol 112 (VRRP), to: nodes, from: nodes}
   - {stacks: [vote], port: TCP, variable: pgha_relay_port, to: witness, from: nodes}
+  - {stacks: [patroni], port: TCP 8009 (Patroni's REST API), to: nodes, from: nodes}
+  - {stacks: [patroni], port: "TCP 2281, 2888 and 3888 (ZooKeeper)", to: "nodes, witness", from: "nodes, witness"}
+  - {stacks: [drbd], port: "TCP 2049 (NFS, with `exports`)", to: nodes, from: the clients of the exports}
   - {port: "TCP 5000 and 5001 (HAProxy), 6432 (PgBouncer), 9999 (Pgpool-II)", to: proxies, from: "nodes, `pgha_client_networks`"}
   - {port: "IP protocol 112 (VRRP, with `pgha_proxy_vip`)", to: proxies, from: proxies}
   - {port: "TCP 8432 (pgBackRest, with `pgha_backup`)", to: "nodes, repository host", from: the same}
@@ -33,6 +36,10 @@ files:
   /etc/pgha/fencing: the credentials of the other nodes' fence devices
   /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
   /etc/pgha/relays: the relay configurations, on the witness (`vote`)
+  /etc/pgha/patroni: Patroni's certificate (`patroni`)
+  /etc/pgha/zookeeper: ZooKeeper's configuration and certificate (`patroni`)
+  /var/lib/pgha/patroni: the `postgresql.conf` that Patroni writes, and the file `verified` that lets it start (`patroni`)
+  /var/lib/pgha-zookeeper: ZooKeeper's data (`patroni`)
   /etc/pgha-haproxy: the configuration of `pgha-haproxy.service`
   /etc/pgha-pgbouncer: the configuration, password and certificate of `pgha-pgbouncer.service`
   /etc/pgha-pgpool: the configuration, passwords and certificate of `pgha-pgpool.service`

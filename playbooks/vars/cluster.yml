@@ -61,7 +61,7 @@ postgresql_tls_renew: "{{ __pgha_renew | default(false) }}"
 postgresql_pooler_user: "{{ 'pgha_proxy' if __pgha_proxies.pgbouncer else '' }}"
 
 postgresql_archive_command: "{{ '/usr/local/sbin/pgha-pgbackrest-archive %p' if __pgha_backup else '' }}"
-postgresql_failover_slots: "{{ (__pgha_stack | pgha.cluster.capabilities).streaming }}"
+postgresql_failover_slots: "{{ (__pgha_stack | pgha.cluster.capabilities).failover_slots }}"
 # After tasks/find_primary.yml.
 __pgha_backup_primary: >-
   {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_is_primary', 'defined') | selectattr('__pgha_is_primary')
@@ -78,7 +78,7 @@ __pgha_all_poolers: >-
 stack_pacemaker_proxy_vip: "{{ {'address': __pgha_proxies.vip, 'prefix': __pgha_proxies.prefix} if __pgha_proxies.mover == 'pacemaker' else {} }}"
 
 # The health endpoints and the exporters.
-__pgha_manager: "{{ 'agent' if (__pgha_stack | pgha.cluster.capabilities).agent else 'pacemaker' }}"
+__pgha_manager: "{{ (__pgha_stack | pgha.cluster.capabilities).manager }}"
 pgha_health_sources: "{{ pgha_topology | pgha.cluster.health_sources(__pgha_client_networks + __pgha_monitors, __pgha_poolers) }}"
 __pgha_monitoring_ports: >-
   {{ ([__pgha_health_port] if __pgha_health_port else [])

@@ -16,5 +16,5 @@ EXAMPLES: |
   uses_corosync: "{{ ('drbd' | pgha.cluster.capabilities).corosync }}"
 RETURN:
   _value:
-    description: Booleans by name, among them C(streaming), C(agent) and C(corosync).
+    description: Booleans by name, among them C(streaming), C(agent) and C(corosync), and the name of the C(manager).
     type: dict

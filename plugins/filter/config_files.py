@@ -25,6 +25,11 @@ def hba_entries(written: Any) -> dict[str, list[str]]:
     }
 
 
+def endpoint(address: str, port: int | str) -> str:
+    """Join an address and a port, with brackets around an IPv6 address."""
+    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+
+
 def _as_filter(serialise: Callable[..., Any]) -> Callable[..., Any]:
     @functools.wraps(serialise)
     def run(*arguments: Any, **options: Any) -> Any:
@@ -43,6 +48,7 @@ class FilterModule:
         """Return the filters by name."""
         return {
             "corosync_sections": _as_filter(sections),
+            "endpoint": endpoint,
             "hba_entries": _as_filter(hba_entries),
             "hba_name": _as_filter(hba_file.token),
             "pgpass": _as_filter(conf_file.render_pgpass),

@@ -14,7 +14,7 @@ from ..module_utils.node.config import EXPORTER_PORTS
 from ..module_utils.stacks.registry import stack_named
 
 
-def capabilities(stack: str) -> dict[str, bool]:
+def capabilities(stack: str) -> dict[str, bool | str]:
     """Return the capabilities of a stack."""
     return asdict(stack_named(stack).capabilities)
 

@@ -21,7 +21,7 @@ options:
   fault:
     description:
       - V(kill) sends SIGKILL to the postmaster.
-      - V(stall) stops PostgreSQL, Corosync and pgha-agent for 40 percent of the failure tolerance.
+      - V(stall) stops PostgreSQL and Corosync, pgha-agent or Patroni for 40 percent of the failure tolerance.
     type: str
     choices: [kill, stall]
     required: true
@@ -66,7 +66,7 @@ def stall_command(pids: list[int], seconds: float) -> list[str]:
 
 
 def _stall(node: config.NodeConfig, runner: Runner) -> None:
-    shown = show(runner, "pgha-agent.service" if node.agent else "corosync.service", ["MainPID"])
+    shown = show(runner, node.membership_unit, ["MainPID"])
     # PID 0 would signal the whole process group.
     pids = [pid for pid in (int(shown.partition("=")[2]), *pgdata.processes(Path(node.data_directory))) if pid]
     argv = stall_command(pids, STALL_SHARE * node.tolerance)

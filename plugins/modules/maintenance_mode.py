@@ -13,7 +13,7 @@ version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Under Pacemaker it sets the maintenance mode of the whole cluster. With pgha-agent it pauses the agent of this node,
+  - Under Pacemaker and Patroni it pauses the whole cluster. With pgha-agent it pauses the agent of this node,
     so run it on both. Either survives a reboot.
 extends_documentation_fragment:
   - pgha.cluster.attributes
@@ -25,7 +25,7 @@ options:
   manager:
     description: The cluster manager; V(agent) is pgha-agent.
     type: str
-    choices: [pacemaker, agent]
+    choices: [pacemaker, agent, patroni]
     required: true
   name:
     description: The name of this node in the cluster.
@@ -50,10 +50,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
-from ..module_utils.node.agent_manager import AgentManager
 from ..module_utils.node.config import NodeConfig
-from ..module_utils.node.manager import Manager
-from ..module_utils.node.pacemaker_manager import PacemakerManager
+from ..module_utils.node.manager import Manager, manager_of
 
 
 def work(manager: Manager, *, enabled: bool, check_mode: bool) -> dict[str, Any]:
@@ -70,15 +68,16 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "enabled": {"type": "bool", "required": True},
-            "manager": {"type": "str", "choices": ["pacemaker", "agent"], "required": True},
+            "manager": {"type": "str", "choices": ["pacemaker", "agent", "patroni"], "required": True},
             "name": {"type": "str", "required": True},
         },
         supports_check_mode=True,
     )
     given = module.params
     # Not from node.json, which a cluster of an earlier release does not have.
-    config = NodeConfig(cluster="", name=given["name"], stack="", tolerance=30.0)
-    manager: Manager = AgentManager() if given["manager"] == "agent" else PacemakerManager(config, run)
+    kind = given["manager"]
+    config = NodeConfig("", given["name"], "", tolerance=30.0, agent=kind == "agent", patroni=kind == "patroni")
+    manager = manager_of(config, run)
     finish(module, lambda: work(manager, enabled=given["enabled"], check_mode=module.check_mode))
 
 

@@ -33,6 +33,10 @@ options:
     description: The program that grants the permit.
     type: path
     default: /usr/local/sbin/pgha-start-permit
+  bound:
+    description: Whether a running server reads these files, and so needs the permit. Under Patroni it does not.
+    type: bool
+    default: true
 """
 
 EXAMPLES = r"""
@@ -67,6 +71,7 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
         Path(params["data_directory"]),
         Path(params["permit"]),
         Path(params["program"]),
+        bound=params["bound"],
     )
     gaps = list(guard.gaps())
     if not check_mode:
@@ -93,6 +98,7 @@ def main() -> None:
             "data_directory": {"type": "path", "required": True},
             "permit": {"type": "path", "default": str(PERMIT)},
             "program": {"type": "path", "default": str(PROGRAM)},
+            "bound": {"type": "bool", "default": True},
         },
         supports_check_mode=True,
     )

@@ -25,7 +25,7 @@ options:
   manager:
     description: The cluster manager; V(agent) is pgha-agent.
     type: str
-    choices: [pacemaker, agent]
+    choices: [pacemaker, agent, patroni]
     required: true
   postgres:
     description: The location of PostgreSQL, with the options of M(pgha.cluster.postgres_info).
@@ -161,9 +161,11 @@ from ..module_utils.node import snapshot
 from ..module_utils.node.backup_watch import local_state
 from ..module_utils.pacemaker import state as pacemaker
 from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
+from ..module_utils.patroni import report as patroni
 from ..module_utils.postgres import info as postgres
 from ..module_utils.postgres import pgdata_layout
 from ..module_utils.stacks import drift, fence_probe
+from ..module_utils.stacks.fencing_state import Cluster
 from ..module_utils.stacks.systemd_service import PROPERTIES, service_of
 from ..module_utils.storage.drbd import state as drbd
 from ..module_utils.storage.shared_disk.gateway import SharedDisk
@@ -220,6 +222,17 @@ def backup() -> dict[str, Any]:
     return {"backup": asdict(state)} if state else {}
 
 
+def manager(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster | None, pacemaker.Observed | None]:
+    """Return the report of the cluster manager, its view for the fence checks, and Pacemaker's full state."""
+    if kind == "agent":
+        report = agent.look(runner, name)
+        return report, fence_probe.by_agent(report), None
+    if kind == "patroni":
+        return patroni.look(name), None, None
+    observed = pacemaker.read_state(runner)
+    return pacemaker.as_result(observed), fence_probe.by_pacemaker(observed), observed
+
+
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Read."""
     name = params["name"]
@@ -230,15 +243,9 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params["postgres"]:
         place = params["postgres"]
         found["postgres"]["ground"] = pgdata_layout.inspect(Path(place["data_directory"]), place["owner"])
-    observed = None
-    if params["manager"] == "agent":
-        found["crm"] = agent.look(runner, name)
-        cluster = fence_probe.by_agent(found["crm"])
-    else:
-        observed = pacemaker.read_state(runner)
-        found["crm"], cluster = pacemaker.as_result(observed), fence_probe.by_pacemaker(observed)
-        if params["postgres"]:
-            found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
+    found["crm"], cluster, observed = manager(params["manager"], name, runner)
+    if observed is not None and params["postgres"]:
+        found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
     if params.get("drift"):
         data = Path(params["postgres"]["data_directory"]) if params["postgres"] else None
         cib, fenced = observed.cib if observed else None, bool(params["fence_devices"] or params.get("watchdog"))
@@ -269,7 +276,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "name": {"type": "str", "required": True},
-            "manager": {"type": "str", "choices": ["pacemaker", "agent"], "required": True},
+            "manager": {"type": "str", "choices": ["pacemaker", "agent", "patroni"], "required": True},
             "postgres": {"type": "dict", "options": postgres.ARGUMENTS},
             "unit": {
                 "type": "dict",

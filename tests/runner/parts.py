@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from .catalog import ServerTest
 
-STREAMING_STACKS = ("pacemaker", "keepalived", "vote")
+STREAMING_STACKS = ("pacemaker", "keepalived", "vote", "patroni")
 
 OPERATIONS = (
     "deploy",
@@ -55,7 +55,7 @@ class Part:
     @property
     def uses_pacemaker(self) -> bool:
         """Whether the stack is built on Pacemaker, whose timeouts are shorter than those of pgha-agent."""
-        return self.stack not in ("keepalived", "vote", "routed")
+        return self.stack not in ("keepalived", "vote", "routed", "patroni")
 
     def tests(self, catalog: Sequence[ServerTest]) -> list[ServerTest]:
         """Return all tests of this part."""
@@ -71,6 +71,7 @@ ALL = (
     Part("pacemaker", "pacemaker", "pacemaker", "tpacemaker", "10.102"),
     Part("keepalived", "keepalived", "keepalived", "tkeepalived", "10.103"),
     Part("vote", "vote", "vote", "tvote", "10.104"),
+    Part("patroni", "patroni", "patroni", "tpatroni", "10.142"),
     Part("drbd_operations", "drbd_operations", "drbd", "tdrbdops", "10.105"),
     Part("shared_disk", "shared_disk", "shared", "tshared", "10.106"),
     Part("drbd", "drbd", "drbd", "tdrbd", "10.107"),
@@ -91,6 +92,9 @@ ALL = (
     Part("major_upgrade-pacemaker", "major_upgrade", "pacemaker", "tmajorpace", "10.129", "trixie"),
     Part("major_upgrade-vote", "major_upgrade", "vote", "tmajorvote", "10.140", "trixie"),
     Part("major_upgrade-drbd", "major_upgrade", "drbd", "tmajordrbd", "10.141", "trixie"),
+    Part("patroni-trixie", "patroni", "patroni", "tpatroni13", "10.143", "trixie", "short"),
+    Part("backup-patroni", "backup", "patroni", "tbackpatr", "10.144", faults="short"),
+    Part("nfs", "nfs", "nfs", "tnfs", "10.145"),
     Part("web", "web", "drbd", "tweb", "10.111"),
     Part("upgrade-pacemaker", "upgrade", "pacemaker", "tuppacemak", "10.112"),
     Part("take_over-keepalived", "take_over", "keepalived", "ttakekeep", "10.114"),

@@ -44,6 +44,7 @@ class Fault:
     :ivar moves: whether the other node becomes primary; None if either result is acceptable.
     :ivar alone: whether the primary has no standby while the fault lasts.
     :ivar steady: whether PostgreSQL on the primary must keep running undisturbed.
+    :ivar suspends: whether the primary resumes afterwards, unless it was fenced.
     :ivar short: whether it runs with PGHA_FAULTS=short.
     :ivar core: the parts in whose core tier it runs.
     """
@@ -54,6 +55,7 @@ class Fault:
     deadline: float = 30
     alone: bool = True
     steady: bool = False
+    suspends: bool = False
     short: bool = False
     core: tuple[str, ...] = ()
 
@@ -74,6 +76,8 @@ def each(faults: Iterable[Fault]) -> pytest.MarkDecorator:
 def must_survive(clients: Cluster, fault_log: FaultLog, fault: Fault) -> FaultRun:
     """Inject a fault under load; fail unless writes resume on the expected node and the cluster recovers."""
     with fault_log.run(clients, fault.name) as run:
+        # The limit of a lease: docs/guides/patroni.md, S1.
+        run.resumed = fault.suspends and clients.stack.lease_seconds > 0
         run.mark_fault()
         with fault.inject(run):
             run.writes_return(fault.deadline)

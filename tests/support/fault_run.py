@@ -40,6 +40,7 @@ class FaultRun:
 
     :ivar shared: VIPs that two nodes may answer for during this fault.
     :ivar asynchronous: replication is asynchronous, so a failover may lose the latest commits.
+    :ivar resumed: the old primary resumes without having been fenced.
     """
 
     cluster: Cluster
@@ -50,6 +51,7 @@ class FaultRun:
     fault_time: float = 0.0
     shared: set[str] = field(default_factory=set)
     asynchronous: bool = False
+    resumed: bool = False
 
     def mark_fault(self) -> None:
         """Record the time just before the fault."""
@@ -58,7 +60,9 @@ class FaultRun:
     def writes_return(self, deadline: float) -> None:
         """Wait for commits from now on; earlier ones may have succeeded while the fault was taking effect."""
         try:
-            self.traffic.wait_writes(time.monotonic(), deadline, "clients commit again")
+            self.traffic.wait_writes(
+                time.monotonic(), deadline + self.cluster.stack.lease_seconds, "clients commit again"
+            )
         except AssertionError as late:
             raise AssertionError(f"{late}\n{self.cluster.diagnostics()}") from None
 
@@ -140,7 +144,7 @@ class FaultLog:
             measured.write_outage, measured.read_outage = traffic.outages(run.fault_time)
             measured.commits = traffic.acknowledged_since(0)
             measured.primary_after = cluster.primary().name
-        traffic.check_guarantees(cluster.rows(traffic), run.shared, asynchronous=run.asynchronous)
+        traffic.check_guarantees(cluster.rows(traffic), run.shared, asynchronous=run.asynchronous, resumed=run.resumed)
         self._must_have_kept(cluster.written())
         self.measured.append(measured)
         self.path.parent.mkdir(parents=True, exist_ok=True)

@@ -35,6 +35,7 @@ class Stack(abc.ABC):
     :cvar variables: what the tests deploy in addition to the inventory.
     :cvar tablespace: SQL that creates a tablespace for the clients.
     :cvar reads_on_standbys: whether a standby answers queries.
+    :cvar lease_seconds: how much longer than the others it needs to notice a silent node.
     :cvar reset_command: returns the node ``{0}`` to service after a test and clears its fencing history.
     """
 
@@ -56,6 +57,7 @@ class Stack(abc.ABC):
     )
     reads_on_standbys: ClassVar[bool] = True
     reset_command: ClassVar[str] = ""
+    lease_seconds: ClassVar[float] = 0
 
     def state_command(self, sql: str, peer: str) -> str:
         """Return the command that prints a node's role and its standbys.
@@ -185,6 +187,12 @@ class Drbd(Pacemaker):
         return server.ssh("crm_mon -1rfA; cat /proc/drbd", timeout=30).stdout
 
 
+class Nfs(Drbd):
+    """An NFS server in place of PostgreSQL."""
+
+    name = "nfs"
+
+
 class Shared(Drbd):
     """PostgreSQL on a disk that both nodes share."""
 
@@ -295,8 +303,43 @@ class Routed(Vote):
     tablespace = ()
 
 
+class Patroni(Stack):
+    """Patroni on ZooKeeper, without VIPs."""
+
+    name = "patroni"
+    virtual = ()
+    service = "patroni"
+    deploy_points = ("Install PostgreSQL", "Copy the primary's data")
+    secret_free_commands = ("ps -eo args", "cat /etc/patroni/config.yml", "journalctl --no-pager -o cat -u patroni")
+    places = ("/etc/pgha", "/etc/patroni", "/etc/postgresql", "/var/lib/pgha")
+    lease_seconds = 40
+
+    def unsettled(self, servers: Sequence[Server], primary: Server) -> str:
+        """ZooKeeper must have a synchronous standby on record."""
+        answer = primary.ssh("pgha status --json", timeout=15).stdout
+        manager = json.loads(answer or "{}").get("manager", {})
+        return "" if manager.get("candidates") and manager["role"] == "primary" else f"Patroni reports {manager}"
+
+    def settle(self, servers: Sequence[Server]) -> None:
+        """Wait until every member runs in some role."""
+        with contextlib.suppress(AssertionError):
+            wait_until(lambda: all(one.ssh("pgha check").rc == 0 for one in servers), self.lease_seconds, "no problem")
+
+    def show(self, server: Server) -> str:
+        """Return the end of Patroni's log."""
+        return server.ssh("hostname; journalctl --no-pager -n 40 -u patroni").stdout
+
+    def in_switchover(self, server: Server) -> bool:
+        """Check for the announcement of the playbook."""
+        return server.ssh("test -e /run/pgha-node/switchover").rc == 0
+
+    def fencing_failed(self, asker: Server, target: Server) -> bool:
+        """Nothing is fenced."""
+        raise NotImplementedError
+
+
 NOTHING = "nothing"
-ALL = (Pacemaker(), Watchdog(), Proxy(), Keepalived(), Vote(), Routed(), Drbd(), Shared(), San())
+ALL = (Pacemaker(), Watchdog(), Proxy(), Keepalived(), Vote(), Routed(), Drbd(), Nfs(), Shared(), San(), Patroni())
 STACKS: Mapping[str, Stack] = {stack.name: stack for stack in ALL}
 
 

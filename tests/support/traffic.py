@@ -59,7 +59,7 @@ class Endpoints:
     """The addresses of the observed cluster.
 
     :ivar servers: the addresses of each database node, by network.
-    :ivar write: the write VIP, in the network ``public``.
+    :ivar write: the write VIP, in the network ``public``. Without one, the writer tries each node in turn.
     :ivar read: the read VIP, in the same network; empty if there is none.
     :ivar replication: the replication VIP; empty if there is none.
     """
@@ -111,7 +111,8 @@ class Traffic:
 
     def _start_all(self) -> None:
         place, port = self.place, str(self.place.port)
-        address, entry = place.entry or (place.write, place.port)
+        every_node = ",".join(addresses["public"] for addresses in place.servers.values())
+        address, entry = place.entry or (place.write or every_node, place.port)
         words = ["--address", address, "--port", str(entry), "--answer-seconds", str(self.answer_seconds)]
         self._start("writer", "writer", [*words, "--name", self.name], "--ledger")
         if place.read:
@@ -199,13 +200,14 @@ class Traffic:
         return history.write_outage(self.ledger(), begin, now), history.read_outage(self.readings(), begin, now)
 
     def check_guarantees(
-        self, rows: Sequence[int], shared: Collection[str] = (), *, asynchronous: bool = False
+        self, rows: Sequence[int], shared: Collection[str] = (), *, asynchronous: bool = False, resumed: bool = False
     ) -> None:
         """Fail unless every safety guarantee has held.
 
         :param rows: the numbers of this writer's rows that the cluster has now.
         :param shared: VIPs that two nodes may have answered for.
         :param asynchronous: replication was asynchronous, so a failover may lose the latest commits.
+        :param resumed: an old primary resumed without having been fenced. It may commit locally until it is demoted.
         """
         ledger = self.ledger()
         lost = (history.lost_in_between if asynchronous else history.lost_commits)(ledger, rows)
@@ -213,6 +215,6 @@ class Traffic:
         impossible = history.impossible_rows(ledger, rows)
         assert not impossible, f"rows exist that were never committed: {impossible[:10]}"
         both = history.two_writers(self.samples())
-        assert not both, f"two nodes accepted writes at the same time: {both[:3]}"
+        assert resumed or not both, f"two nodes accepted writes at the same time: {both[:3]}"
         double = [one for one in history.two_holders(self.holdings()) if one.address not in shared]
         assert not double, f"two nodes answered for one address: {double[:3]}"

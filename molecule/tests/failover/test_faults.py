@@ -21,13 +21,13 @@ from ansible_collections.pgha.cluster.tests.support.fault_cases import (
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 
-pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
+pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote", "patroni"), pytest.mark.usefixtures("healed")]
 
 CORE = ("pacemaker", "keepalived", "vote-trixie")
 FAULTS = [
     Fault("postgres killed", lambda run: faults.killed(run.primary, "postgres"), None, short=True, core=("pacemaker",)),
     Fault("primary's power cut", lambda run: faults.power_cut(run.primary), True, short=True, core=CORE),
-    Fault("primary frozen", lambda run: faults.frozen(run.primary), True),
+    Fault("primary frozen", lambda run: faults.frozen(run.primary), True, suspends=True),
     Fault("primary's public cable cut", lambda run: faults.cables_cut(run.primary, "public"), True, 60, False),
     Fault("primary's replication cable cut", lambda run: faults.cables_cut(run.primary, "replication"), False, 60),
     Fault(
@@ -83,6 +83,7 @@ def test_the_distribution_does_not_start_postgresql_at_boot(clients: Cluster, fa
 
 
 @full_only
+@pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 def test_without_a_working_fence_device_nothing_is_promoted(clients: Cluster, fault_log: FaultLog) -> None:
     with fault_log.run(clients, "power cut, fence device dead") as run:
         primary, standby = run.primary, run.standby

@@ -73,6 +73,10 @@ def vip_in(where: str, text: Any, name: str, networks: Subnets) -> Iterator[Prob
 def vip_problems(values: Mapping[str, Any], networks: Subnets, stack: Stack) -> Iterator[Problem]:
     """Check ``pgha_virtual_addresses``."""
     where, raw, rules = "pgha_virtual_addresses", values["virtual_addresses"], stack.inventory_rules
+    if not rules.vips:
+        if raw:
+            yield Problem(where, f"the stack {stack.name} moves no VIP; use a proxy, which can have pgha_proxy_vip")
+        return
     if not isinstance(raw, Mapping):
         yield Problem(where, f"must map VIPs to addresses; valid keys are {', '.join(rules.vips)}")
         return

@@ -18,6 +18,7 @@ from typing import Any
 from ..common import spellings
 from ..postgres.conf_file import canonical_settings
 
+NFS_UNIT = "nfs-server"
 WATCHDOG_DEFAULTS = {"device": "/dev/watchdog", "module": ""}
 
 
@@ -97,6 +98,12 @@ def watchdog(value: Any) -> Any:
     return {**WATCHDOG_DEFAULTS, **found} if found and isinstance(found, Mapping) else found
 
 
+def patroni(value: Any) -> Any:
+    """Read the settings of the stack patroni."""
+    times = dict.fromkeys(("ttl", "loop_wait", "retry_timeout", "primary_start_timeout"), _seconds)
+    return fields(value, **times, failsafe_mode=spellings.boolean, port=spellings.integer, zookeeper=spellings.words)
+
+
 def switch(value: Any) -> Any:
     """Read ``on`` or ``off``, which YAML delivers as booleans."""
     word = spellings.boolean(value)
@@ -116,12 +123,26 @@ def directory(value: Any) -> Any:
     return re.sub(r"(?<=.)/+$", "", value) if isinstance(value, str) else value
 
 
+def _export_options(value: Any) -> Any:
+    found = spellings.words(value)
+    return [spellings.keyword(one) for one in found] if isinstance(found, list) else found
+
+
+def _exports(value: Any) -> Any:
+    found = spellings.structured(value)
+    listed = [found] if isinstance(found, Mapping) else found
+    readers = {"path": directory, "clients": network_list, "options": _export_options}
+    return [fields(one, **readers) for one in listed] if isinstance(listed, list) else listed
+
+
 def service(value: Any) -> Any:
     """Read the systemd service that replaces PostgreSQL; an empty string if there is none."""
     written = spellings.structured(value)
     if isinstance(written, Mapping) and written.get("packages", ...) is None:
         written = {**written, "packages": []}
-    return fields(written, unit=_unit, directory=directory, packages=spellings.words) or ""
+    if isinstance(written, Mapping) and "exports" in written:
+        written = {"unit": NFS_UNIT, "packages": ["nfs-kernel-server"], **written}
+    return fields(written, exports=_exports, unit=_unit, directory=directory, packages=spellings.words) or ""
 
 
 def rate(value: Any) -> Any:

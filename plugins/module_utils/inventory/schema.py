@@ -95,6 +95,7 @@ _CLUSTER = {
             "keepalived": "`pgha-agent` with VRRP as witness, and streaming replication.",
             "vote": "`pgha-agent` with a witness host, and streaming replication.",
             "drbd": "Corosync and Pacemaker, with the data on a DRBD device or a shared disk.",
+            "patroni": "Patroni on ZooKeeper, with streaming replication and without VIPs.",
         },
         uniform=True,
     ),
@@ -126,7 +127,7 @@ _CLUSTER = {
             "public": Key(
                 "str",
                 "The network of the clients and of the write and read VIPs. A list if the hosts are in different "
-                "routed subnets, which only `vote` without VIPs supports.",
+                "routed subnets, which needs `vote` without VIPs, or `patroni`.",
                 required=True,
             ),
             "replication": Key("str", "A separate network for streaming replication or DRBD."),
@@ -141,7 +142,7 @@ _CLUSTER = {
         readers.addresses,
         default={},
         keys={
-            "write": Key("str", "On the primary, in the public network. Required on every stack but `vote`."),
+            "write": Key("str", "On the primary, in the public network. Optional on `vote`. `patroni` has no VIPs."),
             "read": Key("str", "On a standby if possible, in the public network. Not on `drbd`."),
             "replication": Key(
                 "str",
@@ -230,7 +231,7 @@ _CLUSTER = {
         "and `M` are accepted.",
         readers.rate,
         default=0,
-        stacks=("pacemaker", "keepalived", "vote"),
+        stacks=("pacemaker", "keepalived", "vote", "patroni"),
     ),
     "poolers": Variable(
         "list",
@@ -270,7 +271,7 @@ _CLUSTER = {
             "clone": "The same, but if it cannot be rewound, it copies all data from the primary.",
             "manual": "It stays stopped until the operator runs `rebuild_standby.yml`.",
         },
-        stacks=("pacemaker", "keepalived", "vote"),
+        stacks=("pacemaker", "keepalived", "vote", "patroni"),
         uniform=True,
     ),
     "watchdog": Variable(
@@ -322,6 +323,26 @@ _CLUSTER = {
         stacks=("vote",),
         uniform=True,
     ),
+    "patroni": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "The settings of [Patroni and ZooKeeper](../guides/patroni.md). Times are in seconds.",
+        readers.patroni,
+        default={},
+        keys={
+            "ttl": Key("int", "The duration of the leader lease: 30, or what the next two require. At least 20."),
+            "loop_wait": Key("int", "The interval of Patroni's checks: 10."),
+            "retry_timeout": Key("int", "How long a primary retries ZooKeeper: 10, or above the failure tolerance."),
+            "primary_start_timeout": Key("int", "How long a crashed primary may take to restart: 300. 0 fails over."),
+            "failsafe_mode": Key(
+                "bool", "Without ZooKeeper, a primary continues if it reaches all members.", default=True
+            ),
+            "port": Key("int", "The port of Patroni's REST API.", default=8009),
+            "zookeeper": Key("list", "The three hosts of the ensemble. By default the witness and the first nodes."),
+        },
+        stacks=("patroni",),
+        uniform=True,
+    ),
     "storage": Variable(
         "str",
         Scope.CLUSTER,
@@ -338,13 +359,16 @@ _CLUSTER = {
     "service": Variable(
         "dict",
         Scope.CLUSTER,
-        "A systemd service that the cluster runs on the disk instead of PostgreSQL.",
+        "A systemd service or an [NFS server](../guides/nfs.md) that the cluster runs instead of PostgreSQL.",
         readers.service,
         default="",
         keys={
-            "unit": Key("str", "The name of the service, such as `nginx`.", required=True),
-            "packages": Key("list", "The packages to install; may be empty.", required=True),
+            "unit": Key("str", "The name of the service, such as `nginx`. Required without `exports`."),
+            "packages": Key("list", "The packages to install; may be empty. Required without `exports`."),
             "directory": Key("path", "The service's data directory, where the disk is mounted.", required=True),
+            "exports": Key(
+                "list", "NFS exports, each with `path`, `clients`, and optionally `options`, `owner`, `group`."
+            ),
         },
         stacks=("drbd",),
         uniform=True,
@@ -537,7 +561,7 @@ _HOST = {
         "list",
         Scope.HOST,
         "The devices with which another node fences this one. Required unless `pgha_replication_mode` is `strict`, or "
-        "`pgha_watchdog` or `pgha_accept_split_brain` is set.",
+        "`pgha_watchdog` or `pgha_accept_split_brain` is set. Not on `patroni`.",
         readers.fence_devices,
         default=[],
         keys={

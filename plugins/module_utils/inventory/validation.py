@@ -133,6 +133,8 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     yield from _choice(values, "storage")
     if values["storage"] == "shared" and not stack.inventory_rules.has_shared_disk(inventory):
         yield Problem("pgha_storage", f"shared is for the stack drbd; on {values['stack']} each node has its own disk")
+    if values["patroni"] and not stack.capabilities.lease:
+        yield Problem("pgha_patroni", f"has no effect on the stack {values['stack']}; remove it")
     yield from service(values)
     yield from node_services(values)
     yield from application_problems(values)

@@ -45,6 +45,8 @@ def watchdog_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     yield from _values(watchdog)
     if not stack.capabilities.corosync:
         advice = "add a second fence level, such as a switched PDU, or set pgha_replication_mode: strict"
+        if stack.capabilities.lease:
+            advice = "the primary's lease replaces fencing"
         yield Problem(WHERE, f"needs Pacemaker; on the stack {stack.name}, {advice}")
         return
     if len(inventory.nodes) < 3 and not inventory.witnesses:

@@ -38,6 +38,7 @@ class Advice:
     :ivar change_synchronous: makes ``{name}`` the synchronous standby in place of ``{current}``.
     :ivar stale_record: why ``{name}`` cannot be promoted while its data status is not confirmed as current.
     :ivar isolation_effect: the consequence when a node reaches none of the ping targets.
+    :ivar offline_means: why a node that is reported as offline acknowledges no commit.
     :ivar witness: what acts as the witness if there is no witness host.
     """
 
@@ -58,4 +59,5 @@ class Advice:
     change_synchronous: str = ""
     stale_record: str = ""
     isolation_effect: str = ""
+    offline_means: str = "it was fenced or shut down cleanly"
     witness: str = "none"

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 class Capabilities:
     """The properties in which stacks differ.
 
+    :ivar manager: the cluster manager, as the option ``manager`` of the modules names it.
     :ivar streaming: each node has its own data directory, kept current by streaming replication. Otherwise there is
         one data directory, on a disk that moves with the service.
     :ivar agent: pgha-agent runs on the nodes and connects to PostgreSQL.
@@ -24,8 +25,13 @@ class Capabilities:
         replaying WAL accepts no writes when it has finished.
     :ivar failover_needs_quorum: even a manual failover needs quorum.
     :ivar manages_auto_conf: the cluster manager writes the replication connection to ``postgresql.auto.conf``.
+    :ivar lease: nothing is fenced. The primary holds a lease from a service that has its own quorum, and demotes itself
+        without it.
+    :ivar failover_slots: logical replication slots can follow the primary to a standby.
+    :ivar major_upgrade: ``upgrade.yml`` supports it.
     """
 
+    manager: str = "pacemaker"
     streaming: bool = True
     agent: bool = False
     corosync: bool = False
@@ -33,3 +39,6 @@ class Capabilities:
     always_starts_as_standby: bool = False
     failover_needs_quorum: bool = True
     manages_auto_conf: bool = False
+    lease: bool = False
+    failover_slots: bool = True
+    major_upgrade: bool = True

@@ -17,7 +17,7 @@ class Membership(enum.StrEnum):
 
     ONLINE = "online"
     OFFLINE = "offline"
-    """Fenced, or shut down cleanly."""
+    """Fenced, shut down cleanly, or without a lease."""
     LOST = "unclean"
     """Out of contact, and not proven to be off."""
     PENDING = "pending"
@@ -68,6 +68,7 @@ class Member:
     :ivar claims_primary: it has itself on record as primary, which blocks another node's promotion.
     :ivar hold_reason: why the cluster manager keeps PostgreSQL stopped or writes blocked until the operator decides.
     :ivar leaving: its removal has started.
+    :ivar needed_because: why it cannot be removed from the cluster; empty if it can.
     :ivar isolated: it reaches none of the ping targets.
     :ivar fenced_before_promotion: its peer powers it off before it promotes itself.
     :ivar failures: recent failures of the service on it.
@@ -87,6 +88,7 @@ class Member:
     hold_reason: str = ""
     lockout: Lockout = Lockout.NONE
     leaving: bool = False
+    needed_because: str = ""
     isolated: bool = False
     fenced_before_promotion: bool = False
     failures: tuple[str, ...] = ()

@@ -62,6 +62,7 @@ class Slot:
     :ivar lost: the WAL that it needs has been removed.
     :ivar failover: its client has asked for it to be synchronised to the standbys; None before PostgreSQL 17.
     :ivar synced: it is a standby's copy of such a slot. It is usable once it is no longer ``temporary``.
+    :ivar standby: the node that it is for, if the cluster manager names its slots itself.
     """
 
     name: str
@@ -70,11 +71,16 @@ class Slot:
     lost: bool = False
     failover: bool | None = None
     synced: bool = False
+    standby: str = ""
 
     @property
     def managed(self) -> bool:
         """Whether it belongs to a standby of this cluster, and not to the user."""
-        return self.name.startswith(SLOT_PREFIX)
+        return bool(self.standby) or self.name.startswith(SLOT_PREFIX)
+
+    def is_for(self, node: str) -> bool:
+        """Whether it retains WAL for that standby."""
+        return self.standby == node or self.name == slot_name(node)
 
 
 @dataclass(frozen=True)

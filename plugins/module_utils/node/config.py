@@ -25,7 +25,8 @@ EXPORTER_PORTS = {"node": 9100, "postgres": 9187, "hacluster": 9664}
 class NodeConfig:
     """The content of ``node.json``. It holds no secret, so every user may read it.
 
-    :ivar agent: pgha-agent is the cluster manager; otherwise Pacemaker is.
+    :ivar agent: pgha-agent is the cluster manager.
+    :ivar patroni: Patroni is. If neither is, Pacemaker is.
     :ivar streaming: the data is replicated by PostgreSQL, and not on a disk that moves.
     :ivar tolerance: the failure tolerance in seconds. An answer that is this much overdue makes the state stale.
     :ivar unit: the systemd service that runs instead of PostgreSQL; empty if there is none.
@@ -53,6 +54,12 @@ class NodeConfig:
     allowed: list[str] = field(default_factory=list)
     hook_user: str = ""
     failover_slots: bool = False
+    patroni: bool = False
+
+    @property
+    def membership_unit(self) -> str:
+        """The service whose silence makes the other nodes take this one for lost."""
+        return "pgha-agent.service" if self.agent else "patroni.service" if self.patroni else "corosync.service"
 
     def login(self, user: str) -> dict[str, Any]:
         """Return libpq's parameters for the local PostgreSQL."""

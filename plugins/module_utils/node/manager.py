@@ -17,7 +17,7 @@ from .snapshot import ManagerView
 
 
 class Manager(Protocol):
-    """Pacemaker or pgha-agent. Every method raises PghaError if the cluster manager does not answer in time.
+    """Pacemaker, pgha-agent or Patroni. Every method raises PghaError if it does not answer in time.
 
     :ivar idle_seconds: the polling interval while nothing changes.
     """
@@ -47,11 +47,15 @@ class Manager(Protocol):
 
 
 def manager_of(config: NodeConfig, runner: Runner = run) -> Manager:
-    """Return the cluster manager of this node. The other one is not imported, to save memory."""
+    """Return the cluster manager of this node. The others are not imported, to save memory."""
     if config.agent:
         from .agent_manager import AgentManager  # noqa: PLC0415
 
         return AgentManager()
+    if config.patroni:
+        from .patroni_manager import PatroniManager  # noqa: PLC0415
+
+        return PatroniManager(synchronous=config.mode != "async")
     from .pacemaker_manager import PacemakerManager  # noqa: PLC0415
 
     return PacemakerManager(config, runner)

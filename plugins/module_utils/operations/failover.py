@@ -40,7 +40,7 @@ def _cannot_write(cluster: ClusterState, other: NodeState) -> Reason:
     if other.role is not Role.UNKNOWN:
         return safe("takes_no_writes", f"{name} is reachable and accepts no writes ({other.role}).")
     if other.member.membership is Membership.OFFLINE:
-        return safe("proven_off", f"the cluster reports {name} as offline: it was fenced or shut down cleanly.")
+        return safe("proven_off", f"the cluster reports {name} as offline: {cluster.advice.offline_means}.")
     if other.member.fenced_before_promotion:
         return safe(
             "to_be_proven",

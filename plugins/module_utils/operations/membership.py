@@ -59,7 +59,7 @@ def in_service(nodes: Sequence[NodeState]) -> Iterator[Reason]:
 def no_even_split(cluster: ClusterState, nodes: Sequence[NodeState]) -> Iterator[Reason]:
     """Check S5 for the nodes that the cluster will have."""
     config = cluster.config
-    if len(nodes) % 2 or config.witness:
+    if len(nodes) % 2 or config.witness or cluster.capabilities.lease:
         return
     unfenced = [node.name for node in nodes if node.name not in config.fenced]
     if len(nodes) > 2:

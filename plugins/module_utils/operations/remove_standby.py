@@ -18,6 +18,8 @@ from .reasons import no_such_node
 
 def _target(node: NodeState) -> Reason:
     name, state = node.name, node.member.membership
+    if node.member.needed_because:
+        return unsafe("needed", f"{name} must stay: {node.member.needed_because}.")
     if state is Membership.LOST:
         return unknown("not_proven_off", f"{name} is lost and not confirmed to be off.")
     if node.is_primary:

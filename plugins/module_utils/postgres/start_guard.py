@@ -59,17 +59,21 @@ class Gap:
 
 @dataclass(frozen=True)
 class StartGuard:
-    """The start guard of one PostgreSQL instance."""
+    """The start guard of one PostgreSQL instance.
+
+    :ivar bound: the running server reads the guarded files. Patroni starts it with a ``postgresql.conf`` of its own.
+    """
 
     config_directory: Path
     data_directory: Path
     permit: Path = PERMIT
     program: Path = PROGRAM
     runner: Runner = run
+    bound: bool = True
 
     def gaps(self) -> Iterator[Gap]:
         """Yield the defects, ordered so that fixing them never makes a reload fail."""
-        if pgdata.postmaster_pid(self.data_directory) is not None and not self.permit.exists():
+        if self.bound and pgdata.postmaster_pid(self.data_directory) is not None and not self.permit.exists():
             yield Gap("PostgreSQL runs without its start permit, and cannot reload its configuration", self._bind)
         guard, needs = self.config_directory / NAME, f"include_dir {_quoted(self.permit)}"
         if not _has_line(guard, needs):

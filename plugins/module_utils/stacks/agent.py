@@ -22,7 +22,7 @@ class AgentStack(ManagerReportStack):
     """pgha-agent decides on failover between two nodes."""
 
     # The operator's decision replaces the witness's vote. The agent still requires proof that its peer is off.
-    capabilities = Capabilities(agent=True, failover_needs_quorum=False, manages_auto_conf=True)
+    capabilities = Capabilities(manager="agent", agent=True, failover_needs_quorum=False, manages_auto_conf=True)
 
     def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
         """Add what only pgha-agent reports."""

@@ -30,7 +30,7 @@ class DrbdStack(ManagerReportStack):
     """Pacemaker mounts a DRBD device or a shared disk on one of two nodes, and starts the service there."""
 
     name = "drbd"
-    capabilities = Capabilities(streaming=False, corosync=True)
+    capabilities = Capabilities(streaming=False, failover_slots=False, corosync=True)
     advice = PACEMAKER
     inventory_rules = DrbdRules()
 

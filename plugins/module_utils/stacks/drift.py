@@ -29,7 +29,8 @@ OPTIONS: dict[str, dict[str, Any]] = {
     "config_directory": {"type": "path"},
 }
 PROGRAMS = (
-    "disk-lost disk-watch fence-peer guard is-followed is-overtaken is-superseded pg-ctl psql recall start-permit watch"
+    "disk-lost disk-watch fence-peer guard is-followed is-overtaken is-superseded nfs-server pg-ctl psql recall "
+    "start-permit watch"
 )
 FILES = (
     *(f"/usr/local/sbin/pgha-{name}" for name in PROGRAMS.split()),
@@ -45,6 +46,9 @@ FILES = (
     "/etc/pgha/agent.json",
     "/etc/pgha/fence.json",
     "/etc/pgha/node.json",
+    "/etc/pgha/patroni.json",
+    "/etc/pgha/zookeeper/zoo.cfg",
+    "/etc/patroni/config.yml",
     "/etc/pgha/standby.conninfo",
     "/etc/sudoers.d/pgha-agent",
     "/etc/systemd/system/pgha-*.service",
@@ -54,6 +58,7 @@ FILES = (
     "/etc/corosync/authkey",
     "/etc/keepalived/keepalived.conf",
     "/etc/drbd.d/*",
+    "/etc/nfs.conf.d/pgha.conf",
 )
 """Of the files in the deploy record, those that only a deploy may change."""
 SECRETS = ("/etc/pgha/*", "/etc/postgresql/*/pgha-server.key", "/var/lib/postgresql/.pgpass")
@@ -65,6 +70,8 @@ SERVICES = {
     "/etc/systemd/system/pgha-recall.service": "pgha-recall.service",
     "/etc/systemd/system/pgha-observer.service": "pgha-observer.service",
     "/etc/systemd/system/multi-user.target.wants/pgha-health.service": "pgha-health.service",
+    "/etc/systemd/system/patroni.service.d/pgha.conf": "patroni.service",
+    "/etc/systemd/system/pgha-zookeeper.service": "pgha-zookeeper.service",
     "/etc/systemd/system/keepalived.service.d/pgha.conf": "keepalived.service",
 }
 """The service that must be running and enabled if the deploy installed that file."""
@@ -150,7 +157,7 @@ def look(
     if data_directory and (config / "postgresql.conf").exists():
         here += [(text, "") for text in _autostart(runner, config)]
         if capabilities.streaming:
-            guard = StartGuard(config, data_directory)
+            guard = StartGuard(config, data_directory, bound=not capabilities.lease)
             here += [(gap.text, "") for gap in guard.gaps()]
             if guard.is_open():
                 step = f"check again in 30 s; or, if it persists, on {name}: {PROGRAM.name} settle"

@@ -18,9 +18,12 @@ from .agent import KeepalivedStack, VoteStack
 from .base import Stack
 from .drbd import DrbdStack
 from .pacemaker import PacemakerStack
+from .patroni import PatroniStack
 
 DEFAULT: Stack = PacemakerStack()
-STACKS: Mapping[str, Stack] = {one.name: one for one in (DEFAULT, KeepalivedStack(), VoteStack(), DrbdStack())}
+STACKS: Mapping[str, Stack] = {
+    one.name: one for one in (DEFAULT, KeepalivedStack(), VoteStack(), DrbdStack(), PatroniStack())
+}
 
 
 def stack_named(name: object) -> Stack:

@@ -30,6 +30,8 @@ def _check_of_devices(cluster: ClusterState, target: str) -> FenceCheck | None:
 
 def check_of(cluster: ClusterState, target: str) -> FenceCheck:
     """Return the check of a node's fencing. With both a device and a watchdog, the worse of the two counts."""
+    if cluster.capabilities.lease:
+        return FenceCheck(Value.UNKNOWN, (FenceReason("this stack uses a lease instead of fencing"),))
     node, devices = cluster.node(target), _check_of_devices(cluster, target)
     watchdog = node.watchdog if node else None
     if devices and watchdog:
@@ -94,7 +96,7 @@ def _devices(cluster: ClusterState, name: str) -> Iterator[Finding]:
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report fence devices that are missing or do not work, and fencing that is in progress."""
-    for node in cluster.nodes:
+    for node in () if cluster.capabilities.lease else cluster.nodes:
         yield from _devices(cluster, node.name)
     if cluster.config.accept_split_brain:
         message = "pgha_accept_split_brain is true: after a network partition two nodes may accept writes"

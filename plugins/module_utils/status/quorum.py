@@ -33,7 +33,7 @@ def _votes(cluster: ClusterState) -> Iterator[Finding]:
         return
     message = f"{votes.present} of {votes.expected} votes are present"
     # Each absent node accounts for one vote. Any further missing vote is the witness's.
-    if witness and votes.missing > absent and not minority:
+    if witness and votes.missing > absent and not (minority or cluster.capabilities.lease):
         command = cluster.advice.check_witness
         action = f"check that {witness} is up" + (f", and on it: {command}" if command else "")
         yield Finding(Code.WITNESS_NOT_VOTING, f"{message}: the witness {witness} is not voting", action)

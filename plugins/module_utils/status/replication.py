@@ -16,7 +16,6 @@ from ..model.codes import Code
 from ..model.config import Mode
 from ..model.findings import Finding
 from ..model.manager import Commits
-from ..model.replication import slot_name
 from .stopped_nodes import needs_manual_failover
 
 
@@ -28,7 +27,7 @@ def _restore_streaming(cluster: ClusterState, node: NodeState) -> str:
         return ""
     rebuild = cluster.config.play("rebuild_standby", node.name)
     slots = [slot for primary in cluster.primaries for slot in primary.replication.slots]
-    if any(slot.name == slot_name(node.name) and slot.lost for slot in slots):
+    if any(slot.is_for(node.name) and slot.lost for slot in slots):
         # The primary has removed WAL that it needs, so it will never catch up.
         return rebuild
     return f"{RECHECK}; or, if it persists, the PostgreSQL server log on {node.name} shows why, and {rebuild} fixes it"

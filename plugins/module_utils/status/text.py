@@ -59,7 +59,7 @@ def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
         node.data.lsn or "-",
         "-" if replica.lag_bytes is None else f"{size(replica.lag_bytes)}, {replica.lag_seconds or 0:.1f} s",
         replica.sync_state or "-",
-        "verified" if fencing is Value.SAFE else fencing.value,
+        "lease" if cluster.capabilities.lease else "verified" if fencing is Value.SAFE else fencing.value,
     )
 
 
@@ -91,7 +91,9 @@ def details(cluster: ClusterState) -> Iterator[str]:
 def _commands(status: Status) -> Iterator[str]:
     """Return the playbooks that are useful in this state."""
     cluster, play = status.cluster, status.cluster.config.play
-    yield from (play("status"), play("fence_check"))
+    yield play("status")
+    if not cluster.capabilities.lease:
+        yield play("fence_check")
     if status.health is Health.OK:
         yield play("switchover")
     if any(node.settings.restart_pending for node in cluster.nodes):

@@ -1,7 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Gives a service the certificate `__common_tls.path`.crt and its key. The other keys of `__common_tls` are owner, own (the user's
-# certificate and key, if any), names, ca_certificate, ca_key, days, renew_days, renew (even if it is not due) and notify.
+# certificate and key, if any), names, ca_certificate, ca_key, days, renew_days, renew (even if it is not due), notify, and
+# optionally common_name.
 - name: Install the user's own certificate
   pgha.cluster.place:
     files:

@@ -41,7 +41,7 @@
     - name: Create the certificate signing request
       community.crypto.openssl_csr_pipe:
         privatekey_path: "{{ __common_draft }}.key"
-        common_name: "{{ inventory_hostname }}"
+        common_name: "{{ __common_tls.common_name | default(inventory_hostname) }}"
         subject_alt_name: "{{ __common_tls.names }}"
       register: __common_request
       changed_when: false

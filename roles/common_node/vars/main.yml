@@ -9,7 +9,7 @@ __common_node_programs:
   /usr/local/sbin/pgha-observer: node.observer
   /usr/local/sbin/pgha-rejoin: node.rejoin.run
 # The user that the cluster manager runs its own hooks as.
-__common_node_hook_user: "{{ 'pgha-agent' if __common_node_stack.agent else 'hacluster' }}"
+__common_node_hook_user: "{{ {'agent': 'pgha-agent', 'pacemaker': 'hacluster', 'patroni': 'nobody'}[__common_node_stack.manager] }}"
 # The same arguments as in the stacks' clone.yml. The passwords come from the password file of postgres.
 __common_node_standby:
   data_directory: "{{ postgresql_data_directory }}"
@@ -32,6 +32,7 @@ __common_node_config:
   stack: "{{ __common_node_input_stack }}"
   mode: "{{ __common_node_input_replication_mode }}"
   agent: "{{ __common_node_stack.agent }}"
+  patroni: "{{ __common_node_stack.manager == 'patroni' }}"
   streaming: "{{ __common_node_stack.streaming }}"
   tolerance: "{{ pgha_timeouts.tolerance }}"
   unit: "{{ __common_node_input_service.unit if __common_node_input_service else '' }}"

@@ -38,6 +38,7 @@ postgresql_packages_from: distribution
 postgresql_archive_directory: ""
 postgresql_archive_command: ""
 postgresql_failover_slots: false
+postgresql_replication_queries: false
 # A WAL directory on a separate disk. Empty leaves the WAL where it is.
 postgresql_wal_directory: ""
 # Tablespace directories, identical on every node.

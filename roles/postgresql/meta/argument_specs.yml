@@ -206,6 +206,10 @@ argument_specs:
         type: str
         default: ""
         description: Archive with this command, which must also serve O(postgresql_archive_directory). The playbooks set it for C(pgha_backup).
+      postgresql_replication_queries:
+        type: bool
+        default: false
+        description: Let the replication user also connect over the socket, and to the database C(postgres), as Patroni does.
       postgresql_failover_slots:
         type: bool
         default: false

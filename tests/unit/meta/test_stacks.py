@@ -9,6 +9,7 @@ import re
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import stack_named
 
 from . import house
 
@@ -89,9 +90,13 @@ def test_a_stack_stores_the_facts_that_the_playbooks_read(stack: str, verb: str,
     [reader] = [task for task in tasks if "pgha.cluster.server_info" in task]
     stored = [task[f"{stack}_{fact}"] for task in own if f"{stack}_{fact}" in task]
     assert reader["register"] == f"{stack}_{fact}" or reader["register"] in str(stored)
+    fences = not stack_named(stack.removeprefix("stack_")).capabilities.lease
     arguments = reader["pgha.cluster.server_info"]
     assert set(arguments) >= {"name", "manager", "postgres"}
-    assert ("fence_devices" in arguments, "'settings'" in str(tasks)) == (verb == "observe", verb == "discover")
+    assert ("fence_devices" in arguments, "'settings'" in str(tasks)) == (
+        verb == "observe" and fences,
+        verb == "discover",
+    )
 
 
 @pytest.mark.parametrize("stack", [stack.removeprefix("stack_") for stack in STACKS])

@@ -28,6 +28,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.stacks.agent import K
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.base import Stack
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.drbd import DrbdStack
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker import PacemakerStack
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.patroni import PatroniStack
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS, stack_named
 from ansible_collections.pgha.cluster.plugins.module_utils.status.json_report import as_json
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
@@ -36,7 +37,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.status.text import li
 
 def test_each_adapter_is_registered_under_its_name() -> None:
     adapters = {"pacemaker": PacemakerStack, "keepalived": KeepalivedStack, "vote": VoteStack, "drbd": DrbdStack}
-    assert {name: type(stack) for name, stack in STACKS.items()} == adapters
+    assert {name: type(stack) for name, stack in STACKS.items()} == {**adapters, "patroni": PatroniStack}
 
 
 def test_exactly_the_agent_stacks_advise_the_agent_s_commands() -> None:

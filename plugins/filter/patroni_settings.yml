@@ -1,0 +1,44 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+DOCUMENTATION:
+  name: patroni_settings
+  short_description: Return Patroni's dynamic configuration
+  version_added: 0.2.0
+  author:
+    - pgha.cluster contributors (@pgha)
+  description:
+    - Derives the keys that a deploy sets with M(pgha.cluster.patroni_config).
+  positional: topology
+  options:
+    _input:
+      description: The normalized value of C(pgha_patroni).
+      type: dict
+      required: true
+    topology:
+      description: The result of P(pgha.cluster.topology#filter).
+      type: dict
+      required: true
+    mode:
+      description: The value of C(pgha_replication_mode).
+      type: str
+      required: true
+    tolerance:
+      description: The failure tolerance in seconds.
+      type: float
+      required: true
+    rejoin:
+      description: The value of C(pgha_rejoin).
+      type: str
+      required: true
+    postgresql:
+      description: The settings of PostgreSQL. Patroni takes some of them only from its dynamic configuration.
+      type: dict
+      required: true
+
+EXAMPLES: |
+  dynamic: "{{ {} | pgha.cluster.patroni_settings(pgha_topology, mode='sync', tolerance=5, rejoin='rewind', postgresql={}) }}"
+
+RETURN:
+  _value:
+    description: The configuration, with Patroni's keys.
+    type: dict

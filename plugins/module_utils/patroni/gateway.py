@@ -1,0 +1,124 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Talks to Patroni's REST API and to ZooKeeper, with the node's client certificate.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import http.client
+import json
+import socket
+import ssl
+from collections.abc import Mapping
+from dataclasses import dataclass, fields
+from functools import cached_property
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any
+
+from ..common.errors import PghaError
+
+CONFIG = Path("/etc/pgha/patroni.json")
+VERIFIED = Path("/var/lib/pgha/patroni/verified")
+"""Exists while the node's data is the cluster's. Without it, systemd does not start Patroni."""
+QUERY_SECONDS, CHANGE_SECONDS = 2.0, 30.0
+
+
+@dataclass(frozen=True)
+class Gateway:
+    """The content of ``patroni.json``, and the requests that it allows.
+
+    :ivar nodes: the address of each member's REST API.
+    :ivar zookeeper: the address of each server of the ensemble.
+    :ivar znode: where Patroni keeps the cluster in ZooKeeper.
+    :ivar tls: the directory of ``ca.crt``, ``node.crt`` and ``node.key``.
+    """
+
+    name: str
+    nodes: Mapping[str, str]
+    port: int
+    zookeeper: Mapping[str, str]
+    zookeeper_port: int
+    tls: str
+    data_directory: str
+    znode: str
+
+    @classmethod
+    def load(cls, path: Path = CONFIG) -> Gateway:
+        """Read the file that the role patroni has written."""
+        try:
+            data = json.loads(path.read_text(encoding="utf-8"))
+            return cls(*(data[one.name] for one in fields(cls)))
+        except (OSError, ValueError, KeyError) as error:
+            raise PghaError(f"{path} cannot be read: {error}.", next_step="run the deploy playbook") from error
+
+    @cached_property
+    def _context(self) -> ssl.SSLContext:
+        context = ssl.create_default_context(cafile=f"{self.tls}/ca.crt")
+        # Python 3.13 would demand key usage extensions, which the cluster's authority may lack.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        context.load_cert_chain(f"{self.tls}/node.crt", f"{self.tls}/node.key")
+        return context
+
+    def request(self, path: str, *, node: str = "", patch: Mapping[str, Any] | None = None) -> tuple[int, Any]:
+        """Return the status and the JSON body of a GET, or of a PATCH.
+
+        :param node: by default this one.
+        :raises PghaError: there is no answer in time, or it is not JSON.
+        """
+        name = node or self.name
+        method, seconds = ("GET", QUERY_SECONDS) if patch is None else ("PATCH", CHANGE_SECONDS)
+        try:
+            connection = http.client.HTTPSConnection(
+                self.nodes[name], self.port, timeout=seconds, context=self._context
+            )
+            try:
+                connection.request(method, path, None if patch is None else json.dumps(patch))
+                response = connection.getresponse()
+                return response.status, json.loads(response.read())
+            finally:
+                connection.close()
+        except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
+            raise PghaError(
+                f"Patroni on {name} does not answer {method} {path}.",
+                said=str(error),
+                next_step=f"on {name}: journalctl -u patroni -u pgha-zookeeper",
+            ) from error
+
+    def get(self, path: str, node: str = "") -> dict[str, Any]:
+        """Return a resource; empty if it is not available. Never ask for ``/cluster``: see :mod:`.store`."""
+        try:
+            status, body = self.request(path, node=node)
+        except PghaError:
+            return {}
+        return dict(body) if status == HTTPStatus.OK else {}
+
+    def configuration(self, patch: Mapping[str, Any] | None = None) -> dict[str, Any]:
+        """Return the dynamic configuration, after changing the given keys for all members."""
+        status, body = self.request("/config", patch=patch)
+        if status != HTTPStatus.OK:
+            raise PghaError(f"Patroni has answered {status} for its dynamic configuration.", said=str(body))
+        return dict(body)
+
+    def applied(self) -> dict[str, Any] | None:
+        """Return the dynamic configuration that this member has saved, which it does after applying it."""
+        try:
+            return dict(json.loads(Path(self.data_directory, "patroni.dynamic.json").read_text(encoding="utf-8")))
+        except (OSError, ValueError):
+            return None
+
+    def serves(self, server: str) -> bool:
+        """Return whether a ZooKeeper server is part of a quorum."""
+        address = self.zookeeper[server]
+        try:
+            with (
+                socket.create_connection((address, self.zookeeper_port), QUERY_SECONDS) as plain,
+                self._context.wrap_socket(plain, server_hostname=address) as connection,
+            ):
+                connection.sendall(b"srvr")
+                return any(line.startswith(b"Mode: ") for line in connection.makefile("rb"))
+        except OSError:
+            return False

@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Patroni's dynamic configuration, as far as the inventory determines it.
+
+Pure. This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ..model.config import Mode
+
+REST_PORT, ZOOKEEPER_PORT, ENSEMBLE_PORTS = 8009, 2281, (2888, 3888)
+ENSEMBLE_SIZE = 3
+LOOP_WAIT, RETRY_TIMEOUT, TTL, PRIMARY_START_TIMEOUT = 10, 10, 30, 300
+"""Patroni's defaults."""
+RANGES = {
+    "ttl": range(20, 601),
+    "loop_wait": range(1, 61),
+    "retry_timeout": range(3, 271),
+    "primary_start_timeout": range(86401),
+}
+"""The lower limits are Patroni's. The upper one of ``ttl`` is the longest session that the role zookeeper allows."""
+CLUSTER_WIDE = {
+    "max_connections": 100,
+    "max_locks_per_transaction": 64,
+    "max_prepared_transactions": 0,
+    "max_replication_slots": 10,
+    "max_wal_senders": 10,
+    "max_worker_processes": 8,
+    "track_commit_timestamp": "off",
+    "wal_keep_size": "128MB",
+    "wal_level": "replica",
+}
+"""The PostgreSQL settings that Patroni takes only from its dynamic configuration, with their defaults."""
+
+
+def timing(chosen: Mapping[str, Any], tolerance: float) -> dict[str, int]:
+    """Complete the timing of ``pgha_patroni``. A primary outlasts ``retry_timeout`` without ZooKeeper (S7)."""
+    loop = chosen.get("loop_wait", LOOP_WAIT)
+    retry = chosen.get("retry_timeout", max(RETRY_TIMEOUT, math.ceil(tolerance) + 1))
+    return {
+        "ttl": chosen.get("ttl", max(TTL, loop + 2 * retry)),
+        "loop_wait": loop,
+        "retry_timeout": retry,
+        "primary_start_timeout": chosen.get("primary_start_timeout", PRIMARY_START_TIMEOUT),
+    }
+
+
+def replication(mode: Mode) -> dict[str, bool]:
+    """Return the keys that make up a replication mode."""
+    return {"synchronous_mode": mode is not Mode.ASYNC, "synchronous_mode_strict": mode is Mode.STRICT}
+
+
+def dynamic(
+    chosen: Mapping[str, Any],
+    *,
+    mode: Mode,
+    tolerance: float,
+    rewind: bool,
+    postgresql: Mapping[str, Any],
+    clone_slots: Iterable[str],
+) -> dict[str, Any]:
+    """Return the keys of the dynamic configuration that a deploy sets.
+
+    :param chosen: ``pgha_patroni``.
+    :param rewind: a former primary may rewind itself. In async mode that would discard acknowledged commits.
+    :param clone_slots: the slots that retain WAL for a node while it is cloned, and so is not a member.
+    """
+    settings = {str(name).lower(): value for name, value in postgresql.items()}
+    return {
+        **timing(chosen, tolerance),
+        **replication(mode),
+        "failsafe_mode": chosen.get("failsafe_mode", True),
+        # Patroni drops every slot that it does not know.
+        "ignore_slots": [{"type": "logical"}, *({"name": one, "type": "physical"} for one in clone_slots)],
+        "postgresql": {
+            "use_pg_rewind": rewind and mode is not Mode.ASYNC,
+            "use_slots": True,
+            # S4
+            "remove_data_directory_on_rewind_failure": False,
+            "remove_data_directory_on_diverged_timelines": False,
+            "parameters": {name: settings.get(name, default) for name, default in CLUSTER_WIDE.items()},
+        },
+    }
+
+
+def merged(current: Mapping[str, Any], wanted: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the configuration with the wanted keys. Other keys and list entries are the operator's, and stay."""
+    result = dict(current)
+    for key, value in wanted.items():
+        old = current.get(key)
+        if isinstance(value, Mapping):
+            result[key] = merged(old if isinstance(old, Mapping) else {}, value)
+        elif isinstance(value, list) and isinstance(old, list):
+            result[key] = old + [one for one in value if one not in old]
+        else:
+            result[key] = value
+    return result
+
+
+def differences(current: Mapping[str, Any], mode: Mode) -> Iterator[str]:
+    """Yield what contradicts the replication mode, or lets Patroni delete a data directory."""
+    for key, wanted in replication(mode).items():
+        if bool(current.get(key)) != wanted:
+            yield f"{key} is {'off' if wanted else 'on'}, but pgha_replication_mode is {mode}"
+    for key, value in (current.get("postgresql") or {}).items():
+        if key.startswith("remove_data_directory_on_") and value:
+            yield f"postgresql.{key} is on"
+
+
+def ensemble(chosen: Mapping[str, Any], nodes: Sequence[str], witnesses: Sequence[str]) -> list[str]:
+    """Return the hosts that run ZooKeeper, by name: those chosen, or else the witness and the first nodes."""
+    return sorted(chosen.get("zookeeper") or [*witnesses, *nodes][:ENSEMBLE_SIZE])
+
+
+def slot_of(member: str) -> str:
+    """Return the replication slot that Patroni keeps for a member."""
+    return member.replace("-", "_")

@@ -1,0 +1,87 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads Patroni's state from ZooKeeper, in a session of its own.
+
+Patroni's ``/cluster`` has the same data, but must not be polled. Each call is a request in the session that holds the
+lease, and kazoo notices a dead server only when a session is idle. An isolated primary would never demote itself.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import importlib
+import json
+import logging
+import math
+import threading
+import time
+from collections.abc import Mapping
+from typing import Any
+
+from .gateway import Gateway
+
+LEADER, SYNCHRONOUS, REPLICA = "leader", "sync_standby", "replica"
+SESSION_SECONDS = 6.0
+CONNECT_SECONDS = 8.0
+"""Long enough to skip a dead server: kazoo gives each a third of the session timeout."""
+
+
+def cluster_of(leader: str, members: Mapping[str, Any], sync: Mapping[str, Any], config: Any) -> dict[str, Any]:
+    """Return the ``members`` with their ``name``, ``role`` and ``state``, and the dynamic ``configuration``."""
+    roles = dict.fromkeys((sync.get("sync_standby") or "").split(","), SYNCHRONOUS) | {leader: LEADER}
+    listed = [
+        {"name": name, "role": roles.get(name, REPLICA), "state": one.get("state")} for name, one in members.items()
+    ]
+    return {"members": listed, "configuration": config}
+
+
+class Store:
+    """A session that reconnects by itself. At most one read is in progress, so that the session can become idle."""
+
+    def __init__(self, gateway: Gateway) -> None:
+        self._path = gateway.znode
+        self._errors = importlib.import_module("kazoo.exceptions")
+        logging.getLogger("kazoo").setLevel(logging.CRITICAL)
+        hosts = [f"[{one}]" if ":" in one else one for one in gateway.zookeeper.values()]
+        self._client = importlib.import_module("kazoo.client").KazooClient(
+            ",".join(f"{host}:{gateway.zookeeper_port}" for host in hosts),
+            timeout=SESSION_SECONDS,
+            connection_retry={"max_tries": -1, "max_delay": 1},
+            use_ssl=True,
+            ca=f"{gateway.tls}/ca.crt",
+            certfile=f"{gateway.tls}/node.crt",
+            keyfile=f"{gateway.tls}/node.key",
+        )
+        self._connected = self._client.start_async()
+        self._reader: threading.Thread | None = None
+        self._last: tuple[float, dict[str, Any]] = (-math.inf, {})
+
+    def _text(self, key: str) -> str:
+        try:
+            return bytes(self._client.get(f"{self._path}/{key}")[0] or b"").decode()
+        except self._errors.NoNodeError:
+            return ""
+
+    def _fetch(self) -> None:
+        self._connected.wait()
+        with contextlib.suppress(self._errors.KazooException, ValueError):
+            names = self._client.get_children(f"{self._path}/members")
+            members = {name: json.loads(text) for name in sorted(names) if (text := self._text(f"members/{name}"))}
+            sync, config = (json.loads(self._text(key) or "{}") for key in ("sync", "config"))
+            self._last = (time.monotonic(), cluster_of(self._text("leader"), members, sync, config))
+
+    def read(self, seconds: float = CONNECT_SECONDS, max_age: float = 0.0) -> dict[str, Any]:
+        """Return :func:`cluster_of`; empty if ZooKeeper has no quorum, or does not know the cluster.
+
+        :param max_age: without an answer within ``seconds``, an earlier one of up to this age is returned.
+        """
+        asked = time.monotonic()
+        if self._reader is None or not self._reader.is_alive():
+            self._reader = threading.Thread(target=self._fetch, daemon=True)
+            self._reader.start()
+        self._reader.join(seconds)
+        answered, cluster = self._last
+        return cluster if answered >= asked - max_age else {}

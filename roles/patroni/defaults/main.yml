@@ -1,0 +1,12 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+patroni_scope: main
+patroni_nodes: {}
+patroni_port: 8009
+patroni_zookeeper: {}
+patroni_zookeeper_port: 2281
+patroni_postgresql: {}
+patroni_bootstrap: {}
+patroni_tls_ca_certificate: ""
+patroni_tls_ca_key: ""
+patroni_tls_renew: false

@@ -1,0 +1,53 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+argument_specs:
+  main:
+    short_description: Install and configure Patroni for an existing data directory
+    description:
+      - Installs Debian's Patroni. It runs only after the entry point C(admit) has declared the node's data to be the
+        cluster's, and until the entry point C(stop) is run with C(patroni_revoke). It never runs C(initdb).
+      - The members authenticate to ZooKeeper and to each other's REST API with certificates. The configuration holds no
+        password; C(~postgres/.pgpass) does.
+    options:
+      patroni_scope:
+        type: str
+        default: main
+        description: The name of the cluster.
+      patroni_nodes:
+        type: dict
+        default: {}
+        description: The address of each member's REST API, by inventory name. It must include this host.
+      patroni_port:
+        type: int
+        default: 8009
+        description: The port of the REST API.
+      patroni_zookeeper:
+        type: dict
+        default: {}
+        description: The address of each ZooKeeper server, by name.
+      patroni_zookeeper_port:
+        type: int
+        default: 2281
+        description: Their TLS port.
+      patroni_postgresql:
+        type: dict
+        default: {}
+        description: >-
+          The instance: C(address) for the standbys, C(port), C(data_directory), C(bin_directory), C(config_directory),
+          C(replication_user), C(rewind_user), C(socket_directories), and the C(mounts) that it needs.
+      patroni_bootstrap:
+        type: dict
+        default: {}
+        description: The dynamic configuration of a cluster that ZooKeeper does not know yet.
+      patroni_tls_ca_certificate:
+        type: str
+        default: ""
+        description: The certificate of the authority, in PEM format. It must not be empty.
+      patroni_tls_ca_key:
+        type: str
+        default: ""
+        description: Its key, which signs the member's certificate on the controller. It must not be empty.
+      patroni_tls_renew:
+        type: bool
+        default: false
+        description: Replace the member's key and certificate, even if that is not due.

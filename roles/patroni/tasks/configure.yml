@@ -1,0 +1,44 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Write the configuration of Patroni
+  pgha.cluster.place:
+    files:
+      - {path: /etc/pgha, state: directory, mode: "0755"}
+      - {path: "{{ __patroni_tls }}", state: directory, mode: "0755"}
+      - {path: "{{ __patroni_tls }}/ca.crt", mode: "0644", content: "{{ patroni_tls_ca_certificate }}"}
+      - {path: "{{ __patroni_state | dirname }}", state: directory, mode: "0755"}
+      - {path: "{{ __patroni_state }}", state: directory, owner: postgres, group: postgres, mode: "0700"}
+      - {path: "{{ __patroni_drop_in | dirname }}", state: directory, mode: "0755"}
+      # Before the configuration, without which the packaged unit does not start.
+      - {path: "{{ __patroni_drop_in }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'drop-in.conf.j2') }}"}
+      - {path: "{{ __patroni_tls }}/postgresql.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'postgresql.conf.j2') }}"}
+      - {path: "{{ __patroni_config }}", group: postgres, mode: "0640", content: "{{ lookup('ansible.builtin.template', 'config.yml.j2') }}"}
+      - {path: /etc/pgha/patroni.json, mode: "0644", content: "{{ __patroni_client | to_nice_json }}\n"}
+      - {path: /etc/needrestart/conf.d, state: directory, mode: "0755"}
+      - path: /etc/needrestart/conf.d/pgha.conf
+        mode: "0644"
+        content: |
+          # Managed by pgha.cluster. A restart of Patroni on the primary is a failover.
+          $nrconf{override_rc}{qr(^patroni)} = 0;
+  register: __patroni_placed
+
+- name: Set up the certificate of Patroni
+  ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
+  vars:
+    __common_tls:
+      path: "{{ __patroni_tls }}/node"
+      owner: postgres
+      own: {}
+      common_name: "{{ __patroni_identity }}"
+      names: ["IP:{{ __patroni_address }}"]
+      ca_certificate: "{{ patroni_tls_ca_certificate }}"
+      ca_key: "{{ patroni_tls_ca_key }}"
+      days: 3650
+      renew_days: 1825
+      renew: "{{ patroni_tls_renew }}"
+      notify: []
+
+- name: Reload systemd
+  ansible.builtin.systemd_service:
+    daemon_reload: true
+  when: __patroni_drop_in in __patroni_placed.placed and not ansible_check_mode

@@ -1,0 +1,7 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs on the remaining nodes. Patroni drops its own slot of the removed node, but not that of an interrupted clone.
+- name: Drop the replication slot of a clone
+  ansible.builtin.import_tasks: drop_slot.yml
+  vars:
+    __stack_patroni_slot: "{{ pgha_leaving_slot }}"

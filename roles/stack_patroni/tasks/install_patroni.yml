@@ -1,0 +1,26 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Install and configure Patroni
+  ansible.builtin.include_role:
+    name: pgha.cluster.patroni
+  vars:
+    patroni_scope: "{{ __stack_patroni_input_cluster_name }}"
+    patroni_nodes: "{{ __stack_patroni_layout.nodes }}"
+    patroni_port: "{{ __stack_patroni_layout.port }}"
+    patroni_zookeeper: "{{ __stack_patroni_layout.zookeeper }}"
+    patroni_zookeeper_port: "{{ __stack_patroni_layout.zookeeper_port }}"
+    # Strict mode follows in `start`: it would block the creation of the roles that the first standby needs.
+    patroni_bootstrap: "{{ __stack_patroni_settings | combine({'synchronous_mode_strict': false}) }}"
+    patroni_postgresql:
+      address: "{{ __stack_patroni_topology.peers[inventory_hostname] }}"
+      port: "{{ postgresql_port }}"
+      data_directory: "{{ postgresql_data_directory }}"
+      bin_directory: "{{ postgresql_bin_directory }}"
+      config_directory: "{{ postgresql_config_directory }}"
+      socket_directories: "{{ __postgresql_wanted.unix_socket_directories }}"
+      replication_user: "{{ postgresql_replication_user }}"
+      rewind_user: "{{ postgresql_rewind_user }}"
+      mounts: "{{ [postgresql_data_directory, postgresql_wal_directory] | select | list + postgresql_tablespace_directories }}"
+    patroni_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
+    patroni_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
+    patroni_tls_renew: "{{ postgresql_tls_renew }}"

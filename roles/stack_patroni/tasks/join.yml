@@ -1,0 +1,24 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs Patroni on a node whose data is the cluster's. The primary then gets the database roles and the dynamic configuration.
+- name: Run Patroni
+  ansible.builtin.include_role:
+    name: pgha.cluster.patroni
+    tasks_from: admit
+
+- name: Wait for a primary
+  pgha.cluster.patroni_wait:
+    until: leader
+  register: __stack_patroni_leader
+
+- name: Set up the primary
+  when: __stack_patroni_leader.leader == inventory_hostname
+  block:
+    - name: Create the cluster's database roles
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: users.yml
+
+    - name: Set Patroni's dynamic configuration
+      pgha.cluster.patroni_config:
+        settings: "{{ __stack_patroni_settings }}"

@@ -1,0 +1,19 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Reads the status of one database node. Read-only.
+- name: Load the PostgreSQL paths of this platform
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: platform
+    public: true
+
+- name: Read the status of PostgreSQL, Patroni and ZooKeeper
+  pgha.cluster.server_info:
+    name: "{{ inventory_hostname }}"
+    manager: patroni
+    postgres: "{{ __postgresql_place }}"
+    drift:
+      stack: patroni
+      record: "/var/lib/pgha-deploy-{{ __stack_patroni_input_cluster_name }}.json"
+      config_directory: "{{ postgresql_config_directory }}"
+  register: stack_patroni_observed

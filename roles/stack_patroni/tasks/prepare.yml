@@ -1,0 +1,34 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs on every host, including the witness.
+- name: Refuse to change the ZooKeeper ensemble
+  ansible.builtin.assert:
+    that: __stack_patroni_ensemble in [[], __stack_patroni_layout.zookeeper | sort]
+    fail_msg: >-
+      ZooKeeper runs on {{ __stack_patroni_ensemble | join(', ') }}, and the inventory now selects
+      {{ __stack_patroni_layout.zookeeper | join(', ') }}. List the former in pgha_patroni.zookeeper. Nothing was changed.
+    quiet: true
+  vars:
+    __stack_patroni_ensemble: "{{ stack_patroni_discovered.crm.zookeeper | default({}) | sort }}"
+
+- name: Prepare the host
+  ansible.builtin.include_role:
+    name: pgha.cluster.host
+    public: true
+  vars:
+    host_cluster: "{{ __stack_patroni_input_cluster_name }}"
+    host_servers: "{{ __stack_patroni_topology.hosts }}"
+    host_firewall: "{{ __stack_patroni_ports if __stack_patroni_input_firewall else [] }}"
+
+# Here, so that the witness and the nodes form the ensemble together.
+- name: Set up ZooKeeper
+  ansible.builtin.include_role:
+    name: pgha.cluster.zookeeper
+  vars:
+    zookeeper_servers: "{{ __stack_patroni_layout.zookeeper }}"
+    zookeeper_port: "{{ __stack_patroni_layout.zookeeper_port }}"
+    zookeeper_ensemble_ports: "{{ __stack_patroni_layout.ensemble_ports }}"
+    zookeeper_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
+    zookeeper_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
+    zookeeper_tls_renew: "{{ postgresql_tls_renew }}"
+  when: inventory_hostname in __stack_patroni_layout.zookeeper

@@ -1,0 +1,39 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs on all database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory.
+- name: Stop the PostgreSQL instance that the distribution started
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: stop_service
+  when: __stack_patroni_action != 'keep' and stack_patroni_discovered.postgres.running | default(false)
+
+- name: Initialize the data directory
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: bootstrap.yml
+  when: __stack_patroni_action == 'initialise'
+
+- name: Allow only Patroni to start PostgreSQL
+  pgha.cluster.postgres_start_guard:
+    config_directory: "{{ postgresql_config_directory }}"
+    data_directory: "{{ postgresql_data_directory }}"
+    bound: false
+
+- name: Run Patroni on the nodes that have their data
+  ansible.builtin.include_tasks: join.yml
+  when: __stack_patroni_action != 'clone'
+
+- name: Wait until Patroni has written the settings that it controls
+  pgha.cluster.patroni_wait:
+    until: configured
+  when: __stack_patroni_action != 'clone' and not ansible_check_mode
+
+- name: Reload pending settings
+  ansible.builtin.import_tasks: reload_pending.yml
+
+- name: Clone the new standby
+  ansible.builtin.include_tasks: clone.yml
+  vars:
+    __stack_patroni_primary: >-
+      {{ ansible_play_hosts | map('extract', hostvars, ['__stack_patroni_leader', 'leader']) | select('defined') | first }}
+  when: __stack_patroni_action == 'clone'

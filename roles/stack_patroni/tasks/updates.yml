@@ -1,0 +1,11 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs after `discover`, and adds to the node state whether a PostgreSQL update is available.
+- name: Check for PostgreSQL package updates
+  ansible.builtin.include_role:
+    name: pgha.cluster.postgresql
+    tasks_from: updates
+
+- name: Store the node state
+  ansible.builtin.set_fact:
+    stack_patroni_discovered: "{{ stack_patroni_discovered | combine({'updates': postgresql_updates.stdout | default('') | length > 0}) }}"

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the topology to Patroni's addresses and configuration."""
+
+from ansible_collections.pgha.cluster.plugins.filter.config_files import endpoint
+from ansible_collections.pgha.cluster.plugins.filter.patroni import patroni_layout, patroni_settings
+
+NODES = ["n1", "n2", "n3"]
+TOPOLOGY = {
+    "database": NODES,
+    "vote": "v1",
+    "hosts": [{"name": name, "address": f"10.0.0.{number}"} for number, name in enumerate([*NODES, "v1"], 1)],
+    "slots": {name: f"pgha_{name}" for name in NODES},
+}
+
+
+def test_a_further_node_does_not_change_the_ensemble():
+    assert patroni_layout({}, TOPOLOGY)["zookeeper"] == {"n1": "10.0.0.1", "n2": "10.0.0.2", "v1": "10.0.0.4"}
+    assert list(patroni_layout({}, {**TOPOLOGY, "vote": None})["zookeeper"]) == NODES
+
+
+def test_patroni_leaves_the_slots_of_clones_alone_and_obeys_a_manual_rejoin():
+    found = patroni_settings({}, TOPOLOGY, mode="sync", tolerance=5, rejoin="manual", postgresql={})
+    assert {"name": "pgha_n3", "type": "physical"} in found["ignore_slots"]
+    assert not found["postgresql"]["use_pg_rewind"]
+
+
+def test_an_ipv6_address_gets_brackets():
+    assert (endpoint("10.0.0.1", 1), endpoint("2001:db8::1", 1)) == ("10.0.0.1:1", "[2001:db8::1]:1")
