@@ -17,9 +17,10 @@ from typing import Any
 
 from ..model.inventory import Problem
 from ..stacks.registry import stack_named
-from .schema import VARIABLES
+from .nfs_exports import export_problems
+from .readers import NFS_UNIT
 
-KEYS = tuple(VARIABLES["service"].keys)
+KEYS = ("unit", "packages", "directory")
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@-]*")
 _PACKAGE = re.compile(r"[a-z0-9][a-z0-9.+-]+")
 _DIRECTORY = re.compile(r"(/[A-Za-z0-9._-]+)+")
@@ -67,11 +68,15 @@ def service(values: Mapping[str, Any]) -> Iterator[Problem]:
         return
     if stack_named(values.get("stack")).capabilities.streaming:
         yield Problem(where, f"is for the stack drbd; the stack {values.get('stack')} has no disk that moves with it")
-    if not isinstance(wanted, Mapping) or set(wanted) != set(KEYS):
-        yield Problem(where, f"must have {', '.join(KEYS)} and nothing else")
+    if not isinstance(wanted, Mapping) or set(wanted) - {"exports"} != set(KEYS):
+        yield Problem(where, f"must have {', '.join(KEYS)} and nothing else; or, for NFS, directory and exports")
         return
     yield from _unit(where, wanted["unit"])
     yield from _directory(where, wanted["directory"])
+    if "exports" in wanted:
+        yield from export_problems(wanted["exports"], wanted["directory"])
+        if wanted["unit"] != NFS_UNIT:
+            yield Problem(f"{where}.unit", f"{wanted['unit']} cannot have exports; remove unit to run an NFS server")
     packages = wanted["packages"]
     listed = packages if isinstance(packages, list) else [None]
     if not all(isinstance(one, str) and _PACKAGE.fullmatch(one) for one in listed):

@@ -49,3 +49,7 @@
       ansible.builtin.systemd_service:
         daemon_reload: true
       when: __stack_drbd_drop_ins is changed and not ansible_check_mode
+
+    - name: Set up the NFS server
+      ansible.builtin.include_tasks: install_nfs.yml
+      when: __stack_drbd_exports | length > 0

@@ -21,8 +21,7 @@
       disk: [unfence_if_all_uptodate]
       postgresql: "{{ ['pgctl', 'psql', 'logfile'] + (['config'] if __pgha_deploy_for | default('') == 'upgrade' else []) }}"
       write-address: [preferred_lft]
-    # The last member of the group, which also stops when any earlier member does.
-    keep_running: "{{ [] if 'restart' in __stack_drbd_input_accept else [__stack_drbd_service] }}"
+    keep_running: "{{ [] if 'restart' in __stack_drbd_input_accept else [__stack_drbd_last] }}"
     wait: "{{ stack_drbd_wait_seconds }}"
   register: __stack_drbd_cib
   run_once: true

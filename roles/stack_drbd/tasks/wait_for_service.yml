@@ -6,7 +6,7 @@
     - name: Wait until the service runs on one node
       pgha.cluster.crm_info:
       register: __stack_drbd_crm
-      until: __stack_drbd_crm.resources | selectattr('id', 'eq', __stack_drbd_service) | selectattr('role', 'eq', 'Started') | list | length == 1
+      until: __stack_drbd_crm.resources | selectattr('id', 'eq', __stack_drbd_last) | selectattr('role', 'eq', 'Started') | list | length == 1
       retries: "{{ (stack_drbd_wait_seconds / 2) | int }}"
       delay: 2
       run_once: true

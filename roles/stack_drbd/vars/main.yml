@@ -8,6 +8,9 @@ __stack_drbd_device: "{{ __stack_drbd_input_disk if __stack_drbd_shared | bool e
 # A systemd unit instead of PostgreSQL.
 __stack_drbd_unit: "{{ __stack_drbd_input_service | length > 0 }}"
 __stack_drbd_service: "{{ 'application' if __stack_drbd_unit | bool else 'postgresql' }}"
+__stack_drbd_exports: "{{ __stack_drbd_input_service.exports | default([]) if __stack_drbd_unit | bool else [] }}"
+# The last member of the group, which also stops when any earlier member does.
+__stack_drbd_last: "{{ 'write-address' if __stack_drbd_exports else __stack_drbd_service }}"
 # The parent of the data directory. The configuration files are not on the disk: each node has its own.
 __stack_drbd_mount: "{{ __stack_drbd_input_service.directory if __stack_drbd_unit | bool else postgresql_data_directory | dirname }}"
 # The mount point during bootstrap. It must not hide the service's directory, which is copied from.

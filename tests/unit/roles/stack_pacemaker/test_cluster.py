@@ -52,6 +52,7 @@ def rendered(template: str, **known: object) -> str:
         "bool": bool,
         "pgha.cluster.fence_topology": lambda *_given: [],
         "pgha.cluster.fence_delay": len,
+        "pgha.cluster.export_primitives": list,
     }
     return environment.from_string((PROJECT / "roles" / template).read_text("utf-8")).render(known)
 
