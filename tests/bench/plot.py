@@ -62,23 +62,47 @@ def colour(diverged: float, among: Sequence[float]) -> str:
     return CLONE_COLOUR if diverged == CLONE else REWIND_COLOURS[list(among).index(diverged) % len(REWIND_COLOURS)]
 
 
-def _add(parent: ElementTree.Element, tag: str, text: str = "", **attributes: object) -> None:
+def add(parent: ElementTree.Element, tag: str, text: str = "", **attributes: object) -> None:
+    """Append an element; underscores in the names of attributes become hyphens."""
     named_as = {key.replace("_", "-"): str(value) for key, value in attributes.items()}
     ElementTree.SubElement(parent, tag, named_as).text = text or None
 
 
+def canvas(title: str, width: int, height: int) -> ElementTree.Element:
+    """Return an empty image."""
+    root = ElementTree.Element(
+        "svg",
+        {
+            "xmlns": "http://www.w3.org/2000/svg",
+            "viewBox": f"0 0 {width} {height}",
+            "font-family": "sans-serif",
+            "font-size": "13",
+            "fill": INK,
+        },
+    )
+    add(root, "title", title)
+    add(root, "rect", width=width, height=height, fill="white")
+    return root
+
+
+def serialised(root: ElementTree.Element) -> str:
+    """Return the text of an image."""
+    ElementTree.indent(root)
+    return ElementTree.tostring(root, encoding="unicode", xml_declaration=False) + "\n"
+
+
 def _scales(parent: ElementTree.Element, panel: Panel, title: str, ticks: Sequence[float]) -> None:
     right = panel.left + PANEL_WIDTH
-    _add(parent, "text", title, x=panel.left, y=TOP - 14, font_weight="bold")
+    add(parent, "text", title, x=panel.left, y=TOP - 14, font_weight="bold")
     for step in range(STEPS + 1):
         value = panel.top * step / STEPS
-        _add(parent, "line", x1=panel.left, x2=right, y1=panel.y(value), y2=panel.y(value), stroke=GRID)
-        _add(parent, "text", f"{value:g}", x=panel.left - 8, y=panel.y(value) + 4, text_anchor="end")
+        add(parent, "line", x1=panel.left, x2=right, y1=panel.y(value), y2=panel.y(value), stroke=GRID)
+        add(parent, "text", f"{value:g}", x=panel.left - 8, y=panel.y(value) + 4, text_anchor="end")
     for size in ticks:
-        _add(parent, "line", x1=panel.x(size), x2=panel.x(size), y1=BOTTOM, y2=BOTTOM + 5, stroke=INK)
-        _add(parent, "text", f"{size:g} GB", x=panel.x(size), y=BOTTOM + 20, text_anchor="middle")
+        add(parent, "line", x1=panel.x(size), x2=panel.x(size), y1=BOTTOM, y2=BOTTOM + 5, stroke=INK)
+        add(parent, "text", f"{size:g} GB", x=panel.x(size), y=BOTTOM + 20, text_anchor="middle")
     middle = panel.left + PANEL_WIDTH / 2
-    _add(parent, "text", "Size of the database (logarithmic scale)", x=middle, y=BOTTOM + 42, text_anchor="middle")
+    add(parent, "text", "Size of the database (logarithmic scale)", x=middle, y=BOTTOM + 42, text_anchor="middle")
 
 
 def _lines(parent: ElementTree.Element, panel: Panel, measured: Sequence[Rebuild], quantity: str) -> None:
@@ -86,16 +110,16 @@ def _lines(parent: ElementTree.Element, panel: Panel, measured: Sequence[Rebuild
         ink = colour(diverged, ways(measured))
         places = [(panel.x(size), panel.y(value)) for size, value in line(measured, diverged, quantity)]
         points = " ".join(f"{x},{y}" for x, y in places)
-        _add(parent, "polyline", points=points, fill="none", stroke=ink, stroke_width=2.5)
+        add(parent, "polyline", points=points, fill="none", stroke=ink, stroke_width=2.5)
         for x, y in places:
-            _add(parent, "circle", cx=x, cy=y, r=4, fill=ink)
+            add(parent, "circle", cx=x, cy=y, r=4, fill=ink)
 
 
 def _legend(parent: ElementTree.Element, found: Sequence[float]) -> None:
     place = float(PANELS[0][2])
     for diverged in found:
-        _add(parent, "line", x1=place, x2=place + 24, y1=22, y2=22, stroke=colour(diverged, found), stroke_width=2.5)
-        _add(parent, "text", named(diverged), x=place + 30, y=26)
+        add(parent, "line", x1=place, x2=place + 24, y1=22, y2=22, stroke=colour(diverged, found), stroke_width=2.5)
+        add(parent, "text", named(diverged), x=place + 30, y=26)
         place += 240
 
 
@@ -104,18 +128,7 @@ def drawn(measured: Sequence[Rebuild], title: str) -> str:
 
     :param title: the accessible name of the image.
     """
-    root = ElementTree.Element(
-        "svg",
-        {
-            "xmlns": "http://www.w3.org/2000/svg",
-            "viewBox": f"0 0 {WIDTH} {HEIGHT}",
-            "font-family": "sans-serif",
-            "font-size": "13",
-            "fill": INK,
-        },
-    )
-    _add(root, "title", title)
-    _add(root, "rect", width=WIDTH, height=HEIGHT, fill="white")
+    root = canvas(title, WIDTH, HEIGHT)
     found = sizes(measured)
     _legend(root, ways(measured))
     for quantity, label, left in PANELS:
@@ -123,5 +136,4 @@ def drawn(measured: Sequence[Rebuild], title: str) -> str:
         panel = Panel(left, found[0], found[-1], rounded_up(highest))
         _scales(root, panel, label, found)
         _lines(root, panel, measured, quantity)
-    ElementTree.indent(root)
-    return ElementTree.tostring(root, encoding="unicode", xml_declaration=False) + "\n"
+    return serialised(root)
