@@ -3,10 +3,10 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter.nfs import FilterModule
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.nfs_exports import primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service_rules import service
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
 
-primitives = FilterModule().filters()["export_primitives"]
 GOOD = {"path": "/srv/nfs/data", "clients": ["10.0.0.0/24"]}
 
 
@@ -29,7 +29,7 @@ def test_ordinary_spellings_give_the_same_resource(exports):
 
 def test_clients_are_spelled_as_exportfs_prints_them_and_share_the_fsid():
     exports = read([{**GOOD, "clients": "10.0.0.7, 2001:DB8::/64 0.0.0.0/0", "options": "ro"}])["exports"]
-    found = primitives(exports)
+    found = FilterModule().filters()["export_primitives"](exports)
     assert [one["clientspec"] for one in found] == ["10.0.0.7/32", "[2001:db8::]/64", "*"]
     assert ({one["options"] for one in found}, len({one["id"] for one in found})) == ({"ro,sync,no_subtree_check"}, 3)
     assert {one["fsid"] for one in found} == {primitives([GOOD])[0]["fsid"]}
