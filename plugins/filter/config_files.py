@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ..module_utils.common.endpoint import endpoint
 from ..module_utils.common.errors import PghaError
 from ..module_utils.corosync.render import sections
 from ..module_utils.postgres import conf_file, hba_file
@@ -23,11 +24,6 @@ def hba_entries(written: Any) -> dict[str, list[str]]:
         "local": [str(entry) for entry in found if entry.type == "local"],
         "host": [str(entry) for entry in found if entry.type != "local"],
     }
-
-
-def endpoint(address: str, port: int | str) -> str:
-    """Join an address and a port, with brackets around an IPv6 address."""
-    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
 
 
 def _as_filter(serialise: Callable[..., Any]) -> Callable[..., Any]:

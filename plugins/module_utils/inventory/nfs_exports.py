@@ -21,18 +21,18 @@ WHERE = "pgha_service.exports"
 KEYS = ("path", "clients", "options", "owner", "group")
 STATE = ".pgha-nfs"
 """Below the service's directory; it is mounted on /var/lib/nfs."""
-_PATH = re.compile(r"(/[A-Za-z0-9._-]+)+")
+PLAIN_PATH = re.compile(r"(/[A-Za-z0-9._-]+)+")
 _OWNER = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 _OPTION = re.compile(r"r[ow]|sync|no_subtree_check|(no_)?(root|all)_squash|(in)?secure|anon[ug]id=[0-9]{1,10}")
 _REFUSED = {"async": "a failover would lose acknowledged writes", "fsid": "the cluster derives it from the path"}
 
 
 def _path(path: Any, directory: str) -> Iterator[str]:
-    if not isinstance(path, str) or not _PATH.fullmatch(path) or posixpath.normpath(path) != path:
+    if not isinstance(path, str) or not PLAIN_PATH.fullmatch(path) or posixpath.normpath(path) != path:
         yield f"{path!r} is not an absolute path of letters, digits, dots, hyphens and underscores"
     elif not path.startswith(f"{directory}/"):
         yield f"{path} is not below {directory}, so it would not move with the disk"
-    elif path.removeprefix(f"{directory}/").split("/")[0] in (STATE, "lost+found"):
+    elif path.removeprefix(f"{directory}/").split("/")[0] == STATE:
         yield f"{path} is reserved for the state of the NFS server"
 
 

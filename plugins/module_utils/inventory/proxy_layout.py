@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import quote
 
+from ..common.endpoint import endpoint
 from ..model.inventory import mapping
 from .proxy_readers import HAPROXY
 
@@ -108,7 +109,7 @@ def connection_strings(found: Mapping[str, Any], values: Mapping[str, Any], ca_f
     user = owner if owner in users else next(iter(users), owner)
     lines = [f"CA certificate: {ca_file}", "Connection strings:"]
     for purpose, hosts, port, attributes in _endpoints(found, values["virtual_addresses"]):
-        places = ",".join(f"[{host}]:{port}" if ":" in host else f"{host}:{port}" for host in hosts)
+        places = ",".join(endpoint(host, port) for host in hosts)
         options = f"{CLIENT_OPTIONS}&sslrootcert={quote(ca_file)}"
         options += f"&target_session_attrs={attributes}" if attributes else ""
         lines.append(f"{purpose}: postgresql://{quote(user)}@{places}/{quote(database['name'])}?{options}")

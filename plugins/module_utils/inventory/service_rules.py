@@ -17,13 +17,12 @@ from typing import Any
 
 from ..model.inventory import Problem
 from ..stacks.registry import stack_named
-from .nfs_exports import export_problems
+from .nfs_exports import PLAIN_PATH, export_problems
 from .readers import NFS_UNIT
 
 KEYS = ("unit", "packages", "directory")
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@-]*")
 _PACKAGE = re.compile(r"[a-z0-9][a-z0-9.+-]+")
-_DIRECTORY = re.compile(r"(/[A-Za-z0-9._-]+)+")
 # A mount on these directories would hide files that the node needs. For the first group, so would one below them.
 _SYSTEM_TREES = ("bin", "boot", "dev", "etc", "lib", "lib64", "proc", "root", "run", "sbin", "sys", "tmp", "usr")
 _SYSTEM_DIRECTORIES = (
@@ -51,7 +50,7 @@ def _unit(where: str, unit: Any) -> Iterator[Problem]:
 
 
 def _directory(where: str, directory: Any) -> Iterator[Problem]:
-    if not isinstance(directory, str) or not _DIRECTORY.fullmatch(directory):
+    if not isinstance(directory, str) or not PLAIN_PATH.fullmatch(directory):
         yield Problem(f"{where}.directory", f"{directory!r} is not an absolute path such as /srv/www")
     elif posixpath.normpath(directory) != directory:
         yield Problem(f"{where}.directory", f"{directory}: write it as {posixpath.normpath(directory)}")

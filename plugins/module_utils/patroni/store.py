@@ -21,6 +21,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from ..common.endpoint import endpoint
 from .gateway import Gateway
 
 LEADER, SYNCHRONOUS, REPLICA = "leader", "sync_standby", "replica"
@@ -45,9 +46,8 @@ class Store:
         self._path = gateway.znode
         self._errors = importlib.import_module("kazoo.exceptions")
         logging.getLogger("kazoo").setLevel(logging.CRITICAL)
-        hosts = [f"[{one}]" if ":" in one else one for one in gateway.zookeeper.values()]
         self._client = importlib.import_module("kazoo.client").KazooClient(
-            ",".join(f"{host}:{gateway.zookeeper_port}" for host in hosts),
+            ",".join(endpoint(one, gateway.zookeeper_port) for one in gateway.zookeeper.values()),
             timeout=SESSION_SECONDS,
             connection_retry={"max_tries": -1, "max_delay": 1},
             use_ssl=True,

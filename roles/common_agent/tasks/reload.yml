@@ -19,4 +19,6 @@
   ansible.builtin.meta: flush_handlers
 
 - name: Reload pending settings
-  ansible.builtin.include_tasks: reload_pending.yml
+  ansible.builtin.import_tasks: ../../common/tasks/reload_pending.yml
+  vars:
+    __common_discovered: "{{ __common_agent_discovered }}"

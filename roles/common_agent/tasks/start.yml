@@ -45,7 +45,9 @@
   when: __common_agent_is_primary
 
 - name: Reload pending settings
-  ansible.builtin.include_tasks: reload_pending.yml
+  ansible.builtin.import_tasks: ../../common/tasks/reload_pending.yml
+  vars:
+    __common_discovered: "{{ __common_agent_discovered }}"
 
 - name: Clone the new standby
   ansible.builtin.include_tasks: clone.yml

@@ -28,4 +28,6 @@
   ansible.builtin.meta: flush_handlers
 
 - name: Reload pending settings
-  ansible.builtin.import_tasks: reload_pending.yml
+  ansible.builtin.import_tasks: ../../common/tasks/reload_pending.yml
+  vars:
+    __common_discovered: "{{ stack_patroni_discovered }}"

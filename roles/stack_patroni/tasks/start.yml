@@ -29,7 +29,9 @@
   when: __stack_patroni_action != 'clone' and not ansible_check_mode
 
 - name: Reload pending settings
-  ansible.builtin.import_tasks: reload_pending.yml
+  ansible.builtin.import_tasks: ../../common/tasks/reload_pending.yml
+  vars:
+    __common_discovered: "{{ stack_patroni_discovered }}"
 
 - name: Clone the new standby
   ansible.builtin.include_tasks: clone.yml

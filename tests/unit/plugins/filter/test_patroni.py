@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """From the topology to Patroni's addresses and configuration."""
 
-from ansible_collections.pgha.cluster.plugins.filter.config_files import endpoint
 from ansible_collections.pgha.cluster.plugins.filter.patroni import patroni_layout, patroni_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.common.endpoint import endpoint
 
 NODES = ["n1", "n2", "n3"]
 TOPOLOGY = {

@@ -7,4 +7,4 @@
   become: true
   become_user: postgres
   changed_when: true
-  when: not ansible_check_mode and stack_patroni_discovered.postgres.reload_pending | default(false)
+  when: not ansible_check_mode and __common_discovered.postgres.reload_pending | default(false)
