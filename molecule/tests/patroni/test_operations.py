@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 
 import pytest
@@ -25,6 +26,24 @@ def test_a_switchover_is_reported_as_one(clients, fault_log):
         run.primary_is(run.standby)
     assert {"switchover", "failover"} & set(health.kinds(run.standby, since)) == {"switchover"}
     assert (health.code(run.standby, "/primary"), health.code(run.primary, "/sync")) == (200, 200)
+
+
+def test_a_switchover_that_patroni_refuses_fails_with_its_reason(clients):
+    primary = clients.primary()
+    standby, config = clients.other(primary), "/etc/patroni/config.yml"
+
+    def tagged():
+        return '"nofailover": true' in primary.must(f"patronictl -c {config} list -f json")
+
+    try:
+        standby.must(f"echo 'tags: {{nofailover: true}}' >> {config} && systemctl kill -s HUP --kill-who=main patroni")
+        wait_until(tagged, 60, "Patroni has read the tag")
+        refused = clients.playbooks.run("switchover")
+    finally:
+        standby.must(f"sed -i '/^tags:/d' {config} && systemctl kill -s HUP --kill-who=main patroni")
+        wait_until(lambda: not tagged(), 60, "Patroni has dropped the tag")
+    assert "Patroni did not promote" in refused.errors, refused.output[-3000:]
+    assert clients.primary().name == primary.name
 
 
 def test_a_setting_that_patroni_controls_is_applied_by_a_rolling_restart(clients, fault_log):
@@ -105,6 +124,14 @@ def test_only_patroni_starts_postgresql(clients):
         refused = standby.ssh("pg_ctlcluster --skip-systemctl-redirect $(ls /etc/postgresql) main start")
         assert (refused.rc != 0, "start-permit" in refused.stderr + refused.stdout) == (True, True), refused
     clients.wait_healthy()
+
+
+def test_unattended_upgrades_leave_patroni_alone(clients):
+    patterns = clients.primary().must(
+        "apt-config dump --no-empty --format '%v%n' Unattended-Upgrade::Package-Blacklist"
+    )
+    for package in ("patroni", "libzookeeper-java"):
+        assert any(re.match(pattern, package) for pattern in patterns.split()), package
 
 
 def test_a_drill_passes(clients, tmp_path):

@@ -28,4 +28,4 @@ __host_held_back_file: /etc/apt/apt.conf.d/52pgha
 __host_held_back: |
   // Placed by pgha.cluster. Updating a running PostgreSQL mixes its old binary with new libraries: PL/pgSQL fails, and a standby cannot
   // reconnect. Updating the other packages stops their services. Install these updates manually: docs/guides/rolling-restart.md
-  Unattended-Upgrade::Package-Blacklist { "postgresql-[0-9]+$"; "corosync$"; "pacemaker$"; "sbd$"; "keepalived$"; };
+  Unattended-Upgrade::Package-Blacklist { "postgresql-[0-9]+$"; "corosync$"; "pacemaker$"; "sbd$"; "keepalived$"; "patroni$"; "libzookeeper-java$"; };

@@ -6,8 +6,10 @@
     argv: "{{ __stack_patroni_ctl + ['failover', '--force', '--candidate', inventory_hostname] }}"
   register: __stack_patroni_requested
   changed_when: true
-  # patronictl exits with 0 after a refusal.
-  failed_when: "__stack_patroni_requested.rc != 0 or 'details: 4' in __stack_patroni_requested.stdout"
+  when: not ansible_check_mode
+
+- name: Check Patroni's answer
+  ansible.builtin.import_tasks: check_answer.yml
   when: not ansible_check_mode
 
 - name: Wait until the node is promoted

@@ -8,9 +8,6 @@
 
 - name: Switch over, announced to pgha-observer
   when: not ansible_check_mode
-  vars:
-    __stack_patroni_command: >-
-      {{ __stack_patroni_ctl + ['switchover', '--force', '--leader', pgha_switchover.primary, '--candidate', pgha_switchover.target] }}
   block:
     - name: Announce the switchover
       ansible.builtin.file:
@@ -18,23 +15,19 @@
         state: touch
         mode: "0644"
 
-    - name: Switch over while PgBouncer is paused
+    - name: Switch over, with PgBouncer paused if there is any
       pgha.cluster.pooler_pause:
         poolers: "{{ __stack_patroni_poolers }}"
         port: "{{ postgresql_port | default(5432) }}"
-        command: "{{ __stack_patroni_command }}"
+        command: "{{ __stack_patroni_ctl + ['switchover', '--force', '--leader', pgha_switchover.primary, '--candidate', pgha_switchover.target] }}"
       async: 2000
       poll: 1
-      when: inventory_hostname == pgha_switchover.primary and __stack_patroni_poolers | length > 0
+      register: __stack_patroni_requested
+      when: inventory_hostname == pgha_switchover.primary
 
-    - name: Switch over
-      ansible.builtin.command:
-        argv: "{{ __stack_patroni_command }}"
-      register: __stack_patroni_switched
-      changed_when: true
-      # patronictl exits with 0 after a refusal.
-      failed_when: "__stack_patroni_switched.rc != 0 or 'details: 4' in __stack_patroni_switched.stdout"
-      when: inventory_hostname == pgha_switchover.primary and __stack_patroni_poolers | length == 0
+    - name: Check Patroni's answer
+      ansible.builtin.import_tasks: check_answer.yml
+      when: inventory_hostname == pgha_switchover.primary
 
     - name: Wait until the old primary streams from the new one
       pgha.cluster.patroni_wait:
