@@ -5,7 +5,7 @@ version: 0.1.0
 readme: README.md
 authors:
   - pgha.cluster contributors
-description: PostgreSQL high availability on plain Linux servers, with Pacemaker, keepalived or DRBD
+description: PostgreSQL high availability on plain Linux servers, with Pacemaker, keepalived, DRBD or Patroni
 license_file: LICENSE
 tags:
   - database
