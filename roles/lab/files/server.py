@@ -197,9 +197,12 @@ class Server:
             write(path, freeze)
             time.sleep(seconds)
         finally:
-            # A server that was fenced meanwhile has no cgroup.
-            with contextlib.suppress(FileNotFoundError):
+            try:
                 write(path, thaw)
+            except OSError as error:
+                # The cgroup of a server that was fenced meanwhile is gone, or being removed.
+                if error.errno not in (errno.ENOENT, errno.ENODEV):
+                    raise
         return time.monotonic() - began
 
     def is_frozen(self) -> bool:

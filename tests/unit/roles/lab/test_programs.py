@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
+import errno
 import importlib
 import os
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 
 import pytest
 
@@ -183,3 +184,19 @@ def test_a_power_cut_bypasses_the_bmc(n1: tuple[ModuleType, ModuleType], monkeyp
         bmc.main(["n1", mode])
         assert server.main(["n1", "off"]) == 0
     assert commands == ["off"] * 3
+
+
+@pytest.mark.parametrize("code", [errno.ENOENT, errno.ENODEV], ids=["cgroup gone", "cgroup being removed"])
+def test_a_server_may_be_fenced_during_a_stall(code, monkeypatch):
+    server, written = importlib.import_module("server"), []
+
+    def write(_path, text):
+        written.append(text)
+        if text == "thaw":
+            raise OSError(code, os.strerror(code))
+
+    monkeypatch.setattr(server, "write", write)
+    monkeypatch.setattr(os, "setpriority", lambda *_arguments: None)
+    running = SimpleNamespace(freezer=lambda: ("state", "freeze", "thaw"))
+    server.Server.stall(SimpleNamespace(must_run=lambda: running), 0)
+    assert written == ["freeze", "thaw"]
