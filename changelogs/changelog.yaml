@@ -2,10 +2,466 @@
 ancestor: null
 releases:
   0.1.0:
-    release_date: "2026-12-26"
     changes:
-      release_summary: >-
-        The first release. PostgreSQL high availability on Debian 12 and 13 with four stacks: ``pacemaker``, ``keepalived``, ``vote``
-        and ``drbd`` (a DRBD device or a shared disk). One playbook each for deploy, status, switchover, failover, rebuilding, adding
-        and removing a standby, reload, rolling restart, fence checks, and DRBD verification and split brain. A local lab for the demo
-        and the tests.
+      release_summary: 'The first release. PostgreSQL high availability on Debian
+        12 and 13 with four stacks: ``pacemaker``, ``keepalived``, ``vote`` and ``drbd``
+        (a DRBD device or a shared disk). One playbook each for deploy, status, switchover,
+        failover, rebuilding, adding and removing a standby, reload, rolling restart,
+        fence checks, and DRBD verification and split brain. A local lab for the demo
+        and the tests.'
+    release_date: '2026-12-26'
+  0.2.0:
+    changes:
+      breaking_changes:
+        - The collection declares ansible-core 2.19, the version that it is tested
+          with.
+      bugfixes:
+        - A cluster of three or more nodes no longer gets the warning about a missing
+          witness.
+        - On the stack ``vote``, a VIP that is removed from the inventory or changed
+          there no longer stays on its node.
+        - The cluster's own sessions pin timeouts, isolation level, ``search_path``
+          and the like. A serializable default took the standby down, and a ``statement_timeout``
+          cancelled checkpoints.
+        - '``postgresql_version`` may be a number without quotes.'
+        - corosync - booleans in ``corosync_settings`` were written as ``True`` and
+          ``False``.
+        - corosync_apply - interface sections numbered by ``ringnumber`` were all
+          read as link 0. Corosync 3 ignores that key, so the module warns of it,
+          and ``corosync_settings`` writes it as ``linknumber``.
+        - crm_config - ``tag t1:``, ``primitive id=a``, quoted words and continued
+          lines are read as crmsh reads them.
+        - deploy - refuses limits that leave no room for a database's replication
+          slots, origins or prepared transactions, before it is stopped.
+        - deploy - refuses settings that break replication or health checks, such
+          as ``wal_receiver_status_interval = 0`` and ``promote_trigger_file``.
+        - failover_agent - works with ``allow_alter_system = off``.
+        - fencing - Pacemaker passed the node's name beside a device's ``plug`` or
+          ``port``, and the order of the two decided which machine was fenced.
+        - fencing - ``fencing-enabled`` and ``fencing-timeout`` of Pacemaker 3.0.2
+          and later are read, and a deploy removes them where they override ours.
+        - fencing - fencing a suspended VM resumed it, because most hypervisor agents
+          report it as off.
+        - fencing - of several plugs for one node in ``pcmk_host_map``, ``pgha-agent``
+          switched only the first.
+        - fencing - outside Pacemaker, a fence agent gave up on a request after 3
+          s.
+        - interface_of - for an address with a label such as ``eth0:1`` the filter
+          returned ``eth0_1`` and not the device.
+        - pacemaker, drbd - after ten failed attempts, fencing is retried every minute
+          instead of every 15 minutes.
+        - pg_standby - a clone keeps a ``pg_wal`` that is a symbolic link or a mount
+          point, and survives a stall longer than ``wal_sender_timeout``.
+        - pgha-agent - A slow disk causes a failover after 30 s instead of 7.5 s.
+        - pgha-agent - ``failover`` works when the peer knows of a newer term and
+          is not primary.
+        - pgha-agent - a primary that stopped because it was isolated no longer starts
+          again before it hears from its peer. If the peer had taken over without
+          a real power-off, it could accept local writes for a moment. If the peer
+          stays away, run ``failover.yml``.
+        - pgha-agent - a stale primary no longer takes the VIPs while it is being
+          stopped.
+        - pgha-agent - fencing no longer waits for a running power status query, which
+          was slow with an unresponsive fence device.
+        - pgha-agent - no longer keeps a replication connection, visible in ``pg_stat_replication``
+          with the state ``startup``, when it happened to connect just as PostgreSQL
+          finished starting.
+        - pgha-agent - stopping PostgreSQL now also cancels a start that has no postmaster
+          yet.
+        - playbooks - results are readable under any callback, and an installed collection
+          suggests playbooks by name, such as ``pgha.cluster.status``.
+        - postgres_info - ``lsn`` is the end of the WAL, also on a restarted standby
+          and on a server that has crashed.
+        - postgresql - Backups and logical subscribers have a ``wal_sender_timeout``
+          of 60 s instead of the standbys' short one.
+        - postgresql - a password with a colon or a backslash was escaped wrongly
+          in ``.pgpass``.
+        - postgresql - entries of type ``local`` in ``postgresql_hba`` never matched.
+          They apply now, to all but the cluster's own roles; review them before the
+          next deploy.
+        - postgresql - lists, null, block scalars and small numbers in the settings
+          were written in a form that PostgreSQL misread or refused.
+        - rebuild_standby - the diverged WAL that a rewind keeps no longer includes
+          recycled segments.
+        - rebuild_standby, failover - crash recovery no longer fails with "could not
+          create file, File exists" when the node crashed just after the rollback
+          of a new unlogged table. The write probe of pgha-agent could cause that
+          on a primary that froze and was then fenced.
+        - stack_pacemaker - a ``restore_command`` in the settings takes effect.
+        - stack_pacemaker - a stale primary that Pacemaker probes is stopped, and
+          the real primary is no longer demoted.
+        - stack_pacemaker, stack_drbd - One lost round of pings, or a reboot of the
+          ping target, no longer moves the primary.
+        - status - finds unsafe settings in every spelling, on every node, and when
+          ``ALTER SYSTEM``, ``ALTER DATABASE`` or ``ALTER ROLE`` set them.
+        - status, rebuild_standby - a zero-filled segment in ``pg_wal`` no longer
+          hides the end of a stopped node's WAL.
+        - switchover - no longer fails with "Pacemaker did not enter maintenance mode"
+          when the CIB holds ``maintenance-mode=false``.
+        - switchover - no longer times out waiting for the shutdown checkpoint when
+          the standby's ``pg_wal`` holds a zero-filled segment.
+        - switchover - replication clients that do not confirm, silent connections
+          and a hanging archive command no longer delay it.
+      major_changes:
+        - A former primary now rewinds itself and rejoins after a failover, if it
+          provably discards no acknowledged commit. ``pgha_rejoin=manual`` keeps it
+          stopped as before.
+        - All timeouts derive from the new variable ``pgha_failure_tolerance_seconds``,
+          default 5. A shorter stall no longer gets a node fenced. On the stacks ``pacemaker``
+          and ``drbd`` the outage after a power cut grows by about 4 s; set it to
+          1 for the timing of 0.1.0.
+        - On the stacks ``pacemaker``, ``keepalived`` and ``vote`` only the cluster
+          manager can start PostgreSQL. A deploy puts that into effect without a restart.
+          To start it by hand, put ``pgha-start-permit run`` before the command.
+        - The stack ``patroni`` runs Debian's Patroni on a ZooKeeper ensemble, under
+          the same playbooks.
+      minor_changes:
+        - A manual with guides, runbooks and a generated reference. ``make docs``
+          builds it as a site.
+        - A new cluster gets memory, WAL and parallelism settings that are sized from
+          its smallest node. An existing one changes only with ``pgha_sizing=always``.
+        - A switchover pauses the PgBouncer instances in ``pgha_poolers`` on every
+          stack.
+        - Every database node has health endpoints on port 8008 (``pgha_health_port``,
+          ``pgha_monitors``) and the command ``pgha``.
+        - Messages, logs and task names use standard PostgreSQL and Pacemaker terms.
+          Scripts that match message text should use finding codes instead.
+        - On PostgreSQL 17 and later, logical slots with the option ``failover`` survive
+          a switchover and a failover.
+        - On the stack ``drbd``, ``pgha_service`` can be an NFS server with declared
+          ``exports``.
+        - Several role entry points have descriptive names, such as ``empty_pgdata``
+          for ``bare``. The old names remain as aliases.
+        - The controller's Python requirements are declared in ``meta/requirements.txt``
+          and ``meta/execution-environment.yml``.
+        - The filter ``session_options`` returns the ``PGOPTIONS`` of the cluster's
+          own sessions.
+        - The modules ``crm_attribute_mend``, ``crm_claim`` and ``drbd_claim`` are
+          now ``crm_attribute_workaround``, ``crm_force_promote`` and ``drbd_force_promote``.
+          The old names redirect to them.
+        - The playbook ``rotate_secrets`` replaces the cluster's database passwords
+          and server certificates without a failover.
+        - The replication network, the read VIP and the replication VIP are optional.
+          The stack ``vote`` works without any VIP, also across routed subnets.
+        - The stdout callback ``pgha.cluster.summary`` prints phases, progress, changes,
+          the result and each error once. It is the default in a clone; ``-v`` gives
+          Ansible's usual output.
+        - '``drill.yml`` injects faults, checks every acknowledged commit, and writes
+          a JSON and an HTML report.'
+        - '``maintenance.yml`` pauses and resumes failover.'
+        - '``make bench-compare`` measures the same faults on every stack.'
+        - '``pgha_backup`` sets up pgBackRest with a repository host, a shared directory
+          or S3, with timers, findings, events and metrics. ``backup.yml`` takes a
+          backup, and ``verify_backup.yml`` restores and checks the latest.'
+        - '``pgha_databases`` and ``pgha_users`` declare the application''s databases,
+          roles, extensions and privileges. A deploy ends with the connection strings,
+          and saves the CA certificate beside the secrets file.'
+        - '``pgha_haproxy``, ``pgha_pgbouncer`` and ``pgha_pgpool`` install these
+          proxies, on the group ``pgha_proxy`` or on the nodes, optionally behind
+          ``pgha_proxy_vip``.'
+        - '``pgha_hooks`` works on every stack. Hooks receive new kinds of event,
+          and every event has ``cluster``, ``node`` and ``severity``.'
+        - '``pgha_monitoring`` installs Prometheus exporters. ``monitoring_config.yml``
+          writes a scrape configuration, alert rules and a dashboard.'
+        - '``pgha_rebuild=backup`` builds a standby from the repository, with a delta
+          restore.'
+        - '``pgha_tls`` installs your own certificates, without the key of their authority.
+          The controller needs ``cryptography`` 42 or later.'
+        - '``pgha_watchdog`` adds watchdog fencing with ``sbd`` to the stacks ``pacemaker``
+          and ``drbd``.'
+        - '``restore.yml`` restores the cluster to a time, an LSN, a restore point
+          or the latest state, also onto new servers.'
+        - '``upgrade.yml`` upgrades PostgreSQL in place to a new major version, with
+          the standbys.'
+        - corosync - ``corosync_settings`` takes subsections and the section ``system``.
+          Other unknown sections were dropped silently, and are refused now.
+        - deploy - installs the collection's Python code on the nodes in ``/usr/lib/pgha/releases``
+          and switches versions atomically.
+        - deploy - no longer installs the Python start-up hook ``usercustomize.py``,
+          and removes it from existing nodes. Playbooks take longer without it.
+        - deploy - warns on a platform that no test covers, such as Ubuntu.
+        - deploy, status - check the resource agent ``ocf:heartbeat:pgsql`` for the
+          hooks that the collection relies on.
+        - fencing - a VM that Pacemaker fences now stays off. ``pgha-agent`` powers
+          it on only if it was running. Set the option ``pcmk_reboot_action`` to ``reboot``
+          for the earlier behaviour.
+        - fencing - a device's ``off_seconds`` sets the fence delay of two nodes without
+          a witness. It defaults to 15 s for all but IPMI and SCSI devices, and ``fence_check``
+          reports a device that is too slow for it.
+        - lab - ``server <name> unplug`` cuts the power of a node together with its
+          BMC.
+        - pgha-agent - Acts without waiting for the tolerance when the fence device
+          reports a silent peer as off.
+        - pgha-agent - the timing keys have descriptive names, such as ``standby_timeout``
+          for ``lonely``, and ``--only-read-it`` is now ``--check-config``. The old
+          names remain as aliases. The filter ``agent_timing`` converts the keys.
+        - playbooks - every ``pgha_*`` variable and option takes ordinary spellings,
+          such as booleans in strings, any case, a VIP with a prefix length, a dotted
+          netmask, a scalar for a list, and null. An invalid boolean is refused and
+          no longer read as true or false.
+        - postgresql - ``database``, ``user`` and ``address`` in ``postgresql_hba``
+          take lists, and ``options`` takes a mapping.
+        - postgresql - ``postgresql_wal_directory`` puts the WAL on a disk of its
+          own; ``pg_standby`` and ``pg_basebackup`` take ``wal_directory``.
+        - status - ``pgha_status_html`` writes the status as an HTML page.
+        - status - ``pgha_status_query`` selects a value from the status JSON with
+          a JMESPath expression.
+        - status - a new section and JSON key ``warnings`` names each replication
+          slot that a failover would lose, and costly settings.
+        - status - reports drift in the files, services and CIB settings that the
+          safety rules depend on.
+        - status - the new JSON key ``findings`` lists each problem and warning with
+          a stable code, a severity and an action.
+        - status, failover - name the node with the newest data, which is promoted
+          without ``pgha_accept_loss``, or say that the nodes have diverged.
+      release_summary: A former primary rejoins by itself, and every stack has health
+        endpoints, alerts, metrics and a failover drill. The deploy sets up databases,
+        proxies and pgBackRest backups. Point-in-time restore, major upgrades, the
+        stack ``patroni`` and an NFS server on ``drbd`` are new. A cluster of 0.1.0
+        is upgraded by a deploy under load; read ``docs/guides/upgrade.md`` first.
+    fragments:
+      - 0.2.0.yml
+      - agent-fencing.yml
+      - agent-wal-sender.yml
+      - backups.yml
+      - clients.yml
+      - crash-recovery.yml
+      - failure-tolerance.yml
+      - fence-agents.yml
+      - finding-codes.yml
+      - isolated-primary.yml
+      - manual.yml
+      - ordinary-input.yml
+      - packaging.yml
+      - patroni-and-nfs.yml
+      - renamed-names.yml
+      - stale-primary.yml
+      - status-query.yml
+      - summary-callback.yml
+      - switchover-after-maintenance.yml
+      - switchover-zero-filled-segment.yml
+      - unattended.yml
+      - untested-platforms.yml
+      - user-settings.yml
+      - versioned-install.yml
+    modules:
+      - description: Read the memory, cores and disk size of a node, and its sized
+          settings
+        name: capacity_info
+        namespace: ''
+      - description: Choose the node for a backup, a verification or a restore
+        name: cluster_backup_check
+        namespace: ''
+      - description: Check whether a failover drill may run, and choose its faults
+        name: cluster_drill_check
+        namespace: ''
+      - description: Judge a failover drill, and write its JSON and HTML reports
+        name: cluster_drill_report
+        namespace: ''
+      - description: Check whether the cluster's secrets may be rotated
+        name: cluster_rotation_check
+        namespace: ''
+      - description: Plan a major upgrade of PostgreSQL
+        name: cluster_upgrade_check
+        namespace: ''
+      - description: Create or drop the scratch database of a drill
+        name: drill_database
+        namespace: ''
+      - description: Kill PostgreSQL or stall a node, for a drill
+        name: drill_fault
+        namespace: ''
+      - description: Write to a cluster during a drill, and check every acknowledged
+          commit
+        name: drill_traffic
+        namespace: ''
+      - description: Wait until a node has recovered from a fault of a drill
+        name: drill_wait
+        namespace: ''
+      - description: Pause or resume automatic failover
+        name: maintenance_mode
+        namespace: ''
+      - description: Install this collection's Python programs on a node
+        name: node_code
+        namespace: ''
+      - description: Set keys of Patroni's dynamic configuration
+        name: patroni_config
+        namespace: ''
+      - description: Wait until this Patroni member has a role
+        name: patroni_wait
+        namespace: ''
+      - description: Change options in the primary\_conninfo of a running standby
+        name: pg_conninfo
+        namespace: ''
+      - description: Run one step of a major upgrade on a node
+        name: pg_upgrade
+        namespace: ''
+      - description: Take, verify or recover a backup, with progress
+        name: pgbackrest_job
+        namespace: ''
+      - description: Plan a restore, and swap the recovered copy in
+        name: pgbackrest_restore
+        namespace: ''
+      - description: Create or upgrade the stanza of a cluster
+        name: pgbackrest_stanza
+        namespace: ''
+      - description: Check the resource agent ocf:heartbeat:pgsql for the hooks that
+          this collection relies on
+        name: pgsql_agent_check
+        namespace: ''
+      - description: Pause PgBouncer around a switchover
+        name: pooler_pause
+        namespace: ''
+      - description: Prevent PostgreSQL from starting without the start permit
+        name: postgres_start_guard
+        namespace: ''
+      - description: Keep the automatic rejoin away from a node that a playbook rebuilds
+        name: rejoin_hold
+        namespace: ''
+      - description: Replace the passwords in the secrets file
+        name: secrets_rotation
+        namespace: ''
+      - description: Emits an Ansible warning
+        name: warn
+        namespace: ''
+      - description: Read the state of sbd and its watchdog
+        name: watchdog_info
+        namespace: ''
+    objects:
+      role:
+        - description: Create an application's roles and databases
+          name: application
+          namespace: null
+        - description: Internal. Package and platform tasks that all roles share
+          name: common
+          namespace: null
+        - description: Internal. The tasks that the keepalived and vote stacks share
+          name: common_agent
+          namespace: null
+        - description: Internal. The services that run on the database nodes of every
+            stack
+          name: common_node
+          namespace: null
+        - description: Internal. The tasks that the pacemaker and drbd stacks share
+          name: common_pacemaker
+          namespace: null
+        - description: Shared tasks of the proxy roles
+          name: common_proxy
+          namespace: null
+        - description: Route PostgreSQL sessions by the health endpoints
+          name: haproxy
+          namespace: null
+        - description: Prometheus exporters, alert rules and a Grafana dashboard for
+            a cluster
+          name: monitoring
+          namespace: null
+        - description: Install and configure Patroni for an existing data directory
+          name: patroni
+          namespace: null
+        - description: Backups and WAL archiving with pgBackRest
+          name: pgbackrest
+          namespace: null
+        - description: Pool connections to the primary
+          name: pgbouncer
+          namespace: null
+        - description: Split reads from writes on one port
+          name: pgpool
+          namespace: null
+        - description: Watchdog fencing with diskless sbd
+          name: sbd
+          namespace: null
+        - description: PostgreSQL managed by Patroni on ZooKeeper
+          name: stack_patroni
+          namespace: null
+        - description: Run one server of a ZooKeeper ensemble
+          name: zookeeper
+          namespace: null
+    plugins:
+      callback:
+        - description: Show phases, progress, changes, results and errors
+          name: summary
+          namespace: null
+      filter:
+        - description: Convert the timing keys of pgha\-agent to their stored names
+          name: agent_timing
+          namespace: null
+        - description: Return the authorities of the hosts' own certificates
+          name: authorities
+          namespace: null
+        - description: Derive the configuration of pgBackRest for one host
+          name: backup_layout
+          namespace: null
+        - description: Return what a stack can do
+          name: capabilities
+          namespace: null
+        - description: Return the URIs with which clients connect
+          name: connection_strings
+          namespace: null
+        - description: Serialise settings for corosync.conf
+          name: corosync_sections
+          namespace: null
+        - description: Join an address and a port
+          name: endpoint
+          namespace: null
+        - description: Return the Pacemaker resources for NFS exports
+          name: export_primitives
+          namespace: null
+        - description: Return the port of a Prometheus exporter
+          name: exporter_port
+          namespace: null
+        - description: Return the fence delay that lets the primary win a fence race
+          name: fence_delay
+          namespace: null
+        - description: Serialise entries for pg\_hba.conf
+          name: hba_entries
+          namespace: null
+        - description: Quote a name for pg\_hba.conf or pg\_ident.conf
+          name: hba_name
+          namespace: null
+        - description: Return the addresses that may use the health endpoints
+          name: health_sources
+          namespace: null
+        - description: Return the canonical form of a variable of this collection
+          name: normalise
+          namespace: null
+        - description: Read and check a user's certificate
+          name: own_tls
+          namespace: null
+        - description: Return where Patroni and ZooKeeper listen
+          name: patroni_layout
+          namespace: null
+        - description: Return Patroni's dynamic configuration
+          name: patroni_settings
+          namespace: null
+        - description: Serialise passwords for .pgpass
+          name: pgpass
+          namespace: null
+        - description: Return Pgpool\-II's password file
+          name: pool_passwd
+          namespace: null
+        - description: Return the PgBouncer instances that a switchover pauses
+          name: poolers
+          namespace: null
+        - description: Serialise settings for postgresql.conf
+          name: postgresql_conf
+          namespace: null
+        - description: Return which proxies run where
+          name: proxies
+          namespace: null
+        - description: Return the PGOPTIONS that pin the settings of the cluster's
+            own sessions
+          name: session_options
+          namespace: null
+        - description: Size PostgreSQL's settings from the smallest node
+          name: sized_settings
+          namespace: null
+        - description: Select a value from the status JSON
+          name: status_query
+          namespace: null
+        - description: Derive a node's timeouts from the failure tolerance
+          name: timeouts
+          namespace: null
+        - description: Return how long Pacemaker must wait for the watchdog of a lost
+            node
+          name: watchdog_wait
+          namespace: null
+    release_date: '2026-12-29'

@@ -2,6 +2,7 @@
 title: pgha.cluster
 changelog_filename_template: ../CHANGELOG.rst
 changelog_filename_version_depth: 0
+changelog_nice_yaml: true
 changes_file: changelog.yaml
 changes_format: combined
 keep_fragments: false

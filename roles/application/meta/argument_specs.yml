@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Create an application's roles and databases
+    version_added: 0.2.0
     description:
       - Runs on the primary. Drops only what is declared absent.
     options:

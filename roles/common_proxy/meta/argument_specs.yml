@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Shared tasks of the proxy roles
+    version_added: 0.2.0
     description:
       - Private to the collection.
     options:

@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Route PostgreSQL sessions by the health endpoints
+    version_added: 0.2.0
     description:
       - Runs C(pgha-haproxy.service), with a write port and a read port. TLS passes through it.
     options:

@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Install and configure Patroni for an existing data directory
+    version_added: 0.2.0
     description:
       - Installs Debian's Patroni. It runs only after the entry point C(admit) has declared the node's data to be the
         cluster's, and until the entry point C(stop) is run with C(patroni_revoke). It never runs C(initdb).

@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Backups and WAL archiving with pgBackRest
+    version_added: 0.2.0
     description:
       - Installs and configures one host. Once the stanza exists, C(tasks_from=timers) starts the timers.
       - C(tasks_from=disable) stops the services and removes the configuration, but not the backups.

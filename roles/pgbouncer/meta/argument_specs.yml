@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Pool connections to the primary
+    version_added: 0.2.0
     description:
       - Runs C(pgha-pgbouncer.service). The entry point C(database) prepares the primary for its C(auth_query).
     options:

@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Split reads from writes on one port
+    version_added: 0.2.0
     description:
       - Runs C(pgha-pgpool.service) in front of the role C(haproxy) on the same host.
     options:

@@ -3,6 +3,7 @@
 argument_specs:
   main:
     short_description: Run one server of a ZooKeeper ensemble
+    version_added: 0.2.0
     description:
       - Runs Debian's ZooKeeper as C(pgha-zookeeper.service). Clients and the other servers connect over TLS, and need a
         certificate of the given authority. There is no plain-text port and no admin server.
