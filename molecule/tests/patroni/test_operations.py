@@ -29,19 +29,19 @@ def test_a_switchover_is_reported_as_one(clients, fault_log):
 
 
 def test_a_switchover_that_patroni_refuses_fails_with_its_reason(clients):
-    primary = clients.primary()
-    standby, config = clients.other(primary), "/etc/patroni/config.yml"
+    primary, config = clients.primary(), "/etc/patroni/config.yml"
+    reload = "systemctl kill -s HUP --kill-who=main patroni"
 
-    def tagged():
-        return '"nofailover": true' in primary.must(f"patronictl -c {config} list -f json")
+    def denied():
+        return "403" in primary.must(f"patronictl -c {config} reload --force {clients.name} {primary.name}")
 
     try:
-        standby.must(f"echo 'tags: {{nofailover: true}}' >> {config} && systemctl kill -s HUP --kill-who=main patroni")
-        wait_until(tagged, 60, "Patroni has read the tag")
+        primary.must(f"sed -i.saved 's/allowlist: .*/allowlist: [192.0.2.1]/' {config} && {reload}")
+        wait_until(denied, 60, "the REST API denies changes")
         refused = clients.playbooks.run("switchover")
     finally:
-        standby.must(f"sed -i '/^tags:/d' {config} && systemctl kill -s HUP --kill-who=main patroni")
-        wait_until(lambda: not tagged(), 60, "Patroni has dropped the tag")
+        primary.must(f"mv {config}.saved {config} && {reload}")
+        wait_until(lambda: not denied(), 60, "the REST API accepts changes")
     assert "Patroni did not promote" in refused.errors, refused.output[-3000:]
     assert clients.primary().name == primary.name
 
