@@ -16,12 +16,12 @@ from typing import Any
 
 from ..common.ip import network
 from ..model.inventory import Problem
+from .readers import PLAIN_PATH
 
 WHERE = "pgha_service.exports"
 KEYS = ("path", "clients", "options", "owner", "group")
 STATE = ".pgha-nfs"
 """Below the service's directory; it is mounted on /var/lib/nfs."""
-PLAIN_PATH = re.compile(r"(/[A-Za-z0-9._-]+)+")
 _OWNER = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 _OPTION = re.compile(r"r[ow]|sync|no_subtree_check|(no_)?(root|all)_squash|(in)?secure|anon[ug]id=[0-9]{1,10}")
 _REFUSED = {"async": "a failover would lose acknowledged writes", "fsid": "the cluster derives it from the path"}

@@ -19,6 +19,7 @@ from ..common import spellings
 from ..postgres.conf_file import canonical_settings
 
 NFS_UNIT = "nfs-server"
+PLAIN_PATH = re.compile(r"(/[A-Za-z0-9._-]+)+")
 WATCHDOG_DEFAULTS = {"device": "/dev/watchdog", "module": ""}
 
 

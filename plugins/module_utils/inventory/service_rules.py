@@ -17,8 +17,8 @@ from typing import Any
 
 from ..model.inventory import Problem
 from ..stacks.registry import stack_named
-from .nfs_exports import PLAIN_PATH, export_problems
-from .readers import NFS_UNIT
+from .nfs_exports import export_problems
+from .readers import NFS_UNIT, PLAIN_PATH
 
 KEYS = ("unit", "packages", "directory")
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@-]*")

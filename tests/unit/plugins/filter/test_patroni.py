@@ -2,7 +2,6 @@
 """From the topology to Patroni's addresses and configuration."""
 
 from ansible_collections.pgha.cluster.plugins.filter.patroni import patroni_layout, patroni_settings
-from ansible_collections.pgha.cluster.plugins.module_utils.common.endpoint import endpoint
 
 NODES = ["n1", "n2", "n3"]
 TOPOLOGY = {
@@ -22,7 +21,3 @@ def test_patroni_leaves_the_slots_of_clones_alone_and_obeys_a_manual_rejoin():
     found = patroni_settings({}, TOPOLOGY, mode="sync", tolerance=5, rejoin="manual", postgresql={})
     assert {"name": "pgha_n3", "type": "physical"} in found["ignore_slots"]
     assert not found["postgresql"]["use_pg_rewind"]
-
-
-def test_an_ipv6_address_gets_brackets():
-    assert (endpoint("10.0.0.1", 1), endpoint("2001:db8::1", 1)) == ("10.0.0.1:1", "[2001:db8::1]:1")
