@@ -1,6 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on all database nodes, after `deploy`. `pgha_data_plan` holds the action for each data directory.
+# These actions mean that no node has verified data. A ZooKeeper server may have outlived all nodes.
+- name: Remove an earlier cluster from ZooKeeper
+  ansible.builtin.include_tasks: remove_cluster.yml
+  when: __stack_patroni_action in ['initialise', 'adopt'] and not ansible_check_mode
+
 - name: Stop the PostgreSQL instance that the distribution started
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
