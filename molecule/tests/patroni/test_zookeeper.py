@@ -18,7 +18,7 @@ REST = """
 import http.client, ssl
 context = ssl._create_unverified_context()
 if {identity!r}: context.load_cert_chain({identity!r} + ".crt", {identity!r} + ".key")
-connection = http.client.HTTPSConnection({address!r}, 8009, context=context)
+connection = http.client.HTTPSConnection({address!r}, 8009, source_address=({source!r}, 0), context=context)
 connection.request("PATCH", "/config", '{{"use_slots": null}}')
 print(connection.getresponse().status)
 """
@@ -39,11 +39,13 @@ def python(server, program, **values):
 
 
 def test_only_a_member_may_change_the_cluster(clients):
-    primary, witness = clients.primary(), clients.lab["v1"]
-    target = {"address": primary.addresses["public"], "scope": clients.name}
-    assert python(primary, REST, identity=NODE, **target) == "200"
-    assert python(primary, REST, identity="", **target) == "403"
-    assert python(witness, REST, identity=SERVER, **target) == "403"
+    primary = clients.primary()
+    member, other = primary.addresses["public"], primary.addresses["replication"]
+    target = {"address": member, "scope": clients.name}
+    assert python(primary, REST, identity=NODE, source=member, **target) == "200"
+    assert python(primary, REST, identity="", source=member, **target) == "403"
+    # Locally, because the firewall drops a request from any other host before Patroni can check its address.
+    assert python(primary, REST, identity=NODE, source=other, **target) == "403"
     assert python(primary, ZNODE, identity=NODE, **target) == primary.name
     assert python(primary, ZNODE, identity=SERVER, **target) == "NoAuthError"
     assert python(primary, ZNODE, identity="", **target) == "KazooTimeoutError"
