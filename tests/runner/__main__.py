@@ -28,9 +28,9 @@ from .summary import Summary
 RESULTS = BUILD / "results"
 HISTORY = BUILD / "test-all"
 CORE_MINUTES = 45
-DEADLINE_MINUTES = 60
-# After the deadline, for the core on a slow host, the test in progress, and removing the labs.
-GRACE_MINUTES = 24
+DEADLINE_MINUTES = 64
+# After the deadline, for the core on a slow host, a test that overruns, and removing the labs.
+GRACE_MINUTES = 20
 
 
 def git(*arguments: str) -> bytes:

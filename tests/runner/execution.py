@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import math
 import os
 import shutil
@@ -18,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import journal, parts
+from . import journal, parts, plan
 from .catalog import PROJECT
 from .journal import SCENARIO, Entry
 from .plan import Job
@@ -48,7 +49,7 @@ class Executor:
     """Runs jobs and records their results.
 
     :ivar journals: gets one journal per job.
-    :ivar deadline: seconds since the epoch after which optional jobs start no test.
+    :ivar deadline: seconds since the epoch by which optional jobs are expected to end.
     :ivar limit: seconds since the epoch at which everything still running is terminated.
     :ivar interrupted: once set, running jobs are terminated and no other starts.
     """
@@ -120,6 +121,7 @@ class Executor:
             "PGHA_JOURNAL": str(self.journal_of(job.name)),
             "PGHA_REVISION": self.revision,
             "PGHA_STOP_AT": str(self.deadline if job.optional else math.inf),
+            "PGHA_EXPECTED": str(scratch / "expected.json"),
             "MOLECULE_EPHEMERAL_DIRECTORY": str(scratch / "molecule"),
             "NO_COLOR": "1",
             "PY_COLORS": "0",
@@ -144,13 +146,17 @@ class Executor:
     def run(self, job: Job) -> None:
         """Create the lab of a job, run its tests and remove the lab."""
         setup = SETUP_SECONDS * (2 if job.part.own_kernel else 1)
-        if self._must_stop() or (job.optional and time.time() + setup > self.deadline):
+        durations = plan.load_durations()
+        expected = {test.id: plan.seconds(job.part, [test], durations) for test in job.tests}
+        first = next(iter(expected.values()), 0)
+        if self._must_stop() or (job.optional and time.time() + setup + first > self.deadline):
             print(f"{job.name} | not started: the run was interrupted or has no time left", flush=True)
             return
         scratch = PROJECT / ".cache" / "runner" / job.part.lab
         shutil.rmtree(scratch, ignore_errors=True)
         scratch.mkdir(parents=True)
         (scratch / "selection.txt").write_text("".join(f"{test.id}\n" for test in job.tests), encoding="utf-8")
+        (scratch / "expected.json").write_text(json.dumps(expected), encoding="utf-8")
         environment = self._environment(job, scratch)
         # A lab left by a killed run already holds a cluster, and a deploy there would prove nothing.
         if error := self._destroy(job, environment):

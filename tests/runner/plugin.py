@@ -8,13 +8,15 @@ Molecule passes all of molecule/tests to each verify step. The environment decid
 MOLECULE_SCENARIO_NAME, PGHA_STACK, PGHA_FAULTS   matched against the markers
 MOLECULE_STATE_FILE           tells whether the scenario has deployed yet
 PGHA_SELECTION                a file of test ids; only these run
-PGHA_STOP_AT                  seconds since the epoch after which no test starts
+PGHA_STOP_AT                  seconds since the epoch; no test starts that is expected to end later
+PGHA_EXPECTED                 a JSON file with the expected seconds by test id
 PGHA_JOURNAL, PGHA_REVISION   where to record results, and for which source tree
 PGHA_CATALOG                  write all tests with their markers to this file and select nothing
 """
 
 from __future__ import annotations
 
+import json
 import os
 import time
 from collections.abc import Mapping
@@ -26,7 +28,7 @@ import yaml
 from . import catalog, journal
 from .catalog import ServerTest
 
-OUT_OF_TIME = "the deadline of this run has passed"
+OUT_OF_TIME = "it would end after the deadline of this run"
 
 
 class Plugin:
@@ -69,10 +71,18 @@ class Plugin:
         if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and self.deselected:
             session.exitstatus = pytest.ExitCode.OK
 
+    def _out_of_time(self, nodeid: str) -> bool:
+        get = self.environment.get
+        # A shorter test might still fit, but it may depend on the one that was left out.
+        if (path := get("PGHA_JOURNAL")) and any(OUT_OF_TIME in e.message for e in journal.read(Path(path)).values()):
+            return True
+        expected = json.loads(Path(path).read_text(encoding="utf-8")) if (path := get("PGHA_EXPECTED")) else {}
+        return bool(time.time() + expected.get(nodeid, 0) > float(get("PGHA_STOP_AT", "inf")))
+
     @pytest.hookimpl(tryfirst=True)
-    def pytest_runtest_setup(self) -> None:
-        """Start no test after the deadline."""
-        if time.time() > float(self.environment.get("PGHA_STOP_AT", "inf")):
+    def pytest_runtest_setup(self, item: pytest.Item) -> None:
+        """Start no test that would end after the deadline, except one without which the deploy would fail."""
+        if self._out_of_time(item.nodeid) and not ServerTest.of(item).prepares_deploy:
             pytest.skip(OUT_OF_TIME)
 
     def pytest_runtest_logstart(self, nodeid: str) -> None:

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import json
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.runner import execution, journal, parts
+from ansible_collections.pgha.cluster.tests.runner import execution, journal, parts, plan
+from ansible_collections.pgha.cluster.tests.runner.catalog import ServerTest
 from ansible_collections.pgha.cluster.tests.runner.execution import Executor
 from ansible_collections.pgha.cluster.tests.runner.journal import SCENARIO
 from ansible_collections.pgha.cluster.tests.runner.plan import Job
@@ -51,3 +53,15 @@ def test_the_deadline_holds_back_a_slice_but_not_the_core(tmp_path, programs) ->
     executor = Executor(tmp_path, "r", deadline=time.time())
     executor.run_all([Job("slice", parts.PARTS["web"], [], optional=True), JOB], labs=1, checks=False)
     assert programs.calls("molecule") == ["destroy -s vote", "test -s vote"]
+
+
+def test_a_slice_starts_only_if_its_first_test_fits_before_the_deadline(tmp_path, programs, monkeypatch) -> None:
+    monkeypatch.setattr(plan, "load_durations", lambda: {"web": {"long": 7200}, "vote": {"short": 60}})
+    programs.add("molecule", '[ "$1" = destroy ] || cat "$PGHA_EXPECTED"')
+    jobs = [
+        Job("web", parts.PARTS["web"], [ServerTest("long")], optional=True),
+        Job("vote", parts.PARTS["vote"], [ServerTest("short")], optional=True),
+    ]
+    Executor(tmp_path, "r", deadline=time.time() + 3600).run_all(jobs, labs=1, checks=False)
+    assert programs.calls("molecule") == ["destroy -s vote", "test -s vote"]
+    assert json.loads((tmp_path / "vote.log").read_text()) == {"short": 60}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import time
 
 import pytest
 from ansible_collections.pgha.cluster.tests.runner import journal
@@ -27,6 +28,7 @@ def broken():
     raise RuntimeError
 @pytest.mark.before_deploy(order=2)
 def test_second(): pass
+@pytest.mark.prepares_deploy
 @pytest.mark.before_deploy(order=1)
 def test_first(): pass
 def test_after(): pass
@@ -37,6 +39,7 @@ def test_other_stack(): pass
 @pytest.mark.scenarios("web")
 def test_other_scenario(): pass
 """
+TOMORROW = {"PGHA_STOP_AT": str(time.time() + 86400), "PGHA_EXPECTED": "expected.json"}
 
 
 @pytest.mark.parametrize(
@@ -45,6 +48,9 @@ def test_other_scenario(): pass
         (False, {}, 0, [("first", "passed"), ("second", "passed")]),
         (True, {}, 1, [("after", "passed"), ("teardown", "failed")]),
         (True, {"PGHA_FAULTS": "short", "PGHA_STOP_AT": "1"}, 0, [("after", "skipped")]),
+        (False, TOMORROW, 0, [("first", "passed"), ("second", "skipped")]),
+        (False, {"PGHA_STOP_AT": "1"}, 0, [("first", "passed"), ("second", "skipped")]),
+        (True, TOMORROW, 0, [("after", "skipped"), ("teardown", "skipped")]),
         (False, {"PGHA_SELECTION": "selection.txt"}, 0, []),
     ],
 )
@@ -54,6 +60,7 @@ def test_a_verify_step_runs_and_records_its_own_tests(tmp_path, converged, envir
         "test_x.py": TESTS,
         "state.yml": f"converged: {converged}",
         "selection.txt": "test_x.py::test_after\n",
+        "expected.json": '{"test_x.py::test_first": 60, "test_x.py::test_second": 1e6, "test_x.py::test_after": 1e6}',
     }
     for name, text in files.items():
         (tmp_path / name).write_text(text)
