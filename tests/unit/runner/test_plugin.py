@@ -40,6 +40,7 @@ def test_other_stack(): pass
 def test_other_scenario(): pass
 """
 TOMORROW = {"PGHA_STOP_AT": str(time.time() + 86400), "PGHA_EXPECTED": "expected.json"}
+NEXT_MONTH = {**TOMORROW, "PGHA_STOP_AT": str(time.time() + 30 * 86400)}
 
 
 @pytest.mark.parametrize(
@@ -48,6 +49,7 @@ TOMORROW = {"PGHA_STOP_AT": str(time.time() + 86400), "PGHA_EXPECTED": "expected
         (False, {}, 0, [("first", "passed"), ("second", "passed")]),
         (True, {}, 1, [("after", "passed"), ("teardown", "failed")]),
         (True, {"PGHA_FAULTS": "short", "PGHA_STOP_AT": "1"}, 0, [("after", "skipped")]),
+        (False, NEXT_MONTH, 0, [("first", "passed"), ("second", "passed")]),
         (False, TOMORROW, 0, [("first", "passed"), ("second", "skipped")]),
         (False, {"PGHA_STOP_AT": "1"}, 0, [("first", "passed"), ("second", "skipped")]),
         (True, TOMORROW, 0, [("after", "skipped"), ("teardown", "skipped")]),
