@@ -48,6 +48,8 @@ releases:
           s.
         - interface_of - for an address with a label such as ``eth0:1`` the filter
           returned ``eth0_1`` and not the device.
+        - lab - removing a lab succeeds on a host without podman. It is the first
+          step of the server tests, which therefore failed on a new host.
         - pacemaker, drbd - after ten failed attempts, fencing is retried every minute
           instead of every 15 minutes.
         - pg_standby - a clone keeps a ``pg_wal`` that is a symbolic link or a mount
@@ -230,6 +232,7 @@ releases:
       - fence-agents.yml
       - finding-codes.yml
       - isolated-primary.yml
+      - lab-removal.yml
       - manual.yml
       - ordinary-input.yml
       - packaging.yml

@@ -6,9 +6,18 @@
     root: "{{ lab_root }}"
     state: absent
 
+# A host that never had a lab may lack these programs, and then has nothing of theirs to remove.
+- name: Look for podman and iptables
+  ansible.builtin.command:
+    argv: [which, podman, /usr/sbin/iptables]
+  register: __lab_programs
+  changed_when: false
+  failed_when: __lab_programs.rc not in [0, 1]
+  check_mode: false
+
 - name: Set up or remove the routing
   ansible.builtin.include_tasks: routes.yml
-  when: lab_routed
+  when: lab_routed and 'iptables' in __lab_programs.stdout_lines | map('basename')
 
 - name: Remove the networks
   containers.podman.podman_network:
@@ -17,6 +26,7 @@
   loop: "{{ lab_networks.keys() }}"
   loop_control:
     loop_var: __lab_network
+  when: "'podman' in __lab_programs.stdout_lines | map('basename')"
 
 # The claim is removed last, with the directory, so that no other lab takes the subnets earlier.
 - name: Remove the files
