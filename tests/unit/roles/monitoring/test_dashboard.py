@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The dashboard's backup panels, evaluated by promtool on what the nodes serve at /metrics."""
+
+import json
+import shutil
+import subprocess
+
+import pytest
+import yaml
+from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
+from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
+from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import (
+    PRIMARY,
+    STANDBY,
+    ManagerView,
+    ServiceView,
+    Snapshot,
+)
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+
+DASHBOARD = json.loads((PROJECT / "roles/monitoring/files/pgha-dashboard.json").read_text(encoding="utf-8"))
+QUERIES = [target["expr"] for panel in DASHBOARD["panels"] for target in panel["targets"]]
+
+
+def series(node, role, **backup):
+    views = ManagerView(role=role), ServiceView(state=role)
+    state = Snapshot("demo", node, "vote", *views, backup=BackupState(checked=True, **backup))
+    for line in metrics.render(state).splitlines():
+        if not line.startswith(("#", metrics.EVENTS[0])):
+            name, value = line.split()
+            yield {"series": f'{name}{{cluster="demo", node="{node}"}}', "values": value}
+
+
+@pytest.mark.skipif(not shutil.which("promtool"), reason="NOT RUN: needs the package prometheus (tools/prerequisites)")
+def test_the_backup_panels_show_the_primarys_backup_the_latest_verification_and_the_archive_lag(tmp_path):
+    queries = [one.replace("$cluster", "demo") for one in QUERIES if "pgha_backup_" in one or "pgha_archive_" in one]
+    test = {
+        "input_series": [
+            *series("n1", PRIMARY, backup_age=10, verified_age=500, lag_bytes=4096),
+            *series("n2", STANDBY, backup_age=99, verified_age=30),
+        ],
+        "promql_expr_test": [
+            {"expr": f"max({query})", "eval_time": "0m", "exp_samples": [{"labels": "{}", "value": value}]}
+            for query, value in zip(queries, (10, 30, 4096), strict=True)
+        ],
+    }
+    (tmp_path / "test.yml").write_text(yaml.safe_dump({"tests": [test]}))
+    done = subprocess.run(
+        ["promtool", "test", "rules", tmp_path / "test.yml"], capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
