@@ -51,7 +51,7 @@ def _cannot_write(cluster: ClusterState, other: NodeState) -> Reason:
     return unknown(
         "not_proven_off",
         f"{name} is unreachable and not confirmed to be off; repair its fence device, or {condition}verify yourself "
-        f"that it is off and run {advice.confirm_off_without_device.format(name=name)}",
+        f"that it is off and run {advice.confirm_off_without_device.format(name=name)}.",
     )
 
 

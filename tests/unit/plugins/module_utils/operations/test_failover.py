@@ -93,6 +93,8 @@ def test_which_node_may_be_promoted(
     verdict = judged(*servers, **asked)
     assert verdict.value is value
     assert code in {reason.code for reason in verdict.reasons}
+    # The refusal joins the reasons, and the next one must not read as arguments of a command.
+    assert all(reason.message.endswith(".") for reason in verdict.reasons)
 
 
 def test_the_loss_is_reported_in_bytes_and_timelines() -> None:
