@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support import faults, health
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory
+from ansible_collections.pgha.cluster.tests.support.fault_cases import confirm_off, data_directory
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, FaultRun
 from ansible_collections.pgha.cluster.tests.support.lab import Server, must_stay, wait_until
 
@@ -178,22 +178,23 @@ def test_without_space_it_waits_and_deletes_no_earlier_copy(clients: Cluster, fa
 
 def test_after_an_accepted_loss_it_waits_for_the_operator(clients: Cluster) -> None:
     """The primary commits a row while the standby is down, and is then given up."""
+    pacemaker = clients.stack.service == "pacemaker"
     clients.wait_healthy()
     old = clients.primary()
     new = clients.other(old)
     with faults.shut_down(new):
         insert = f"INSERT INTO written (writer, number) VALUES ('alone-{time.time_ns()}', 1)"
         clients.must_sql(old, insert, DATABASE, timeout=60)
-        old.bmc_refuse()
+        # Otherwise fencing would power the node on again.
+        (old.bmc_blind if pacemaker else old.bmc_refuse)()
         old.power_cut()
     wait_until(lambda: health.state(new).get("manager", {}).get("running"), 120, "the cluster manager runs")
-    old.bmc_start()
-    if clients.stack.service == "pacemaker":
-        # Otherwise Pacemaker's fencing would power the node on again.
-        old.bmc_stop()
-        wait_until(lambda: health.state(new)["manager"]["quorum"], 120, "it has quorum")
-        new.must(f"stonith_admin --confirm {old.name}")
+    if pacemaker:
+        # A node that has just booted misses a confirmation until it is the DC and has tried to fence.
+        confirm_off(clients, new, old, 120)
         wait_until(lambda: health.state(new)["manager"]["members"][old.name] == "offline", 120, "it counts as off")
+    else:
+        old.bmc_start()
     clients.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
     clients.lab.heal()
     must_wait(old, "the primary was promoted by the operator")
