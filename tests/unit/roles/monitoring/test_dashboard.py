@@ -2,11 +2,7 @@
 """The dashboard's backup panels, evaluated by promtool on what the nodes serve at /metrics."""
 
 import json
-import shutil
-import subprocess
 
-import pytest
-import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
 from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
 from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import (
@@ -17,6 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import 
     Snapshot,
 )
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.promtool import must_pass, needs_promtool
 
 DASHBOARD = json.loads((PROJECT / "roles/monitoring/files/pgha-dashboard.json").read_text(encoding="utf-8"))
 QUERIES = [target["expr"] for panel in DASHBOARD["panels"] for target in panel["targets"]]
@@ -31,7 +28,7 @@ def series(node, role, **backup):
             yield {"series": f'{name}{{cluster="demo", node="{node}"}}', "values": value}
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="NOT RUN: needs the package prometheus (tools/prerequisites)")
+@needs_promtool
 def test_the_backup_panels_show_the_primarys_backup_the_latest_verification_and_the_archive_lag(tmp_path):
     queries = [one.replace("$cluster", "demo") for one in QUERIES if "pgha_backup_" in one or "pgha_archive_" in one]
     test = {
@@ -44,8 +41,4 @@ def test_the_backup_panels_show_the_primarys_backup_the_latest_verification_and_
             for query, value in zip(queries, (10, 30, 4096), strict=True)
         ],
     }
-    (tmp_path / "test.yml").write_text(yaml.safe_dump({"tests": [test]}))
-    done = subprocess.run(
-        ["promtool", "test", "rules", tmp_path / "test.yml"], capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
+    must_pass(tmp_path, tests=[test])

@@ -4,12 +4,10 @@
 from __future__ import annotations
 
 import re
-import shutil
-import subprocess
 
-import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.promtool import must_pass, needs_promtool
 
 PATH = PROJECT / "roles/monitoring/files/pgha-rules.yml"
 RULES = {one["alert"]: one for one in yaml.safe_load(PATH.read_text(encoding="utf-8"))["groups"][0]["rules"]}
@@ -52,7 +50,7 @@ def series(node, values):
         yield {"series": text, "values": f"{value}x130" if isinstance(value, str) else f"{int(value)}+0x130"}
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="NOT RUN: needs the package prometheus (tools/prerequisites)")
+@needs_promtool
 def test_each_fault_fires_exactly_its_alerts(tmp_path):
     tests = [
         {
@@ -69,11 +67,7 @@ def test_each_fault_fires_exactly_its_alerts(tmp_path):
         }
         for primary, standby, alerts in CASES
     ]
-    (tmp_path / "test.yml").write_text(yaml.safe_dump({"rule_files": [str(PATH)], "tests": tests}))
-    done = subprocess.run(
-        ["promtool", "test", "rules", tmp_path / "test.yml"], capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
+    must_pass(tmp_path, rule_files=[str(PATH)], tests=tests)
 
 
 def test_every_rule_has_a_case_and_links_to_a_runbook():

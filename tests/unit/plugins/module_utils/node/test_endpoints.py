@@ -4,12 +4,12 @@
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.node import endpoints, metrics, snapshot
 from ansible_collections.pgha.cluster.tests.support.node_states import PRIMARY, STANDBY, with_manager, with_service
+from ansible_collections.pgha.cluster.tests.support.promtool import needs_promtool
 
 PATHS = ("/primary", "/replica", "/sync", "/async", "/read-only", "/health", "/status")
 
@@ -69,7 +69,7 @@ def test_metrics_have_values_only_while_they_are_current():
     assert [one for one in metrics.render(None).splitlines() if one[0] != "#"] == ["pgha_state_fresh 0"]
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="NOT RUN: needs the package prometheus (tools/prerequisites)")
+@needs_promtool
 def test_promtool_accepts_the_metrics():
     argv = ["promtool", "check", "metrics"]
     done = subprocess.run(argv, input=metrics.render(PRIMARY), capture_output=True, text=True, check=False)
