@@ -52,6 +52,7 @@ class Executor:
     :ivar deadline: seconds since the epoch by which optional jobs are expected to end.
     :ivar limit: seconds since the epoch at which everything still running is terminated.
     :ivar interrupted: once set, running jobs are terminated and no other starts.
+    :ivar finished: the measured and the recorded seconds of each job that passed.
     """
 
     journals: Path
@@ -59,6 +60,7 @@ class Executor:
     deadline: float = math.inf
     limit: float = math.inf
     interrupted: threading.Event = field(default_factory=threading.Event)
+    finished: list[tuple[float, float]] = field(default_factory=list)
 
     def journal_of(self, name: str) -> Path:
         """Return the journal of a job."""
@@ -66,6 +68,12 @@ class Executor:
 
     def _must_stop(self) -> bool:
         return self.interrupted.is_set() or time.time() > self.limit
+
+    def _slowdown(self) -> float:
+        """Return how many times longer than recorded the jobs have taken on this host, at least 1."""
+        if not (finished := list(self.finished)):
+            return 1.0
+        return max(1.0, sum(measured for measured, _ in finished) / sum(recorded for _, recorded in finished))
 
     def _call(self, name: str, argv: Sequence[str], environment: Mapping[str, str]) -> int | None:
         """Run a command; return its exit status, or None if it had to be terminated."""
@@ -146,10 +154,10 @@ class Executor:
     def run(self, job: Job) -> None:
         """Create the lab of a job, run its tests and remove the lab."""
         setup = SETUP_SECONDS * (2 if job.part.own_kernel else 1)
-        durations = plan.load_durations()
-        expected = {test.id: plan.seconds(job.part, [test], durations) for test in job.tests}
+        durations, slowdown = plan.load_durations(), self._slowdown()
+        expected = {test.id: slowdown * plan.seconds(job.part, [test], durations) for test in job.tests}
         first = next(iter(expected.values()), 0)
-        if self._must_stop() or (job.optional and time.time() + setup + first > self.deadline):
+        if self._must_stop() or (job.optional and time.time() + slowdown * setup + first > self.deadline):
             print(f"{job.name} | not started: the run was interrupted or has no time left", flush=True)
             return
         scratch = PROJECT / ".cache" / "runner" / job.part.lab
@@ -164,9 +172,10 @@ class Executor:
             return
         priority = ["nice", "-n", "-5"] if job.part.uses_pacemaker and os.geteuid() == 0 else []
         argv = [*priority, "molecule", "test", "-s", job.part.scenario]
-        if self._run_recorded(job.name, SCENARIO, argv, environment) != 0 and (
-            error := self._destroy(job, environment)
-        ):
+        if self._run_recorded(job.name, SCENARIO, argv, environment) == 0:
+            measured = journal.read(self.journal_of(job.name))[SCENARIO].seconds
+            self.finished.append((measured, setup + plan.seconds(job.part, job.tests, durations)))
+        elif error := self._destroy(job, environment):
             print(f"{job.name} | {error}", flush=True)
 
     def run_checks(self) -> None:

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import json
 import time
+from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.tests.runner import execution, journal, parts, plan
 from ansible_collections.pgha.cluster.tests.runner.catalog import ServerTest
 from ansible_collections.pgha.cluster.tests.runner.execution import Executor
-from ansible_collections.pgha.cluster.tests.runner.journal import SCENARIO
+from ansible_collections.pgha.cluster.tests.runner.journal import SCENARIO, Entry
 from ansible_collections.pgha.cluster.tests.runner.plan import Job
 from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
@@ -65,3 +66,14 @@ def test_a_slice_starts_only_if_its_first_test_fits_before_the_deadline(tmp_path
     Executor(tmp_path, "r", deadline=time.time() + 3600).run_all(jobs, labs=1, checks=False)
     assert programs.calls("molecule") == ["destroy -s vote", "test -s vote"]
     assert json.loads((tmp_path / "vote.log").read_text()) == {"short": 60}
+
+
+@pytest.mark.parametrize(("core_seconds", "expected"), [(180, {"short": 60}), (720, {"short": 120}), (3600, None)])
+def test_a_slice_expects_to_be_as_much_slower_as_the_core_was(tmp_path, programs, monkeypatch, core_seconds, expected):
+    monkeypatch.setattr(plan, "load_durations", lambda: {"web": {"short": 60}})
+    monkeypatch.setattr(execution, "Entry", lambda *fields: replace(Entry(*fields), seconds=core_seconds))
+    programs.add("molecule", '[ "$1" = destroy ] || cat "$PGHA_EXPECTED"')
+    jobs = [JOB, Job("web", parts.PARTS["web"], [ServerTest("short")], optional=True)]
+    Executor(tmp_path, "r", deadline=time.time() + 3600).run_all(jobs, labs=1, checks=False)
+    log = tmp_path / "web.log"
+    assert (json.loads(log.read_text()) if log.exists() else None) == expected
