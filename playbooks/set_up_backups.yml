@@ -50,6 +50,22 @@
         - hostvars[__pgha_backup_primary]['__pgha_stanza'].backups == 0
         - "'archive_mode' not in hostvars[__pgha_backup_primary]['__pgha_postgres'].postgres.restart_pending"
 
+    # The archiver pauses for a minute after it has failed for lack of a stanza, and rolling_restart.yml would refuse meanwhile.
+    - name: Wait for WAL archiving if the first backup needs a restart
+      pgha.cluster.postgres_info:
+        data_directory: "{{ postgresql_data_directory }}"
+        bin_directory: "{{ postgresql_bin_directory }}"
+        port: "{{ postgresql_port }}"
+        owner: postgres
+      register: __pgha_archiver
+      until: not __pgha_archiver.postgres.archive_waits
+      retries: 30
+      delay: 3
+      when:
+        - not __pgha_deploy_for
+        - __pgha_stanza is changed
+        - "'archive_mode' in __pgha_postgres.postgres.restart_pending"
+
     - name: Start the timers
       ansible.builtin.include_role:
         name: pgha.cluster.pgbackrest

@@ -71,6 +71,9 @@ def test_a_directory_must_be_shared_and_works_beside_the_archive_directory(clien
             source = f"share@{keeper.address}:/srv/share"
             options = "allow_other,dir_cache=no,attr_timeout=0,entry_timeout=0,StrictHostKeyChecking=accept-new"
             server.must(f"rm -r {SHARE}/* ; sshfs -o {options},IdentityFile=/root/share {source} {SHARE}")
+        # A segment that cannot be archived until the deploy has created the stanza.
+        write_some(clients, "before the stanza")
+        clients.must_sql(clients.primary(), "SELECT pg_switch_wal()")
         clients.playbooks.must("deploy")
         clients.playbooks.must("rolling_restart")
         clients.playbooks.must("backup")
