@@ -73,7 +73,8 @@ class Executor:
         """Return how many times longer than recorded the jobs have taken on this host, at least 1."""
         if not (finished := list(self.finished)):
             return 1.0
-        return max(1.0, sum(measured for measured, _ in finished) / sum(recorded for _, recorded in finished))
+        measured, recorded = zip(*finished, strict=True)
+        return max(1.0, float(sum(measured) / sum(recorded)))
 
     def _call(self, name: str, argv: Sequence[str], environment: Mapping[str, str]) -> int | None:
         """Run a command; return its exit status, or None if it had to be terminated."""
