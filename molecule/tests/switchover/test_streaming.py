@@ -28,7 +28,7 @@ TIMES = 2 if SHORT else int(os.environ.get("PGHA_SWITCHOVERS", "10"))
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
 
-@pytest.mark.core("pacemaker", "keepalived")
+@pytest.mark.core("pacemaker")
 def test_switchovers_in_a_row(clients: Cluster, fault_log: FaultLog) -> None:
     must_switch_in_a_row(clients, fault_log, TIMES, healthy=clients.wait_healthy)
 

@@ -38,7 +38,6 @@ def received(webhook: Listener) -> list[tuple[str, str]]:
     return [(one["kind"], one["node"]) for one in events if one["kind"].upper() in Kind.__members__]
 
 
-@pytest.mark.core("unattended-pacemaker")
 def test_a_power_cut_is_reported_and_heals_without_a_playbook(
     clients: Cluster, fault_log: FaultLog, webhook: Listener
 ) -> None:

@@ -46,7 +46,6 @@ def test_a_drill_with_every_fault_passes_and_restores_the_cluster(clients: Clust
     assert clients.must_sql(clients.primary(), LEFT) == "0"
 
 
-@pytest.mark.core("unattended-pacemaker")
 def test_a_drill_measures_a_crash(clients: Cluster, tmp_path: Path) -> None:
     clients.wait_healthy()
     old = clients.primary()

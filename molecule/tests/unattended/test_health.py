@@ -37,8 +37,8 @@ def must_answer_for_their_roles(cluster: Cluster) -> None:
         wait_until(lambda server=server: server.ssh(f"{AS_NOBODY} pgha check").rc == 0, 20, "pgha check is OK")
 
 
-@pytest.mark.scenarios("unattended", "drbd", "shared_disk")
-@pytest.mark.core("unattended-pacemaker", "drbd")
+@pytest.mark.scenarios("unattended", "vote", "drbd", "shared_disk")
+@pytest.mark.core("vote-trixie")
 def test_each_node_answers_for_its_role(cluster: Cluster) -> None:
     cluster.wait_healthy()
     must_answer_for_their_roles(cluster)
@@ -203,7 +203,6 @@ def test_failover_works_while_the_services_are_dead(clients: Cluster, fault_log:
 
 
 @unattended
-@pytest.mark.core("unattended-pacemaker")
 def test_maintenance_mode_pauses_failover_until_it_is_ended(clients: Cluster) -> None:
     clients.wait_healthy()
     primary = clients.primary()

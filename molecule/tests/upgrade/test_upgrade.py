@@ -6,15 +6,17 @@
 from __future__ import annotations
 
 import contextlib
+import json
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
-from ansible_collections.pgha.cluster.tests.support import releases
+from ansible_collections.pgha.cluster.tests.support import health, releases
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server
+from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 from ansible_collections.pgha.cluster.tests.support.stacks import Agents
 
@@ -105,3 +107,23 @@ def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, fault_
         run.primary_is(run.standby)
         run.writes_return(30)
         cluster.wait_healthy()
+
+
+@pytest.mark.stacks("vote")
+@pytest.mark.requires("test_an_upgrade_under_load_keeps_postgresql_running")
+def test_the_upgraded_cluster_has_maintenance_mode_and_heals_in_a_drill(cluster: Cluster, tmp_path: Path) -> None:
+    old, since = cluster.primary(), time.time()
+    new = cluster.other(old)
+    cluster.playbooks.must("maintenance", pgha_maintenance="on")
+    wait_until(lambda: new.ssh("pgha check").stdout.startswith("PGHA WARNING - maintenance"), 15, "a warning")
+    cluster.playbooks.must("maintenance", pgha_maintenance="off")
+    cluster.wait_healthy()
+
+    cluster.playbooks.must(
+        "drill", pgha_confirm=cluster.name, pgha_drill_faults="kill", pgha_output_directory=str(tmp_path)
+    )
+    [report] = tmp_path.glob("drill-*.json")
+    [fault] = json.loads(report.read_text(encoding="utf-8"))["faults"]
+    assert (fault["primary_before"], fault["primary_after"], fault["rpo_commits"]) == (old.name, new.name, 0)
+    # The drill would rebuild a former primary that stays out, so the event shows that it rejoined by itself.
+    assert "rejoin_started" in health.kinds(old, since) + health.kinds(new, since)
