@@ -23,7 +23,8 @@ def test_detaching_the_disk_of_the_primary_moves_the_service(clients: Cluster, f
     with fault_log.run(clients, "primary's disk taken off") as run:
         primary = run.primary
         run.mark_fault()
-        primary.must("drbdadm detach --force pgha")
+        # No --force: it aborts writes in flight, and DRBD panics the kernel when a working disk then completes one.
+        primary.must("drbdadm detach pgha")
         run.primary_is(run.standby, 180)
         report = clients.status()
         assert not report["redundant"]
