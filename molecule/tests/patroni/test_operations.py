@@ -3,13 +3,13 @@
 
 from __future__ import annotations
 
-import json
 import re
 import time
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults, health
 from ansible_collections.pgha.cluster.tests.support.cluster import DATABASE_SERVERS
+from ansible_collections.pgha.cluster.tests.support.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory, wait_until_ok
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
@@ -137,7 +137,7 @@ def test_unattended_upgrades_leave_patroni_alone(clients):
 def test_a_drill_passes(clients, tmp_path):
     wait_until_ok(clients, 60)
     clients.playbooks.must("drill", pgha_confirm=clients.name, pgha_output_directory=str(tmp_path))
-    report = json.loads(next(tmp_path.glob("drill-*.json")).read_text())
+    report = report_in(tmp_path)
     assert (report["passed"], [one["fault"] for one in report["faults"]]) == (True, ["switchover", "kill", "stall"])
 
 

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -11,6 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.tests.support import browser, faults, health
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import PlaybookResult
 
@@ -20,11 +20,6 @@ LEFT = "SELECT count(*) FROM pg_roles WHERE rolname = 'pgha_drill'"
 
 def drill(cluster: Cluster, directory: Path, **variables: object) -> PlaybookResult:
     return cluster.playbooks.run("drill", pgha_confirm=cluster.name, pgha_output_directory=str(directory), **variables)
-
-
-def report_in(directory: Path) -> dict:
-    [path] = directory.glob("drill-*.json")
-    return json.loads(path.read_text(encoding="utf-8"))
 
 
 @pytest.mark.scenarios("unattended", "drbd_operations")

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -15,6 +14,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
 from ansible_collections.pgha.cluster.tests.support import health, releases
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.drills import report_in
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
@@ -122,8 +122,7 @@ def test_the_upgraded_cluster_has_maintenance_mode_and_heals_in_a_drill(cluster:
     cluster.playbooks.must(
         "drill", pgha_confirm=cluster.name, pgha_drill_faults="kill", pgha_output_directory=str(tmp_path)
     )
-    [report] = tmp_path.glob("drill-*.json")
-    [fault] = json.loads(report.read_text(encoding="utf-8"))["faults"]
+    [fault] = report_in(tmp_path)["faults"]
     assert (fault["primary_before"], fault["primary_after"], fault["rpo_commits"]) == (old.name, new.name, 0)
     # The drill would rebuild a former primary that stays out, so the event shows that it rejoined by itself.
     assert "rejoin_started" in health.kinds(old, since) + health.kinds(new, since)
