@@ -73,11 +73,11 @@ demo-down: venv ## Remove the demo's lab and its data
 	@echo 'The images stay cached for the next lab. To remove them too: make clean'
 
 .PHONY: test
-test: venv programs ## The checks, the core server tests and one slice of the others, in about an hour (SLICE=number)
+test: venv programs ## The checks, the core and extra server tests and one slice of the others, in about an hour (SLICE=number)
 	@python -m tests.runner default $(if $(SLICE),--slice $(SLICE))
 
 .PHONY: test-core
-test-core: venv ## Only the core server tests
+test-core: venv ## Only the core and extra server tests
 	@python -m tests.runner default --only core
 
 .PHONY: test-slice
@@ -94,7 +94,7 @@ test-debian-testing: ## The short fault list on Debian testing, which gates noth
 	+PGHA_FAULTS=short $(MAKE) molecule-$(STACK) RELEASE=forky
 
 .PHONY: test-plan
-test-plan: venv ## List the parts, the core and the slices of the server tests
+test-plan: venv ## List the parts and the tiers of the server tests
 	@python -m tests.runner plan
 
 .PHONY: check

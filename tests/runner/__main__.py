@@ -28,9 +28,9 @@ from .summary import Summary
 RESULTS = BUILD / "results"
 HISTORY = BUILD / "test-all"
 CORE_MINUTES = 45
-DEADLINE_MINUTES = 64
+DEADLINE_MINUTES = 58
 # After the deadline, for the core on a slow host, a test that overruns, and removing the labs.
-GRACE_MINUTES = 20
+GRACE_MINUTES = 26
 
 
 def git(*arguments: str) -> bytes:
@@ -78,13 +78,13 @@ def finish(report: Summary, executor: Executor) -> int:
 
 
 def run_default(options: argparse.Namespace, catalog: Sequence[ServerTest]) -> int:
-    """The checks, the core tier and one slice of the rest."""
+    """The checks, the core tier, the extra tier and one slice of the rest."""
     began = time.time()
     slices = plan.slices(catalog, plan.load_durations())
     number = (int(git("rev-list", "--count", "HEAD")) if options.slice is None else options.slice) % len(slices)
     only = options.only
-    core = plan.core(catalog) if only in (None, "core") else []
-    jobs = core + (slices[number] if only in (None, "slice") else [])
+    core, extra = (plan.core(catalog), plan.extra(catalog)) if only in (None, "core") else ([], [])
+    jobs = core + extra + (slices[number] if only in (None, "slice") else [])
     # Fewer repetitions than `make unit` and `make molecule-*` run.
     os.environ.setdefault("PGHA_HISTORIES", "50")
     os.environ.setdefault("PGHA_SWITCHOVERS", "2")
@@ -161,10 +161,11 @@ def run_everything(options: argparse.Namespace, catalog: Sequence[ServerTest]) -
 
 
 def show_plan(options: argparse.Namespace, catalog: Sequence[ServerTest]) -> int:
-    """Print the parts, the core and the slices."""
+    """Print the parts and the tiers."""
     durations = plan.load_durations()
     everything = [Job(part.name, part, part.tests(catalog)) for part in parts.ALL]
     rows = [("all", job) for job in everything] + [("core", job) for job in plan.core(catalog)]
+    rows += [("extra", job) for job in plan.extra(catalog)]
     rows += [(f"slice {number}", job) for number, jobs in enumerate(plan.slices(catalog, durations)) for job in jobs]
     for tier, job in rows:
         minutes = plan.seconds(job.part, job.tests, durations) / 60
@@ -200,7 +201,9 @@ def parser() -> argparse.ArgumentParser:
     default = commands.add_parser("default", help=run_default.__doc__)
     default.set_defaults(command=run_default)
     default.add_argument("--slice", type=int, help="default: the number of commits; taken modulo the number of slices")
-    default.add_argument("--only", choices=("core", "slice"), help="run this alone, without the checks")
+    default.add_argument(
+        "--only", choices=("core", "slice"), help="run this without the checks; core includes the extra tier"
+    )
     everything = commands.add_parser("all", help=run_everything.__doc__)
     everything.set_defaults(command=run_everything)
     everything.add_argument("parts", nargs="*", type=part_name, metavar="PART")
@@ -208,7 +211,7 @@ def parser() -> argparse.ArgumentParser:
     everything.add_argument("--remaining", action="store_true", help="run only the tests that have not passed")
     everything.add_argument("--again", action="store_true", help="also run what has passed")
     everything.add_argument("--match", default="", metavar="REGEX", help="only tests whose id matches")
-    everything.add_argument("--core", action="store_true", help="only the core tests")
+    everything.add_argument("--core", action="store_true", help="only the tests marked core")
     everything.add_argument("--report", action="store_true", help="run nothing, print the recorded results")
     for command in (default, everything):
         command.add_argument("--labs", type=int, default=2, help="labs at a time (default: 2)")

@@ -22,7 +22,7 @@ MARKERS = (
     "scenarios(*names): the Molecule scenarios that the test applies to; every server test has one",
     "stacks(*names): only on these stacks, in a scenario that runs on several",
     "before_deploy(order): runs before the scenario's deploy, in ascending order",
-    "core(*parts): belongs to the core tier in these parts (tests/runner/parts.py)",
+    "core(*parts): belongs to the core or the extra tier in these parts (tests/runner/parts.py)",
     "full_only: left out when PGHA_FAULTS=short",
     "requires(*functions): continues from the state that these earlier tests leave, so they are selected with it",
     "prepares_deploy: the scenario's deploy depends on it, so it is always selected",

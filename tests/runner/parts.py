@@ -28,6 +28,9 @@ OPERATIONS = (
 )
 """The core tier fails unless each of these playbooks succeeded on a streaming stack."""
 
+EXTRA = ("keepalived", "drbd")
+"""The tests marked ``core`` in these parts form the extra tier, which runs after the core if there is time."""
+
 
 @dataclass(frozen=True)
 class Part:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which tests each tier runs: the core, the slices of the rest, and everything."""
+"""Which tests each tier runs: the core, the extra tier, and the slices of the rest."""
 
 from __future__ import annotations
 
@@ -48,24 +48,34 @@ def seconds(part: Part, tests: Iterable[ServerTest], durations: Durations) -> fl
     return sum(measured.get(test.id, factor * (75 if test.under_load else 40)) for test in tests)
 
 
-def core(catalog: Sequence[ServerTest]) -> list[Job]:
-    """Return the jobs of the core tier."""
+def _marked(catalog: Sequence[ServerTest]) -> list[Job]:
+    """Return a job for each part that has tests marked ``core``."""
     jobs = []
     for part in parts.ALL:
         tests = part.tests(catalog)
         marked = [test for test in tests if part.name in test.core]
         if marked or part is parts.LAB:
-            jobs.append(Job(part.name, part, with_prerequisites(marked, tests)))
+            jobs.append(Job(part.name, part, with_prerequisites(marked, tests), optional=part.name in parts.EXTRA))
     return jobs
 
 
+def core(catalog: Sequence[ServerTest]) -> list[Job]:
+    """Return the jobs of the core tier, which must run whatever the time."""
+    return [job for job in _marked(catalog) if not job.optional]
+
+
+def extra(catalog: Sequence[ServerTest]) -> list[Job]:
+    """Return the jobs of the extra tier, which stop at the deadline."""
+    return [job for job in _marked(catalog) if job.optional]
+
+
 def _split(part: Part, catalog: Sequence[ServerTest], durations: Durations) -> list[list[ServerTest]]:
-    """Split the tests of a part that are not in the core into consecutive groups that each fit a slice."""
+    """Split the tests of a part that are not marked ``core`` into consecutive groups that each fit a slice."""
     tests = part.tests(catalog)
-    in_core = {test.id for job in core(catalog) if job.part is part for test in job.tests}
+    marked = {test.id for job in _marked(catalog) if job.part is part for test in job.tests}
     groups: list[list[ServerTest]] = []
     for test in tests:
-        if test.id in in_core:
+        if test.id in marked:
             continue
         if groups and seconds(part, with_prerequisites([*groups[-1], test], tests), durations) <= SLICE_SECONDS:
             groups[-1].append(test)
@@ -75,7 +85,7 @@ def _split(part: Part, catalog: Sequence[ServerTest], durations: Durations) -> l
 
 
 def slices(catalog: Sequence[ServerTest], durations: Durations) -> list[list[Job]]:
-    """Return the slices. Together they hold every test outside the core, and each has one job per lab."""
+    """Return the slices. Together they hold every test outside the other tiers, and each has one job per lab."""
     groups = [(part, tests) for part in parts.ALL for tests in _split(part, catalog, durations)]
     count = math.ceil(len(groups) / len(parts.SLICE_LABS))
     return [

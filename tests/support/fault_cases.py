@@ -46,7 +46,7 @@ class Fault:
     :ivar steady: whether PostgreSQL on the primary must keep running undisturbed.
     :ivar suspends: whether the primary resumes afterwards, unless it was fenced.
     :ivar short: whether it runs with PGHA_FAULTS=short.
-    :ivar core: the parts in whose core tier it runs.
+    :ivar core: the parts in whose core or extra tier it runs.
     """
 
     name: str

@@ -36,7 +36,7 @@ FAULTS = [
         True,
         60,
         short=True,
-        core=("pacemaker", "keepalived"),
+        core=CORE,
     ),
     Fault("standby's power cut", lambda run: faults.power_cut(run.standby), False, 60),
 ]

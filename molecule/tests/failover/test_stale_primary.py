@@ -84,7 +84,7 @@ def test_a_former_primary_that_boots_with_autostart_accepts_no_write(clients: Cl
         assert clients.must_sql(new, "SELECT pg_postmaster_start_time()") == since
 
 
-@pytest.mark.core("keepalived")
+@pytest.mark.core("vote-trixie")
 def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster, fault_log: FaultLog) -> None:
     """No stored state identifies that node; only the WAL does."""
     with fault_log.run(clients, "newest data") as run:

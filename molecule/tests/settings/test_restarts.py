@@ -62,7 +62,7 @@ def _restore_settings(clients: Cluster) -> Iterator[None]:
     clients.wait_healthy()
 
 
-@pytest.mark.core("keepalived")
+@pytest.mark.core("vote-trixie")
 def test_rolling_restart_applies_a_reloaded_setting_under_load(clients: Cluster, fault_log: FaultLog) -> None:
     clients.playbooks.must("reload", pgha_postgresql_settings={"max_files_per_process": 1200})
     assert clients.status()["restart_pending"] == {name: ["max_files_per_process"] for name in clients.database}

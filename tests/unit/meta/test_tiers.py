@@ -37,21 +37,25 @@ def test_every_test_runs_in_each_scenario_that_it_names(catalog) -> None:
     assert not named - selected
 
 
-def test_the_core_and_the_slices_together_select_every_test_of_every_part(catalog) -> None:
-    jobs = plan.core(catalog) + [job for jobs in plan.slices(catalog, plan.load_durations()) for job in jobs]
+def test_the_tiers_together_select_every_test_of_every_part(catalog) -> None:
+    sliced = [job for jobs in plan.slices(catalog, plan.load_durations()) for job in jobs]
+    jobs = plan.core(catalog) + plan.extra(catalog) + sliced
     missing, total = plan.left_out(catalog, [(job.part.name, test.id) for job in jobs for test in job.tests])
     assert (missing, total >= len(catalog)) == (0, True)
 
 
 def test_a_core_marker_names_only_parts_that_run_the_test(catalog) -> None:
-    selected = {(job.part.name, test.id) for job in plan.core(catalog) for test in job.tests}
+    selected = {(job.part.name, test.id) for job in plan.core(catalog) + plan.extra(catalog) for test in job.tests}
     assert not {(part, test.id) for test in catalog for part in test.core} - selected
 
 
-def test_the_core_deploys_every_stack_and_upgrades_one(catalog) -> None:
-    core = {(job.part.scenario, job.part.stack) for job in plan.core(catalog)}
-    assert {(stack, stack) for stack in ("pacemaker", "keepalived", "vote", "drbd")} <= core
-    assert ("upgrade", "vote") in core
+def test_the_core_covers_pacemaker_the_agent_both_debian_releases_and_an_upgrade(catalog) -> None:
+    core = {(job.part.scenario, job.part.release) for job in plan.core(catalog)}
+    assert {("pacemaker", "bookworm"), ("vote", "trixie"), ("upgrade", "bookworm")} <= core
+
+
+def test_the_extra_tier_deploys_keepalived_and_drbd(catalog) -> None:
+    assert {job.part.scenario for job in plan.extra(catalog)} == {"keepalived", "drbd"}
 
 
 @pytest.mark.parametrize("part", parts.ALL, ids=lambda part: part.name)

@@ -48,6 +48,13 @@ def test_the_core_has_the_marked_tests_and_the_slices_have_the_rest() -> None:
     assert all(job.optional for jobs in slices for job in jobs)
 
 
+def test_a_marked_test_of_an_extra_part_is_optional_and_in_no_slice() -> None:
+    catalog = [ServerTest("t.py::a", scenarios=("drbd",), core=("drbd",)), ServerTest("t.py::b", scenarios=("drbd",))]
+    assert [job.name for job in plan.core(catalog)] == ["lab"]
+    assert [(job.name, names(job.tests), job.optional) for job in plan.extra(catalog)] == [("drbd", ["a"], True)]
+    assert [names(job.tests) for jobs in plan.slices(catalog, {}) for job in jobs] == [["b"]]
+
+
 def test_a_test_longer_than_a_slice_gets_its_own_lab() -> None:
     catalog = [web_test("long"), web_test("short")]
     slices = plan.slices(catalog, {"web": {catalog[0].id: 2 * plan.SLICE_SECONDS}})
