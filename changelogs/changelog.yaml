@@ -18,6 +18,9 @@ releases:
       bugfixes:
         - A cluster of three or more nodes no longer gets the warning about a missing
           witness.
+        - On the stack ``pacemaker``, a first deploy or ``failover.yml`` could end
+          without a primary. Two monitors ran at once, and the resource agent marked
+          the newest data as ``DISCONNECT``.
         - On the stack ``vote``, a VIP that is removed from the inventory or changed
           there no longer stays on its node.
         - The cluster's own sessions pin timeouts, isolation level, ``search_path``
@@ -234,6 +237,7 @@ releases:
       - isolated-primary.yml
       - lab-removal.yml
       - manual.yml
+      - monitor-lock.yml
       - ordinary-input.yml
       - packaging.yml
       - patroni-and-nfs.yml
@@ -467,4 +471,4 @@ releases:
             node
           name: watchdog_wait
           namespace: null
-    release_date: '2026-12-29'
+    release_date: '2026-12-30'

@@ -244,3 +244,14 @@ def test_every_action_invalidates_the_recorded_state(primary: Primary, action: s
     primary.record(60, 8)
     assert primary.calls_resource_agent(CODE="7", RESULT="")
     assert primary.state_file.read_text() == ""
+
+
+def test_the_monitors_of_a_standby_do_not_overlap(agent: Agent, tmp_path: Path) -> None:
+    """The playbooks run monitors beside Pacemaker's own, and two at once can mark the newest data as DISCONNECT."""
+    (agent.data / "standby.signal").touch()
+    (tmp_path / "resource.d" / "heartbeat" / "pgsql").write_text(
+        f"#!/bin/sh\nmkdir {tmp_path}/running || exit 1\nsleep 0.3\nrmdir {tmp_path}/running\nexit 7\n"
+    )
+    environment = {**agent.environment, "OCF_RESKEY_tmpdir": str(tmp_path)}
+    monitors = [subprocess.Popen(["/bin/sh", str(WRAPPER), "monitor"], env=environment) for _ in range(4)]
+    assert [monitor.wait(30) for monitor in monitors] == [7] * 4
