@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.lab import Server, patient, wait_until
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
@@ -38,6 +38,7 @@ cursor = psycopg2.connect(dbname="{DATABASE}", connection_factory=psycopg2.extra
 cursor.start_replication("cdc")
 cursor.consume_stream(lambda message: None)
 """
+# Not a speed claim: PostgreSQL alone would wait for these clients for ever. The archiver may use 1.5 s of it.
 PAUSE_SECONDS = 3.0
 
 
@@ -73,7 +74,9 @@ def stubborn_clients(cluster: Cluster, primary: Server) -> Iterator[None]:
     again = "-p Restart=always -p RestartSec=50ms -p StartLimitIntervalSec=0"
     try:
         primary.must(f"{run} {again} --unit cdc python3 -c {shlex.quote(NEVER_CONFIRMS)}")
-        primary.must(f"{run} -p RuntimeDirectory=wal --unit wal pg_receivewal -D /run/wal --synchronous")
+        # Otherwise the primary drops the frozen client before a slow controller has begun the switchover.
+        no_timeout = "-E PGOPTIONS=--wal_sender_timeout=0"
+        primary.must(f"{run} {no_timeout} -p RuntimeDirectory=wal --unit wal pg_receivewal -D /run/wal --synchronous")
         others = "SELECT count(*) FROM pg_stat_replication WHERE usename = 'postgres' AND state = 'streaming'"
         wait_until(lambda: cluster.sql(primary, others) == "2", 30, "both clients stream")
         primary.must(f"systemctl kill -s STOP wal; touch {HANG}")
@@ -97,7 +100,7 @@ def test_no_client_lengthens_a_switchover(configured: Cluster, fault_log: FaultL
         configured.wait_healthy()
         assert f"slot cdc is on {old.name}, which is not the primary" in str(configured.status()["warnings"])
         configured.must_sql(old, "SELECT pg_drop_replication_slot('cdc')", DATABASE)
-    assert pause < PAUSE_SECONDS
+    assert pause < patient(PAUSE_SECONDS)
 
 
 def test_a_dead_postmaster_fails_over(configured: Cluster, fault_log: FaultLog) -> None:
