@@ -60,6 +60,7 @@ class Cluster:
 
     :ivar database: its database nodes; a test that adds one updates this.
     :ivar watched: other lab nodes that are also observed.
+    :ivar preamble: SQL that runs before each direct query, for settings that not every PostgreSQL version knows.
     """
 
     def __init__(self, name: str, prefix: str, release: str, work: Path, *, stack: Stack = STACKS["pacemaker"]) -> None:
@@ -83,6 +84,7 @@ class Cluster:
         )
         self.database: tuple[str, ...] = stack.nodes
         self.watched: tuple[str, ...] = ()
+        self.preamble = ""
         self.runs: Iterator[int] = iter(range(1, 1000))
 
     @classmethod
@@ -136,7 +138,7 @@ class Cluster:
 
     def ask(self, server: Server, statement: str, database: str = "postgres", *, timeout: float = 15) -> Answer:
         """Run SQL on a node as postgres, over the Unix socket."""
-        return server.ssh(f"{PSQL} -d {database}", timeout=timeout, stdin=statement)
+        return server.ssh(f"{PSQL} -d {database}", timeout=timeout, stdin=self.preamble + statement)
 
     def sql(self, server: Server, statement: str, database: str = "postgres") -> str:
         """Return the result of a query on a node, or an empty string if it fails."""

@@ -57,12 +57,15 @@ def _configured(clients: Cluster) -> Iterator[Cluster]:
     clients.must_sql(clients.primary(), "".join(f"ALTER ROLE {USER} SET {name} = '{to}';" for name, to in own.items()))
     settings = {**usual.get("pgha_postgresql_settings", {}), **SETTINGS, **(SINCE_17 if since_17 else {})}
     try:
+        # Not for the whole role postgres: the product's own sessions must cope with the timeout.
+        clients.preamble = "SET transaction_timeout = 0;\n" if since_17 else ""
         clients.playbooks.variables = {**usual, "pgha_postgresql_settings": settings}
         put_into_effect(clients)
         yield clients
     finally:
         clients.playbooks.variables = usual
         put_into_effect(clients)
+        clients.preamble = ""
         clients.must_sql(clients.primary(), f"ALTER ROLE {USER} RESET ALL")
 
 
