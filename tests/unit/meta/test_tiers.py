@@ -50,8 +50,8 @@ def test_a_core_marker_names_only_parts_that_run_the_test(catalog) -> None:
 
 
 def test_the_core_covers_pacemaker_the_agent_both_debian_releases_and_an_upgrade(catalog) -> None:
-    core = {(job.part.scenario, job.part.release) for job in plan.core(catalog)}
-    assert {("pacemaker", "bookworm"), ("vote", "trixie"), ("upgrade", "bookworm")} <= core
+    core = {(job.part.scenario, job.part.stack, job.part.release) for job in plan.core(catalog)}
+    assert {("pacemaker", "pacemaker", "bookworm"), ("vote", "vote", "trixie"), ("upgrade", "vote", "bookworm")} <= core
 
 
 def test_the_extra_tier_deploys_keepalived_and_drbd(catalog) -> None:
