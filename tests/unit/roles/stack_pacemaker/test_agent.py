@@ -253,5 +253,5 @@ def test_the_monitors_of_a_standby_do_not_overlap(agent: Agent, tmp_path: Path) 
         f"#!/bin/sh\nmkdir {tmp_path}/running || exit 1\nsleep 0.3\nrmdir {tmp_path}/running\nexit 7\n"
     )
     environment = {**agent.environment, "OCF_RESKEY_tmpdir": str(tmp_path)}
-    monitors = [subprocess.Popen(["/bin/sh", str(WRAPPER), "monitor"], env=environment) for _ in range(4)]
+    monitors = [subprocess.Popen(["/bin/sh", str(WRAPPER), "monitor"], env=environment) for _run in range(4)]
     assert [monitor.wait(30) for monitor in monitors] == [7] * 4
