@@ -15,11 +15,11 @@ import subprocess
 import threading
 import time
 from collections.abc import Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import journal, parts, plan
+from . import journal, plan
 from .catalog import PROJECT
 from .journal import SCENARIO, Entry
 from .plan import Job
@@ -187,10 +187,13 @@ class Executor:
         """Run jobs in their order, ``labs`` at a time, and the checks beside them."""
         BUILD.mkdir(exist_ok=True)
         with ThreadPoolExecutor(1) as beside, ThreadPoolExecutor(labs) as pool:
-            futures = [beside.submit(self.run_checks)] if checks else []
+            checking = [beside.submit(self.run_checks)] if checks else []
+            futures: list[Future[None]] = []
             for job in jobs:
-                futures.append(pool.submit(self.run, job))
-                if job.part is parts.LAB:
-                    futures[-1].result()
-            for future in futures:
+                if job.part.alone:
+                    wait(futures)
+                    self.run(job)
+                else:
+                    futures.append(pool.submit(self.run, job))
+            for future in (*checking, *futures):
                 future.result()

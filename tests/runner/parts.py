@@ -40,6 +40,7 @@ class Part:
     :ivar lab: name of the lab, at most 11 characters.
     :ivar prefix: first two octets of the lab's networks. Name and prefix are unique, so any parts can run together.
     :ivar faults: the value of PGHA_FAULTS.
+    :ivar alone: no other lab runs at the same time.
     """
 
     name: str
@@ -49,6 +50,7 @@ class Part:
     prefix: str
     release: str = "bookworm"
     faults: str = "full"
+    alone: bool = False
 
     @property
     def own_kernel(self) -> bool:
@@ -65,7 +67,7 @@ class Part:
         return [test for test in catalog if test.applies(self.scenario, self.stack, self.faults)]
 
 
-LAB = Part("lab", "default", "pacemaker", "tlab", "10.101")
+LAB = Part("lab", "default", "pacemaker", "tlab", "10.101", alone=True)
 """Tests the lab role itself. It runs first and alone, because it installs the packages that every lab needs."""
 
 # Long parts first, so that the two labs finish at about the same time.
@@ -82,7 +84,6 @@ ALL = (
     Part("pacemaker-trixie", "pacemaker", "pacemaker", "tpacemak13", "10.108", "trixie", "short"),
     Part("san", "san", "san", "tsan", "10.109"),
     Part("vote-trixie", "vote", "vote", "tvote13", "10.110", "trixie", "short"),
-    Part("watchdog", "watchdog", "watchdog", "twatchdog", "10.117"),
     Part("watchdog-drbd", "watchdog", "drbd", "twatchdrbd", "10.118"),
     Part("unattended-pacemaker", "unattended", "pacemaker", "tunpacemak", "10.119"),
     Part("unattended-keepalived", "unattended", "keepalived", "tunkeep", "10.120"),
@@ -103,6 +104,9 @@ ALL = (
     Part("take_over-keepalived", "take_over", "keepalived", "ttakekeep", "10.114"),
     Part("take_over-pacemaker", "take_over", "pacemaker", "ttakepace", "10.115"),
     Part("take_over-vote", "take_over", "vote", "ttakevote", "10.116"),
+    # The pgsql resource agent starts many processes, which is slow under User-mode Linux. Beside another lab, its
+    # monitor can time out.
+    Part("watchdog", "watchdog", "watchdog", "twatchdog", "10.117", alone=True),
 )
 PARTS = {part.name: part for part in ALL}
 

@@ -49,6 +49,14 @@ def test_a_job_is_terminated_at_the_limit_and_its_lab_is_removed(tmp_path, progr
     assert programs.calls("molecule")[-1] == "destroy -s vote"
 
 
+def test_a_part_that_runs_alone_overlaps_with_no_other_lab(tmp_path, programs) -> None:
+    log = tmp_path / "order"
+    programs.add("molecule", f'[ "$1" = destroy ] || {{ echo "$3" >>{log}; sleep 0.5; echo "$3" >>{log}; }}')
+    jobs = [Job(name, parts.PARTS[name], []) for name in ("vote", "watchdog", "web")]
+    Executor(tmp_path, "r").run_all(jobs, labs=2, checks=False)
+    assert log.read_text().split() == ["vote", "vote", "watchdog", "watchdog", "web", "web"]
+
+
 def test_the_deadline_holds_back_a_slice_but_not_the_core(tmp_path, programs) -> None:
     programs.add("molecule", "")
     executor = Executor(tmp_path, "r", deadline=time.time())
