@@ -123,6 +123,7 @@ def kernel_argv(name: str, memory: int, interfaces: Sequence[Interface], disks: 
     Without gro, bulk traffic such as DRBD's is a hundred times slower. Without noreboot, the kernel would restart
     itself while processes of the previous boot still exist. Creating 500 legacy terminals would double the boot time.
     With seccomp, programs start four times faster than with ptrace, the fallback on hosts that forbid it.
+    With nowayout, which this kernel defaults to, the watchdog would reset the guest after a clean stop of sbd.
     """
     return [
         *(f"{LAB}/base/linux", "umid=guest", f"uml_dir={CONTROL}", f"mem={memory}M"),
@@ -137,6 +138,7 @@ def kernel_argv(name: str, memory: int, interfaces: Sequence[Interface], disks: 
         ),
         *("con=null", "con0=null,fd:1", "con1=null,fd:1", f"hostfs={LAB}/guest"),
         *(f"systemd.hostname={name}", "audit=0", "panic=1", "noreboot", "pty.legacy_count=0", "seccomp=auto"),
+        "softdog.nowayout=0",
     ]
 
 
