@@ -121,6 +121,9 @@ def test_a_freeze_longer_than_the_timeout_loses_no_commit(clients: Cluster, watc
                     old.power_cut()
                     old.power_on()
             must_have_reset(old, boot)
+            if not clients.stack.reads_on_standbys:
+                # Pacemaker stops a service that it finds active on two nodes, and starts it after the fencing.
+                wait_until(lambda: "primary" in clients.roles().values(), 180, "the service runs again")
             assert direct.acknowledged_since(resumed) == 0
             assert clients.primary().name == new.name
         traffic.wait_writes(time.monotonic(), 60, "clients commit")
