@@ -49,6 +49,9 @@ releases:
           switched only the first.
         - fencing - outside Pacemaker, a fence agent gave up on a request after 3
           s.
+        - fencing - with a BMC as the first level and ``fence_scsi`` as the second,
+          a node could be unable to use the second level after a reboot, because Pacemaker
+          had unfenced it through the BMC alone.
         - interface_of - for an address with a label such as ``eth0:1`` the filter
           returned ``eth0_1`` and not the device.
         - lab - removing a lab succeeds on a host without podman. It is the first
@@ -242,6 +245,7 @@ releases:
       - packaging.yml
       - patroni-and-nfs.yml
       - renamed-names.yml
+      - scsi-agent-files.yml
       - stale-primary.yml
       - status-query.yml
       - summary-callback.yml

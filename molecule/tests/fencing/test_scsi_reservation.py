@@ -125,6 +125,15 @@ def test_a_failed_unfencing_is_fixed_by_the_command_that_status_advises(clients:
         run.must_stay()
 
 
+def test_the_fence_agent_works_on_a_node_that_it_has_not_unfenced(clients: Cluster) -> None:
+    """As after a boot at which only the BMC answered the unfencing."""
+    standby = clients.other(clients.primary())
+    standby.must(f"rm /run/cluster.key /run/cluster.dev && systemctl restart {WATCH}")
+    monitor = f"devices={DISK}\naction=monitor\n"
+    wait_until(lambda: standby.ssh("fence_scsi", stdin=monitor).rc == 0, 15, "fence_scsi finds this node's key")
+    assert standby.must("cat /run/cluster.key").strip() == reservation_key(standby.name)
+
+
 def test_the_reservation_fences_a_node_with_a_dead_bmc(clients: Cluster, fault_log: FaultLog) -> None:
     """As on any shared disk, except that the operator need not confirm that the node is off."""
     with fault_log.run(clients, "power cut, and no proof of it") as run:

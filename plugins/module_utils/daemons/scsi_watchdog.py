@@ -17,6 +17,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import logging
 import re
 import subprocess
@@ -36,6 +37,7 @@ USAGE = "usage: pgha-disk-watch DISK KEY"
 # Cleared by a reboot, like the risk: until the node is unfenced again, it has no data from the disk in memory.
 MARK = Path("/run/pgha-disk-watch")
 SYSRQ = Path("/proc/sysrq-trigger")
+AGENT_STORE = Path("/run/cluster")
 
 
 @dataclass(frozen=True)
@@ -81,6 +83,17 @@ def query(disk: str) -> Registrations | None:
             return None
         state.append(done.stdout)
     return registrations(*state)
+
+
+def prepare_fence_agent(disk: str, key: str, store: Path = AGENT_STORE) -> None:
+    """Write the files from which fence_scsi reads this node's key and disk; it cannot fence without them.
+
+    The agent writes them when it unfences this node. But Pacemaker skips it if the node's fencer has not loaded its
+    devices yet and a BMC answers the unfencing. The files grant no access: this registers nothing on the disk.
+    """
+    for suffix, value in ((".key", key), (".dev", disk)):
+        with contextlib.suppress(FileExistsError), store.with_suffix(suffix).open("x", encoding="utf-8") as file:
+            file.write(f"{value}\n")
 
 
 def restart() -> None:
@@ -130,6 +143,7 @@ def main(arguments: Sequence[str]) -> int:
         LOG.error(USAGE)
         return 2
     disk, key = arguments
+    prepare_fence_agent(disk, key)
     Watch(key, lambda: query(disk), restart).run()
     return 0
 

@@ -115,3 +115,10 @@ def test_the_reboot_does_not_wait_for_the_disk(tmp_path: Path, monkeypatch: pyte
 
 def test_wrong_arguments_are_refused() -> None:
     assert scsi_watchdog.main(["/dev/disk"]) == 2
+
+
+def test_the_fence_agent_gets_its_files_and_keeps_those_that_it_wrote(tmp_path: Path) -> None:
+    (tmp_path / "cluster.dev").write_text("/dev/disk\n/dev/other\n")
+    scsi_watchdog.prepare_fence_agent("/dev/disk", OWN, tmp_path / "cluster")
+    assert (tmp_path / "cluster.key").read_text() == f"{OWN}\n"
+    assert (tmp_path / "cluster.dev").read_text() == "/dev/disk\n/dev/other\n"
