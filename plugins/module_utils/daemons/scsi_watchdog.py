@@ -10,6 +10,8 @@ gets no notification or resumes later: it queries the disk.
 It reboots only if the disk answers, a reservation is held, and this node's key is missing. No answer proves nothing: a
 brief storage outage must not reboot every node. A disk without a reservation fences no node.
 
+At start it also writes the key and device files that fence_scsi needs on this node.
+
 The fencing role installs this file as a stand-alone script: it may use only the standard library and sg_persist.
 
 This module util is private to the collection.

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 import threading
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -279,13 +280,22 @@ def test_no_answer_from_corosync_is_not_a_loss_of_quorum(tmp_path: Path) -> None
 def place(tmp_path: Path) -> Iterator[Path]:
     """The socket of a guard whose primary may drop its synchronous standby."""
     path = tmp_path / "ask"
-    listener = listen(path)
-    guard = Guard("postgresql", "n1", tmp_path / "mode", command=Cluster(ALONE))
+    cluster, done = Cluster(ALONE), threading.Event()
+
+    def command(argv: Sequence[str]) -> str:
+        """End the guard after the test: by itself it serves until it is killed."""
+        if done.is_set():
+            raise SystemExit
+        return cluster(argv)
+
+    guard = Guard("postgresql", "n1", tmp_path / "mode", command=command)
     guard.copy = tmp_path / "cib.xml"
-    guard.copy.write_text(Cluster(ALONE).cib)
-    threading.Thread(target=guard.serve, args=(listener,), daemon=True).start()
-    yield path
-    path.unlink()
+    guard.copy.write_text(cluster.cib)
+    with listen(path) as listener, ThreadPoolExecutor() as pool:
+        served = pool.submit(guard.serve, listener)
+        yield path
+        done.set()
+    assert isinstance(served.exception(), SystemExit)
 
 
 def test_a_request_is_answered(place: Path) -> None:
