@@ -143,6 +143,8 @@ def test_a_fence_test_resets_a_node_that_has_only_a_watchdog(clients: Cluster) -
 @deployed
 @pytest.mark.stacks("watchdog")
 def test_watchdog_fencing_can_be_turned_off(clients: Cluster) -> None:
+    # Enabled but not running, as before the first restart of Corosync.
+    clients.other(clients.primary()).must(DISARM)
     clients.playbooks.must("deploy", pgha_watchdog=False)
     assert "stonith-watchdog-timeout" not in clients.primary().must("cibadmin --query --scope crm_config")
     assert [server.ssh("systemctl is-enabled sbd").stdout.strip() for server in clients.servers()] == ["disabled"] * 2

@@ -37,7 +37,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.sbd
     tasks_from: disable
-  when: not __stack_drbd_input_watchdog and 'sbd.service' in host_running.split()
+  when: not __stack_drbd_input_watchdog
 
 - name: Apply the ping dampening
   ansible.builtin.include_role:
