@@ -136,19 +136,20 @@ def test_a_stale_pid_file_is_removed(agent: Agent, action: str) -> None:
     ("overtaken", "standby", "reset"), [("true", False, True), ("false", False, False), ("true", True, False)]
 )
 def test_an_overtaken_primary_resets_itself(
-    agent: Agent, tmp_path: Path, action: str, overtaken: str, standby: bool, reset: bool
+    agent: Agent, action: str, overtaken: str, standby: bool, reset: bool
 ) -> None:
     """Here sbd is installed but not running. The test runs a copy of the wrapper that cannot reboot this machine."""
     text = WRAPPER.read_text("utf-8")
     text = text.replace("/usr/sbin/sbd", "/bin/sh").replace("/usr/local/sbin/pgha-is-overtaken", overtaken)
     text, replaced = re.subn(r"\tlogger .*\n\treboot .*", "exit 99", text)
     assert replaced == 1
-    (tmp_path / "wrapper").write_text(text)
+    wrapper = agent.data.parent / "wrapper"
+    wrapper.write_text(text)
     if standby:
         (agent.data / "standby.signal").touch()
     with subprocess.Popen(["sleep", "60"], cwd=agent.data) as server:
         (agent.data / "postmaster.pid").write_text(f"{server.pid}\n{agent.data}\n")
-        done = subprocess.run(["/bin/sh", tmp_path / "wrapper", action], env=agent.environment, timeout=30, check=False)
+        done = subprocess.run(["/bin/sh", wrapper, action], env=agent.environment, timeout=30, check=False)
         server.kill()
     assert done.returncode == (99 if reset else 7)
 
