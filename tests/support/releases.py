@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The release that this tree has to stay compatible with, taken from the clone's history."""
+"""The releases that this tree has to stay compatible with, taken from the clone's history."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from typing import Any
 from .playbooks import PROJECT, Playbooks
 
 FORMAT_1 = "e79d2bc0d9a26cf0a0ae60892201e1377cac78c5"
+RELEASE_0_2_0 = "6ad6f3f7c79e115f76b0befeb12f825c63d1e30e"
 
 
 class HistoryError(Exception):
