@@ -16,7 +16,7 @@ from typing import Any
 
 from ..common.errors import ParseError, PghaError
 from ..postgres.model import History, Lsn, Position
-from ..postgres.wal_files import segment_name, start_of
+from ..postgres.wal_files import segment_on, start_of
 
 SEGMENT_SIZES = tuple(2**power for power in (24, *range(20, 24), *range(25, 31)))
 """The default first."""
@@ -99,13 +99,6 @@ def tablespaces_in(manifest: str) -> list[str]:
     """Return the tablespace directories in a backup's manifest."""
     targets = re.findall(r"^pg_tblspc/\d+=(\{.*\})$", manifest, re.MULTILINE)
     return [one["path"] for one in map(json.loads, targets) if "path" in one]
-
-
-def segment_on(history: History, position: Lsn, segment_bytes: int) -> str:
-    """Return the segment that recovery reads at a position. At a timeline switch that is the new timeline's copy."""
-    end = position.segment_start(segment_bytes).value + segment_bytes
-    timeline = next((one.timeline for one in history.switches if one.lsn.value >= end), history.timeline)
-    return segment_name(timeline, position, segment_bytes)
 
 
 def is_on(history: History, segment: str, segment_bytes: int) -> bool:

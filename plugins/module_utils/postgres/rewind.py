@@ -31,7 +31,7 @@ from .pgdata_swap import mark_standby
 from .plan import Source
 from .session import copy_options
 from .start_guard import permitted
-from .wal_files import is_written, segment_name
+from .wal_files import is_written, segment_name, segments_between, start_of
 
 ALL_WAL = 2**31 - 1
 """The maximum of wal_keep_size, in megabytes."""
@@ -188,31 +188,27 @@ class Rewinder:
             raise PghaError("pg_rewind found no divergence, although the timelines have diverged.")
         # It describes the clone that this directory once was, and would be mistaken for its current state.
         (self.data / "backup_manifest").unlink(missing_ok=True)
-        self._check(history)
+        self._check(history, divergence.lsn, control.segment_bytes)
         mark_standby(self.data)
         journal.unlink()
         sync(self.data.parent)
         return {"copied_bytes": cost, "diverged_wal": str(kept), "progress_file": progress.name}
 
-    def _check(self, history: History) -> None:
-        """Check that all the WAL is present that the next start must replay to reach consistency."""
-        control = pgdata.control(self.data, self.binaries, self.runner)
+    def _check(self, history: History, divergence: Lsn, segment_bytes: int) -> None:
+        """Check that the WAL is present from the last common checkpoint to the segment with the divergence point.
+
+        Without that segment PostgreSQL falls back to its own, replays the undone changes and waits forever. Later WAL
+        may be missing, incomplete or recycled, because the primary writes on during the rewind. PostgreSQL streams from
+        the first invalid record on, and never returns to an earlier timeline.
+        """
         label = self.data / "backup_label"
-        if control is None or not label.exists():
+        if not label.exists():
             raise PghaError("pg_rewind left no backup label.", said=str(label))
-        position = parse.label_start(label.read_text(encoding="utf-8")).segment_start(control.segment_bytes)
-        while position < control.min_recovery_end:
-            end = Lsn(position.value + control.segment_bytes)
-            # The segment must be from the timeline that is current at its end. Otherwise PostgreSQL falls back to its
-            # own segment, replays the undone changes and waits forever. A checkpoint on the primary may have removed
-            # the segment since it was checked.
-            timeline = min(
-                (switch.timeline for switch in history.switches if end <= switch.lsn),
-                default=history.timeline,
-            )
-            if not (self.data / "pg_wal" / segment_name(timeline, position, control.segment_bytes)).exists():
-                raise PghaError(f"After pg_rewind the WAL from {position} on is missing.")
-            position = end
+        start = parse.label_start(label.read_text(encoding="utf-8"))
+        for name in segments_between(history, start, divergence, segment_bytes):
+            # A checkpoint on the primary may have removed the segment since it was checked.
+            if not is_written(self.data / "pg_wal" / name, segment_bytes):
+                raise PghaError(f"After pg_rewind the WAL from {start_of(name, segment_bytes)} on is missing.")
 
 
 def _cost(said: str) -> int | None:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import struct
 from pathlib import Path
 
-from .model import Lsn
+from .model import History, Lsn
 
 PAGE_HEADER = struct.Struct("=HHIQ")
 """XLogPageHeaderData up to xlp_pageaddr. A recycled segment still has the address of its former use there."""
@@ -25,6 +25,19 @@ def segment_name(timeline: int, position: Lsn, segment_bytes: int) -> str:
 def start_of(segment: str, segment_bytes: int) -> Lsn:
     """Return the position at which a segment begins."""
     return Lsn((int(segment[8:16], 16) << 32) + int(segment[16:24], 16) * segment_bytes)
+
+
+def segment_on(history: History, position: Lsn, segment_bytes: int) -> str:
+    """Return the segment that recovery reads at a position. At a timeline switch that is the new timeline's copy."""
+    end = position.segment_start(segment_bytes).value + segment_bytes
+    timeline = next((one.timeline for one in history.switches if one.lsn.value >= end), history.timeline)
+    return segment_name(timeline, position, segment_bytes)
+
+
+def segments_between(history: History, first: Lsn, last: Lsn, segment_bytes: int) -> list[str]:
+    """Return the segments that recovery reads from one position to another, both included."""
+    starts = range(first.segment_start(segment_bytes).value, last.value + 1, segment_bytes)
+    return [segment_on(history, Lsn(start), segment_bytes) for start in starts]
 
 
 def is_written(path: Path, segment_bytes: int) -> bool:

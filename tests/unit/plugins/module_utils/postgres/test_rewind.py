@@ -41,7 +41,7 @@ PRIMARY = Source(True, CONTROL.system_identifier, HISTORY, Lsn(0x9000000), 15)
 REWIND = """#!/bin/sh
 for word in "$@"; do case "$word" in --target-pgdata=*) data="${{word#--target-pgdata=}}";; esac; done
 cp "{label}" "$data/backup_label"
-touch "$data/pg_wal/{copied}"
+cp "{segment}" "$data/pg_wal/{copied}"
 cat "{output}" >&2
 exit {status}
 """
@@ -120,9 +120,12 @@ def _rewinder(tmp_path: Path, tools: Tools, wal: bytes) -> Rewinder:
     return Rewinder(data, binaries, login, "/etc/postgresql/15/main/postgresql.conf", 60, 1, tools)
 
 
-def script(binaries: Path, status: int, output: str = "rewind-dry-run.txt", copied: str = DIVERGENCE_SEGMENT) -> None:
-    path, label = binaries / "pg_rewind", FIXTURES / "backup_label-rewound.txt"
-    path.write_text(REWIND.format(label=label, status=status, output=FIXTURES / output, copied=copied))
+def script(
+    binaries: Path, status: int, output: str = "rewind-dry-run.txt", copied: str = DIVERGENCE_SEGMENT, address: int = 3
+) -> None:
+    path, label, segment = binaries / "pg_rewind", FIXTURES / "backup_label-rewound.txt", binaries / "segment"
+    segment.write_bytes(PAGE_HEADER.pack(0xD110, 0, 1, address * SEGMENT))
+    path.write_text(REWIND.format(label=label, status=status, output=FIXTURES / output, copied=copied, segment=segment))
     path.chmod(0o755)
 
 
@@ -254,12 +257,14 @@ def test_a_failure_before_pg_rewind_leaves_data_that_can_be_rewound(
     assert primary["checkpoints"]
 
 
-@pytest.mark.parametrize("failing", ["no divergence", "rewind", "WAL missing"])
+@pytest.mark.parametrize("failing", ["no divergence", "rewind", "WAL recycled", "WAL missing"])
 def test_a_failed_rewind_leaves_its_journal(rewinder: Rewinder, primary: dict[str, Any], failing: str) -> None:
     if failing == "no divergence":
         script(rewinder.binaries, 0, "rewind-not-required.txt")
     elif failing == "rewind":
         script(rewinder.binaries, 1)
+    elif failing == "WAL recycled":
+        script(rewinder.binaries, 0, address=1)
     else:
         # The primary has since removed the segment with the divergence point. The local segment is no substitute.
         script(rewinder.binaries, 0, copied="000000020000000000000004")
