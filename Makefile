@@ -73,19 +73,26 @@ demo-down: venv ## Remove the demo's lab and its data
 	@echo 'The images stay cached for the next lab. To remove them too: make clean'
 
 .PHONY: test
-test: venv programs ## The checks, the core and extra server tests and one slice of the others, in about an hour (SLICE=number)
-	@python -m tests.runner default $(if $(SLICE),--slice $(SLICE))
+test: venv programs ## The checks, the journeys minimal and vote, and one more in rotation (JOURNEY=name); without root, only the checks
+	@python -m tests.runner default $(if $(SLICE),--slice $(SLICE)) $(if $(JOURNEY),--journey $(JOURNEY))
 
 .PHONY: test-core
-test-core: venv ## Only the core and extra server tests
+test-core: venv programs ## Only the journeys minimal and vote
 	@python -m tests.runner default --only core
 
 .PHONY: test-slice
-test-slice: venv ## Only one slice of the other server tests (SLICE=number; default: by the number of commits)
+test-slice: venv programs ## Only the journey in rotation (SLICE=number; default: the number of commits)
 	@python -m tests.runner default --only slice $(if $(SLICE),--slice $(SLICE))
 
+journey-%: venv programs ## One journey, such as journey-minimal
+	@python -m tests.runner default --only slice --journey $*
+
+.PHONY: test-changed
+test-changed: venv $(if $(LIST),,programs) ## The journeys and server tests that the changes since a commit affect (BASE=commit; LIST=1 only lists them)
+	@python -m tests.runner changed $(if $(BASE),--base '$(BASE)') $(if $(LIST),--list) $(if $(LABS),--labs $(LABS))
+
 .PHONY: test-all
-test-all: venv programs ## Everything, for hours; resumes (PARTS="drbd web" KEEP=1 REMAINING=1 AGAIN=1 MATCH=regex LABS=2)
+test-all: venv programs ## Everything, for hours; resumes (PARTS="drbd journey-vote" KEEP=1 REMAINING=1 AGAIN=1 MATCH=regex LABS=2)
 	@python -m tests.runner all $(PARTS) $(if $(KEEP),--keep) $(if $(REMAINING),--remaining) $(if $(AGAIN),--again) \
 		$(if $(value MATCH),--match '$(value MATCH)') $(if $(LABS),--labs $(LABS))
 
@@ -94,7 +101,7 @@ test-debian-testing: ## The short fault list on Debian testing, which gates noth
 	+PGHA_FAULTS=short $(MAKE) molecule-$(STACK) RELEASE=forky
 
 .PHONY: test-plan
-test-plan: venv ## List the parts and the tiers of the server tests
+test-plan: venv ## List the jobs of test-all and how long they take
 	@python -m tests.runner plan
 
 .PHONY: check
@@ -154,7 +161,7 @@ STACK_OF_backup = $(STACK)
 STACK_OF_major_upgrade = $(STACK)
 molecule-major_upgrade: RELEASE = trixie
 
-molecule-%: venv ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
+molecule-%: venv programs ## One scenario, such as molecule-pacemaker (RELEASE=bookworm|trixie PGHA_FAULTS=full|short)
 	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(or $(STACK_OF_$*),$*); \
 	molecule destroy -s $* && molecule test -s $*
 

@@ -15,7 +15,8 @@ from ansible_collections.pgha.cluster.tests.runner import plugin
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, SUCCEEDED
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.snapshot import can_save
 from testinfra.host import Host
 
 FAULT_LOGS: list[FaultLog] = []
@@ -23,7 +24,8 @@ FAULT_LOGS: list[FaultLog] = []
 
 def pytest_configure(config: pytest.Config) -> None:
     """Register the markers and the selection of tests."""
-    plugin.register(config, SUCCEEDED)
+    config.pluginmanager.register(plugin)
+    config.addinivalue_line("markers", "core: has no effect; fault_cases.each sets it")
 
 
 @pytest.fixture(scope="session")
@@ -42,17 +44,20 @@ def cluster(work: Path) -> Cluster:
 
 @pytest.fixture(scope="session")
 def clients(cluster: Cluster) -> Cluster:
-    """The cluster, with a database that clients can use."""
+    """The cluster, with a database that clients can use. The lab is saved in this state."""
     cluster.wait_healthy()
     cluster.prepare_clients()
+    if can_save(cluster.lab):
+        cluster.save()
     return cluster
 
 
 @pytest.fixture(scope="session")
-def fault_log(work: Path) -> FaultLog:
+def fault_log(cluster: Cluster, work: Path) -> FaultLog:
     """The log of all faults injected in this session."""
     log = FaultLog(work / "faults.json")
     FAULT_LOGS.append(log)
+    cluster.after_restore.append(lambda: log.kept.clear())  # noqa: PLW0108 - each run replaces the dictionary.
     return log
 
 
@@ -60,14 +65,19 @@ def fault_log(work: Path) -> FaultLog:
 def healed(cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[None]:
     """Undo all faults in the lab after the test, even if it failed in the middle of one.
 
-    A failed test may also leave a node that needs a rebuild, which would fail every later test.
+    A failed test may leave anything behind, which would fail every later test. So the saved lab is restored, or
+    else the cluster is recovered.
     """
     failures = request.session.testsfailed
     yield
+    failed = request.session.testsfailed > failures
+    if failed and cluster.can_restore():
+        cluster.restore()
+        return
     cluster.lab.heal()
     for server in cluster.servers() if cluster.stack.reset_command else ():
         server.ssh(cluster.stack.reset_command.format(server.name))
-    if request.session.testsfailed > failures:
+    if failed:
         cluster.recover()
 
 

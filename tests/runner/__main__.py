@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the checks and the server tests: python -m tests.runner COMMAND, or `make test` and `make test-all`."""
+"""Run the checks, the journeys and the server tests. The targets `make test*` call this."""
 
 from __future__ import annotations
 
@@ -16,21 +16,18 @@ import subprocess
 import sys
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 
 from . import journal, parts, plan, summary
-from .catalog import PROJECT, ServerTest, collect, with_prerequisites
-from .execution import BUILD, CHECKS, Executor
-from .journal import Entry
+from .catalog import PROJECT, collect
+from .changes import changed_paths
+from .execution import BUILD, Executor
+from .journal import JOB, Entry
+from .parts import CHECKS, JOURNEY
 from .plan import Job
-from .summary import Summary
 
-RESULTS = BUILD / "results"
+LATEST = BUILD / "test"
 HISTORY = BUILD / "test-all"
-CORE_MINUTES = 45
-DEADLINE_MINUTES = 58
-# After the deadline, for the core on a slow host, a test that overruns, and removing the labs.
-GRACE_MINUTES = 26
+LIMIT_MINUTES = 80
 
 
 def git(*arguments: str) -> bytes:
@@ -41,197 +38,164 @@ def git(*arguments: str) -> bytes:
 def revision() -> str:
     """Identify the source tree: the commit, and a digest of uncommitted changes if there are any."""
     commit = git("rev-parse", "--short=12", "HEAD").decode().strip()
-    untracked = git("ls-files", "-z", "--others", "--exclude-standard").decode().split("\0")
-    changes = git("diff", "HEAD") + b"".join(
-        (PROJECT / name).read_bytes() for name in untracked if (PROJECT / name).is_file()
-    )
+    files = [PROJECT / name for name in changed_paths("HEAD")]
+    changes = b"".join(bytes(file) + (file.read_bytes() if file.is_file() else b"") for file in files)
     return f"{commit}+{hashlib.sha256(changes).hexdigest()[:8]}" if changes else commit
 
 
-def execute(executor: Executor, jobs: Sequence[Job], *, labs: int, checks: bool) -> None:
+def execute(executor: Executor, jobs: Sequence[Job], labs: int) -> None:
     """Run jobs. On Ctrl-C or SIGTERM the labs are removed, and the summary is still printed."""
+    if os.geteuid() != 0 and any(job.name != CHECKS for job in jobs):
+        raise ValueError("Journeys and server tests create labs, which needs root. `make test` runs the checks alone.")
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda _number, _frame: executor.interrupted.set())
-    if checks:
-        for path in RESULTS.rglob("*.xml"):
-            path.unlink()
-    executor.run_all(jobs, labs=labs, checks=checks)
+    executor.run_all(plan.in_order(jobs), labs)
 
 
-def check_results(entries: Mapping[str, Entry]) -> list[Entry]:
-    """Return the result of `make check` as a whole, which covers the linters, and those of its tests."""
-    overall = summary.verdict(CHECKS, entries.get(CHECKS), optional=False)
-    # The files of a terminated run may be incomplete.
-    finished = CHECKS in entries and entries[CHECKS].outcome != "started"
-    return [overall, *summary.read_junit(sorted(RESULTS.rglob("*.xml")) if finished else [])]
-
-
-def finish(report: Summary, executor: Executor) -> int:
+def finish(sections: Mapping[str, Sequence[Entry]], notes: Sequence[str] = ()) -> int:
     """Print the summary and return the exit status."""
-    if executor.interrupted.is_set():
-        report.sections["runner"] = [Entry("the run", "failed", message="interrupted by a signal")]
-    text = "\n".join(report.lines())
+    text = "\n".join(summary.lines(sections, notes))
     BUILD.mkdir(exist_ok=True)
     (BUILD / "summary.txt").write_text(text + "\n", encoding="utf-8")
     print(text, flush=True)
-    return 1 if report.total["failed"] else 0
+    return 0 if text.endswith(" 0 failed") else 1
 
 
-def run_default(options: argparse.Namespace, catalog: Sequence[ServerTest]) -> int:
-    """The checks, the core tier, the extra tier and one slice of the rest."""
+def run_once(jobs: Sequence[Job], labs: int, minutes: float, notes: Sequence[str] = ()) -> int:
+    """Run jobs whatever has passed before, for at most this many minutes."""
     began = time.time()
-    slices = plan.slices(catalog, plan.load_durations())
-    number = (int(git("rev-list", "--count", "HEAD")) if options.slice is None else options.slice) % len(slices)
-    only = options.only
-    core, extra = (plan.core(catalog), plan.extra(catalog)) if only in (None, "core") else ([], [])
-    jobs = core + extra + (slices[number] if only in (None, "slice") else [])
-    # Fewer repetitions than `make unit` and `make molecule-*` run.
-    os.environ.setdefault("PGHA_HISTORIES", "50")
-    os.environ.setdefault("PGHA_SWITCHOVERS", "2")
-    deadline = float(os.environ.get("PGHA_DEADLINE") or began + DEADLINE_MINUTES * 60)
-    shutil.rmtree(RESULTS, ignore_errors=True)
-    executor = Executor(RESULTS, revision(), deadline, deadline + GRACE_MINUTES * 60)
-    execute(executor, jobs, labs=options.labs, checks=only is None)
-
-    results = [(job, summary.results_of(job, journal.read(executor.journal_of(job.name)))) for job in jobs]
-    report = Summary({job.name: entries for job, entries in results})
-    if only is None:
-        report.sections[CHECKS] = check_results(journal.read(executor.journal_of(CHECKS)))
-    if core:
-        report.sections["operations playbooks"] = [summary.operations_covered(results)]
-        written = [path.stat().st_mtime for job in core if (path := executor.journal_of(job.name)).exists()]
-        report.notes.append(
-            f"The core took {(max(written, default=began) - began) / 60:.0f} minutes; its budget is {CORE_MINUTES}."
-        )
-    if only != "core":
-        report.notes.append(f"Slice {number} of 0 to {len(slices) - 1}; to repeat it: make test-slice SLICE={number}")
-    ran = [(job.part.name, entry.id) for job, entries in results for entry in entries if entry.seconds]
-    missing, total = plan.left_out(catalog, ran)
-    report.notes.append(f"This run left out {missing} of {total} server tests; make test-all runs them all.")
-    return finish(report, executor)
+    print(*notes, f"Running: {', '.join(job.name for job in plan.in_order(jobs))}", sep="\n", flush=True)
+    shutil.rmtree(LATEST, ignore_errors=True)
+    executor = Executor(LATEST, revision(), began + minutes * 60)
+    execute(executor, jobs, labs)
+    sections = {job.name: summary.results_of(job, journal.read(executor.journal_of(job))) for job in jobs}
+    return finish(sections, [*notes, f"The run took {(time.time() - began) / 60:.1f} min."])
 
 
-def not_passed(job: Job, entries: Mapping[str, Entry]) -> set[str]:
-    """Return the ids of a job that have not passed, including the scenario's own steps."""
-    return {entry.id for entry in summary.results_of(job, entries) if entry.outcome != "passed"}
+def run_default(options: argparse.Namespace) -> int:
+    """The checks, the journeys of every run, and the journey in rotation."""
+    turn = int(git("rev-list", "--count", "HEAD")) if options.slice is None else options.slice
+    rotating = [options.journey or parts.ROTATION[turn % len(parts.ROTATION)]]
+    names = {"core": parts.EVERY_RUN, "slice": rotating}.get(options.only, [*parts.EVERY_RUN, *rotating])
+    jobs, notes = [Job(JOURNEY + name) for name in dict.fromkeys(names)], []
+    if options.only is None:
+        # Fewer than `make unit` runs.
+        os.environ.setdefault("PGHA_HISTORIES", "50")
+        if os.geteuid() != 0:
+            notes.append(f"Left out, because a lab needs root: {', '.join(job.name for job in jobs)}")
+            jobs = []
+        jobs.insert(0, Job(CHECKS))
+    return run_once(jobs, options.labs, LIMIT_MINUTES, notes)
+
+
+def run_changed(options: argparse.Namespace) -> int:
+    """The journeys and server tests that the changed paths affect."""
+    names = {name for path in changed_paths(options.base) for name in plan.selectors(path)}
+    available = plan.everything(collect())
+    jobs = plan.selected(available, names)
+    if any(job.part for job in jobs):
+        jobs = plan.selected(available, {*names, parts.LAB.name})
+    if not jobs:
+        print("The changes affect no journey and no server test.")
+        return 0
+    return show(jobs, options.labs, tests=True) if options.list else run_once(jobs, options.labs, float("inf"))
 
 
 def resume(job: Job, entries: Mapping[str, Entry], *, remaining: bool) -> Job | None:
     """Return what is left of a job: nothing if it has passed, else all of it or only the ``remaining`` tests."""
-    open_ids = not_passed(job, entries)
-    if not open_ids:
-        return None
-    if not remaining:
-        return job
-    return replace(job, tests=with_prerequisites([test for test in job.tests if test.id in open_ids], job.tests))
+    open_ids = {entry.id for entry in summary.results_of(job, entries) if entry.outcome == "failed"}
+    return None if not open_ids else plan.narrowed(job, open_ids) if remaining else job
 
 
-def run_everything(options: argparse.Namespace, catalog: Sequence[ServerTest]) -> int:
-    """Every part, or the named ones, except what has already passed."""
-    names = options.parts or [CHECKS, *parts.PARTS]
+def run_everything(options: argparse.Namespace) -> int:
+    """Every job, or the named ones, except what has already passed."""
+    jobs = plan.everything(collect())
+    if unknown := set(options.parts) - {job.name for job in jobs}:
+        raise ValueError(f"Unknown part {min(unknown)}. Choose from: {', '.join(job.name for job in jobs)}")
+    jobs = [job for job in jobs if job.name in options.parts or not options.parts]
+    if options.match:
+        matches = [(job, [test.id for test in job.tests if re.search(options.match, test.id)]) for job in jobs]
+        jobs = [plan.narrowed(job, ids) for job, ids in matches if ids]
     executor = Executor(HISTORY, revision())
 
-    def recorded(name: str) -> dict[str, Entry]:
-        return journal.read(executor.journal_of(name), None if options.keep else executor.revision)
+    def recorded(job: Job) -> dict[str, Entry]:
+        return journal.read(executor.journal_of(job), None if options.keep else executor.revision)
 
-    jobs = []
-    for part in (part for part in parts.ALL if part.name in names):
-        tests = part.tests(catalog)
-        wanted = [
-            test for test in tests if re.search(options.match, test.id) and (not options.core or part.name in test.core)
-        ]
-        if wanted or not (options.match or options.core):
-            jobs.append(Job(part.name, part, with_prerequisites(wanted, tests)))
     if not options.report:
-        resumed = [
-            resume(job, {} if options.again else recorded(job.name), remaining=options.remaining) for job in jobs
-        ]
-        checked = summary.verdict(CHECKS, recorded(CHECKS).get(CHECKS), optional=False).outcome == "passed"
-        checks = CHECKS in names and (options.again or not checked)
-        execute(executor, [job for job in resumed if job], labs=options.labs, checks=checks)
-
-    report = Summary({job.name: summary.results_of(job, recorded(job.name)) for job in jobs})
-    if CHECKS in names:
-        report.sections[CHECKS] = check_results(recorded(CHECKS))
-    passed = [(name, entry) for name in parts.PARTS for entry in recorded(name).values() if entry.outcome == "passed"]
-    missing, total = plan.left_out(catalog, [(name, entry.id) for name, entry in passed])
-    revisions = ", ".join(sorted({entry.revision for _name, entry in passed})) or executor.revision
-    report.notes.append(f"{missing} of {total} server tests have not passed yet. Results counted from: {revisions}")
-    return finish(report, executor)
+        resumed = [resume(job, {} if options.again else recorded(job), remaining=options.remaining) for job in jobs]
+        execute(executor, [job for job in resumed if job], options.labs)
+    revisions = sorted({entry.revision for job in jobs for entry in recorded(job).values()})
+    notes = [f"Results counted from: {', '.join(revisions) or executor.revision}"]
+    sections = {job.name: summary.results_of(job, recorded(job)) for job in jobs}
+    if executor.interrupted.is_set():
+        sections["runner"] = [Entry("the run", "failed", message="interrupted by a signal")]
+    return finish(sections, notes)
 
 
-def show_plan(options: argparse.Namespace, catalog: Sequence[ServerTest]) -> int:
-    """Print the parts and the tiers."""
-    durations = plan.load_durations()
-    everything = [Job(part.name, part, part.tests(catalog)) for part in parts.ALL]
-    rows = [("all", job) for job in everything] + [("core", job) for job in plan.core(catalog)]
-    rows += [("extra", job) for job in plan.extra(catalog)]
-    rows += [(f"slice {number}", job) for number, jobs in enumerate(plan.slices(catalog, durations)) for job in jobs]
-    for tier, job in rows:
-        minutes = plan.seconds(job.part, job.tests, durations) / 60
-        print(f"{tier:9} {job.part.name:22} {len(job.tests):4} tests, about {minutes:3.0f} min plus lab and deploy")
-        for test in job.tests if options.tests else ():
-            print(f"    {test.id}")
+def show(jobs: Sequence[Job], labs: int, *, tests: bool) -> int:
+    """Print jobs with their durations, and the total."""
+    print(f"{'job':26} {'tests':>5} {'recorded':>12} {'estimated':>12}")
+    rows = [(job.name, len(job.tests), *job.seconds(), job.tests) for job in plan.in_order(jobs)]
+    total = ("total", sum(row[1] for row in rows), sum(row[2] for row in rows), sum(row[3] for row in rows), ())
+    for name, count, measured, estimated, listed in (*rows, total):
+        print(f"{name:26} {count or '':5} {measured / 60:8.0f} min {estimated / 60:8.0f} min")
+        print(*(f"    {test.id}\n" for test in listed if tests), sep="", end="")
+    print(f"{plan.wall_seconds(jobs, labs) / 3600:.1f} hours with {labs} at a time, labs and deploys included.")
     return 0
 
 
-def record_durations(_options: argparse.Namespace, catalog: Sequence[ServerTest]) -> int:
-    """Copy the durations that `make test-all` measured into durations.json, which sizes the slices."""
-    known, durations = plan.load_durations(), {}
-    for part in parts.ALL:
-        entries = journal.read(HISTORY / f"{part.name}.jsonl").values()
-        measured = {entry.id: round(entry.seconds) for entry in entries if entry.outcome == "passed"}
-        merged = {**known.get(part.name, {}), **measured}
-        durations[part.name] = {test.id: merged[test.id] for test in part.tests(catalog) if test.id in merged}
+def show_plan(options: argparse.Namespace) -> int:
+    """Print the jobs of `make test-all` and how long they take."""
+    return show(plan.everything(collect()), options.labs, tests=options.tests)
+
+
+def record_durations(_options: argparse.Namespace) -> int:
+    """Copy the durations that were measured on this machine into durations.json."""
+    durations = {}
+    for job in plan.everything(collect()):
+        entries = {**journal.read(LATEST / f"{job.name}.jsonl"), **journal.read(HISTORY / f"{job.name}.jsonl")}
+        measured = {entry.id: entry.seconds for entry in entries.values() if entry.outcome == "passed"}
+        if job.part is None and JOB in measured:
+            measured[JOB] = sum(measured.values())
+        merged = {**plan.durations().get(job.name, {}), **measured}
+        kept = [JOB, *(test.id for test in job.tests)]
+        durations[job.name] = {name: round(merged[name]) for name in kept if name in merged}
     plan.DURATIONS.write_text(json.dumps(durations, indent=1) + "\n", encoding="utf-8")
     return 0
-
-
-def part_name(name: str) -> str:
-    """Validate the name of a part on the command line."""
-    if name != CHECKS and name not in parts.PARTS:
-        raise argparse.ArgumentTypeError(f"unknown part {name}; choose from {CHECKS}, {', '.join(parts.PARTS)}")
-    return name
 
 
 def parser() -> argparse.ArgumentParser:
     """Return the parser of the command line."""
     top = argparse.ArgumentParser(prog="python -m tests.runner", description=__doc__)
     commands = top.add_subparsers(required=True)
-    default = commands.add_parser("default", help=run_default.__doc__)
-    default.set_defaults(command=run_default)
-    default.add_argument("--slice", type=int, help="default: the number of commits; taken modulo the number of slices")
-    default.add_argument(
-        "--only", choices=("core", "slice"), help="run this without the checks; core includes the extra tier"
-    )
-    everything = commands.add_parser("all", help=run_everything.__doc__)
-    everything.set_defaults(command=run_everything)
-    everything.add_argument("parts", nargs="*", type=part_name, metavar="PART")
+    functions = {"default": run_default, "changed": run_changed, "all": run_everything, "plan": show_plan}
+    default, changed, everything, listing = (commands.add_parser(name, help=f.__doc__) for name, f in functions.items())
+    for name, function in functions.items():
+        commands.choices[name].set_defaults(command=function)
+        commands.choices[name].add_argument("--labs", type=int, default=2, help="jobs at a time (default: 2)")
+    commands.add_parser("durations", help=record_durations.__doc__).set_defaults(command=record_durations)
+    default.add_argument("--journey", choices=(*parts.EVERY_RUN, *parts.ROTATION), help="instead of the rotation")
+    default.add_argument("--slice", type=int, help="the position in the rotation; default: the number of commits")
+    default.add_argument("--only", choices=("core", "slice"), help="only the journeys of every run, or the other one")
+    changed.add_argument("--base", help="a commit; default: the uncommitted changes, or else the last commit")
+    changed.add_argument("--list", action="store_true", help="run nothing, list the selection")
+    everything.add_argument("parts", nargs="*", metavar="PART")
     everything.add_argument("--keep", action="store_true", help="also count results from other commits")
     everything.add_argument("--remaining", action="store_true", help="run only the tests that have not passed")
     everything.add_argument("--again", action="store_true", help="also run what has passed")
-    everything.add_argument("--match", default="", metavar="REGEX", help="only tests whose id matches")
-    everything.add_argument("--core", action="store_true", help="only the tests marked core")
+    everything.add_argument("--match", default="", metavar="REGEX", help="only server tests whose id matches")
     everything.add_argument("--report", action="store_true", help="run nothing, print the recorded results")
-    for command in (default, everything):
-        command.add_argument("--labs", type=int, default=2, help="labs at a time (default: 2)")
-    listing = commands.add_parser("plan", help=show_plan.__doc__)
-    listing.set_defaults(command=show_plan)
     listing.add_argument("--tests", action="store_true", help="list the tests, too")
-    commands.add_parser("durations", help=record_durations.__doc__).set_defaults(command=record_durations)
     return top
 
 
-def main() -> int:
+def main(arguments: Sequence[str] | None = None) -> int:
     """Run a command and return the exit status."""
-    options = parser().parse_args()
+    options = parser().parse_args(arguments)
     try:
-        catalog = collect()
-    except RuntimeError as error:
-        print("\n".join(Summary({"runner": [Entry("collection", "failed", message=str(error))]}).lines()))
-        return 1
-    status: int = options.command(options, catalog)
-    return status
+        return int(options.command(options))
+    except ValueError as error:
+        return finish({"runner": [Entry("the start", "failed", message=str(error))]})
 
 
 if __name__ == "__main__":

@@ -11,18 +11,18 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterable, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 
 PROJECT = Path(__file__).resolve().parents[2]
+TESTS = "molecule/tests/"
 
 MARKERS = (
     "scenarios(*names): the Molecule scenarios that the test applies to; every server test has one",
     "stacks(*names): only on these stacks, in a scenario that runs on several",
     "before_deploy(order): runs before the scenario's deploy, in ascending order",
-    "core(*parts): belongs to the core or the extra tier in these parts (tests/runner/parts.py)",
     "full_only: left out when PGHA_FAULTS=short",
     "requires(*functions): continues from the state that these earlier tests leave, so they are selected with it",
     "prepares_deploy: the scenario's deploy depends on it, so it is always selected",
@@ -35,18 +35,15 @@ class ServerTest:
 
     :ivar id: pytest's node id.
     :ivar order: position before the deploy; None for a test that runs after it.
-    :ivar under_load: whether it injects a fault under client traffic, which makes it slow.
     """
 
     id: str
     scenarios: Sequence[str] = ()
     stacks: Sequence[str] = ()
     order: int | None = None
-    core: Sequence[str] = ()
     full_only: bool = False
     requires: Sequence[str] = ()
     prepares_deploy: bool = False
-    under_load: bool = False
 
     @classmethod
     def of(cls, item: pytest.Item) -> ServerTest:
@@ -62,11 +59,9 @@ class ServerTest:
             arguments("scenarios"),
             arguments("stacks"),
             before.kwargs.get("order", 0) if before else None,
-            arguments("core"),
             item.get_closest_marker("full_only") is not None,
             arguments("requires"),
             item.get_closest_marker("prepares_deploy") is not None,
-            "fault_log" in getattr(item, "fixturenames", ()),
         )
 
     @property
@@ -88,9 +83,8 @@ def in_order(tests: Iterable[ServerTest]) -> list[ServerTest]:
     return sorted(tests, key=lambda test: (test.order is None, test.order or 0))
 
 
-def with_prerequisites(wanted: Iterable[ServerTest], available: Sequence[ServerTest]) -> list[ServerTest]:
-    """Return the wanted tests and the ones they depend on, in the order of ``available``."""
-    ids = {test.id for test in wanted}
+def with_prerequisites(ids: set[str], available: Sequence[ServerTest]) -> list[ServerTest]:
+    """Return the tests with these ids and the ones they depend on, in the order of ``available``."""
     required: set[str] = set()
     selected = []
     # Backwards, because a prerequisite always runs earlier than the test that names it.
@@ -101,17 +95,12 @@ def with_prerequisites(wanted: Iterable[ServerTest], available: Sequence[ServerT
     return selected[::-1]
 
 
-def save(tests: Iterable[ServerTest], path: Path) -> None:
-    """Write the catalog for :func:`collect`."""
-    path.write_text(json.dumps([asdict(test) for test in tests]), encoding="utf-8")
-
-
 def collect() -> list[ServerTest]:
     """Return every server test in the order of execution. Needs no lab."""
     with tempfile.TemporaryDirectory() as directory:
         path = Path(directory) / "catalog.json"
         done = subprocess.run(
-            [sys.executable, "-m", "pytest", "--collect-only", "-qq", "molecule/tests"],
+            [sys.executable, "-m", "pytest", "--collect-only", "-qq", TESTS],
             cwd=PROJECT,
             env={**os.environ, "PGHA_CATALOG": str(path)},
             capture_output=True,
@@ -119,5 +108,5 @@ def collect() -> list[ServerTest]:
             check=False,
         )
         if done.returncode != 0:
-            raise RuntimeError(f"pytest cannot collect the server tests:\n{done.stdout}{done.stderr}")
+            raise ValueError(f"pytest cannot collect the server tests:\n{done.stdout}{done.stderr}")
         return in_order(ServerTest(**fields) for fields in json.loads(path.read_text(encoding="utf-8")))

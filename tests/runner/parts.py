@@ -1,35 +1,31 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of the suite. A part is one Molecule scenario on one stack and one Debian release, in its own lab."""
+"""The journeys and the parts. A part is one Molecule scenario on one stack and Debian release, in its own lab."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
 
-from .catalog import ServerTest
+import yaml
 
-STREAMING_STACKS = ("pacemaker", "keepalived", "vote", "patroni")
+from .catalog import TESTS, ServerTest, with_prerequisites
 
-OPERATIONS = (
-    "deploy",
-    "status",
-    "switchover",
-    "failover",
-    "rebuild_standby",
-    "add_standby",
-    "remove_standby",
-    "reload",
-    "rolling_restart",
-    "fence_check",
-    "maintenance",
-    "drill",
-)
-"""The core tier fails unless each of these playbooks succeeded on a streaming stack."""
+CHECKS = "checks"
+JOURNEY = "journey-"
+"""The prefix of a journey's name as a job."""
+EVERY_RUN = ("minimal", "vote")
+ROTATION = ("keepalived", "drbd", "patroni", "three_nodes", "major_upgrade", "release_upgrade")
 
-EXTRA = ("keepalived", "drbd")
-"""The tests marked ``core`` in these parts form the extra tier, which runs after the core if there is time."""
+
+@cache
+def placement() -> dict[str, list[str]]:
+    """Return the parts to which tests are limited, by the beginning of their ids."""
+    rules = yaml.safe_load(Path(__file__).with_name("placement.yml").read_text(encoding="utf-8"))
+    return {TESTS + start: names for start, names in rules.items()}
 
 
 @dataclass(frozen=True)
@@ -55,7 +51,7 @@ class Part:
     @property
     def own_kernel(self) -> bool:
         """Whether the nodes run User-mode Linux, where everything takes about twice as long."""
-        return self.stack not in (*STREAMING_STACKS, "proxy", "routed")
+        return self.stack not in ("pacemaker", "keepalived", "vote", "patroni", "proxy", "routed")
 
     @property
     def uses_pacemaker(self) -> bool:
@@ -63,14 +59,19 @@ class Part:
         return self.stack not in ("keepalived", "vote", "routed", "patroni")
 
     def tests(self, catalog: Sequence[ServerTest]) -> list[ServerTest]:
-        """Return all tests of this part."""
-        return [test for test in catalog if test.applies(self.scenario, self.stack, self.faults)]
+        """Return the tests that apply to this part, without those that placement.yml leaves to other parts."""
+        applying = [test for test in catalog if test.applies(self.scenario, self.stack, self.faults)]
+
+        def here(test: ServerTest) -> bool:
+            starts = [start for start in placement() if test.id.startswith(start)]
+            return not starts or self.name in placement()[max(starts, key=len)]
+
+        return with_prerequisites({test.id for test in applying if here(test)}, applying)
 
 
 LAB = Part("lab", "default", "pacemaker", "tlab", "10.101", alone=True)
 """Tests the lab role itself. It runs first and alone, because it installs the packages that every lab needs."""
 
-# Long parts first, so that the two labs finish at about the same time.
 ALL = (
     LAB,
     Part("pacemaker", "pacemaker", "pacemaker", "tpacemaker", "10.102"),
@@ -83,7 +84,6 @@ ALL = (
     Part("upgrade-vote", "upgrade", "vote", "tupvote", "10.113"),
     Part("pacemaker-trixie", "pacemaker", "pacemaker", "tpacemak13", "10.108", "trixie", "short"),
     Part("san", "san", "san", "tsan", "10.109"),
-    Part("vote-trixie", "vote", "vote", "tvote13", "10.110", "trixie", "short"),
     Part("watchdog-drbd", "watchdog", "drbd", "twatchdrbd", "10.118"),
     Part("unattended-pacemaker", "unattended", "pacemaker", "tunpacemak", "10.119"),
     Part("unattended-keepalived", "unattended", "keepalived", "tunkeep", "10.120"),
@@ -108,7 +108,3 @@ ALL = (
     # monitor can time out.
     Part("watchdog", "watchdog", "watchdog", "twatchdog", "10.117", alone=True),
 )
-PARTS = {part.name: part for part in ALL}
-
-SLICE_LABS = (("tslice1", "10.121"), ("tslice2", "10.122"))
-"""A slice has its own labs: it may start while the core tests of the same part are still running."""

@@ -1,108 +1,119 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which tests each tier runs: the core, the extra tier, and the slices of the rest."""
+"""The jobs of a run: which there are, which a change affects, their order, and how long they take."""
 
 from __future__ import annotations
 
 import json
-import math
-from collections.abc import Iterable, Mapping, Sequence
+import re
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
+from functools import cache
+
+import yaml
 
 from . import parts
-from .catalog import PROJECT, ServerTest, with_prerequisites
-from .parts import Part
-
-Durations = Mapping[str, Mapping[str, float]]
-"""Measured seconds by part and test id."""
+from .catalog import PROJECT, TESTS, ServerTest, with_prerequisites
+from .journal import JOB
+from .parts import CHECKS, JOURNEY, Part
 
 DURATIONS = PROJECT / "tests" / "runner" / "durations.json"
-# Time for tests in one lab of a slice. Creating the lab and deploying add about 5 minutes, or 11 with own kernels.
-SLICE_SECONDS = 600
+AFFECTED = DURATIONS.with_name("affected.yml")
+ONLY_CHECKED = re.compile(r"\.(md|rst)$|^(changelogs|docs|tools|tests)/|^plugins/(doc_fragments/|.*\.yml)")
+"""Documentation, tools and unit tests, which no server runs."""
 
 
 @dataclass(frozen=True)
 class Job:
-    """One run of Molecule.
-
-    :ivar optional: whether it stops at the deadline. In any other job, a test that did not run has failed.
-    """
+    """One child process: the checks, a journey, or Molecule with some tests of a part."""
 
     name: str
-    part: Part
-    tests: Sequence[ServerTest]
-    optional: bool = False
+    part: Part | None = None
+    tests: Sequence[ServerTest] = ()
+
+    @property
+    def alone(self) -> bool:
+        """Whether nothing else may run at the same time."""
+        return self.part is not None and self.part.alone
+
+    def seconds(self) -> tuple[float, float]:
+        """Return how long the job takes: the seconds that were measured, and an estimate of the rest."""
+        overhead = 900 if self.part is None else 720 if self.part.own_kernel else 360
+        estimates = {JOB: overhead, **{test.id: 75 for test in self.tests}}
+        measured = durations().get(self.name, {})
+        return (
+            sum(measured.get(name, 0) for name in estimates),
+            sum(seconds for name, seconds in estimates.items() if name not in measured),
+        )
 
 
-def load_durations() -> dict[str, dict[str, float]]:
-    """Return the durations that `python -m tests.runner durations` has recorded."""
-    durations: dict[str, dict[str, float]] = json.loads(DURATIONS.read_text(encoding="utf-8"))
-    return durations
+@cache
+def durations() -> dict[str, dict[str, float]]:
+    """Return the recorded seconds by job and test id. Under JOB is the time outside of the job's server tests."""
+    return dict(json.loads(DURATIONS.read_text(encoding="utf-8")))
 
 
-def seconds(part: Part, tests: Iterable[ServerTest], durations: Durations) -> float:
-    """Return how long tests take: as measured, or else estimated."""
-    measured = durations.get(part.name, {})
-    factor = 1.6 if part.own_kernel else 1.3 if part.uses_pacemaker else 1.0
-    return sum(measured.get(test.id, factor * (75 if test.under_load else 40)) for test in tests)
+def everything(catalog: Sequence[ServerTest]) -> list[Job]:
+    """Return the jobs of `make test-all`."""
+    journeys = [Job(JOURNEY + name) for name in (*parts.EVERY_RUN, *parts.ROTATION)]
+    return [Job(CHECKS), *journeys, *(Job(part.name, part, part.tests(catalog)) for part in parts.ALL)]
 
 
-def _marked(catalog: Sequence[ServerTest]) -> list[Job]:
-    """Return a job for each part that has tests marked ``core``."""
-    jobs = []
-    for part in parts.ALL:
-        tests = part.tests(catalog)
-        marked = [test for test in tests if part.name in test.core]
-        if marked or part is parts.LAB:
-            jobs.append(Job(part.name, part, with_prerequisites(marked, tests), optional=part.name in parts.EXTRA))
-    return jobs
+def narrowed(job: Job, ids: Iterable[str]) -> Job:
+    """Return a job with only these tests and their prerequisites."""
+    return replace(job, tests=with_prerequisites(set(ids), job.tests))
 
 
-def core(catalog: Sequence[ServerTest]) -> list[Job]:
-    """Return the jobs of the core tier, which must run whatever the time."""
-    return [job for job in _marked(catalog) if not job.optional]
+def in_order(jobs: Iterable[Job]) -> list[Job]:
+    """Return the jobs in their order of starting. The longest go first, so that the lanes end together."""
+    return sorted(jobs, key=lambda job: (job.part is not parts.LAB, job.alone, -sum(job.seconds())))
 
 
-def extra(catalog: Sequence[ServerTest]) -> list[Job]:
-    """Return the jobs of the extra tier, which stop at the deadline."""
-    return [job for job in _marked(catalog) if job.optional]
-
-
-def _split(part: Part, catalog: Sequence[ServerTest], durations: Durations) -> list[list[ServerTest]]:
-    """Split the tests of a part that are not marked ``core`` into consecutive groups that each fit a slice."""
-    tests = part.tests(catalog)
-    marked = {test.id for job in _marked(catalog) if job.part is part for test in job.tests}
-    groups: list[list[ServerTest]] = []
-    for test in tests:
-        if test.id in marked:
-            continue
-        if groups and seconds(part, with_prerequisites([*groups[-1], test], tests), durations) <= SLICE_SECONDS:
-            groups[-1].append(test)
+def wall_seconds(jobs: Iterable[Job], labs: int) -> float:
+    """Return how long the jobs take, ``labs`` at a time."""
+    ends = [0.0] * labs
+    for job in in_order(jobs):
+        if job.alone:
+            ends = [max(ends) + sum(job.seconds())] * labs
         else:
-            groups.append([test])
-    return [with_prerequisites(group, tests) for group in groups]
+            ends[ends.index(min(ends))] += sum(job.seconds())
+    return max(ends)
 
 
-def slices(catalog: Sequence[ServerTest], durations: Durations) -> list[list[Job]]:
-    """Return the slices. Together they hold every test outside the other tiers, and each has one job per lab."""
-    groups = [(part, tests) for part in parts.ALL for tests in _split(part, catalog, durations)]
-    count = math.ceil(len(groups) / len(parts.SLICE_LABS))
-    return [
-        [
-            Job(f"slice{lane}-{part.name}", replace(part, lab=lab, prefix=prefix), tests, optional=True)
-            for lane, ((part, tests), (lab, prefix)) in enumerate(
-                zip(groups[number::count], parts.SLICE_LABS, strict=False), 1
-            )
-        ]
-        for number in range(count)
-    ]
+def selectors(path: str) -> set[str]:
+    """Return what a change of this path selects, in the notation of affected.yml."""
+    if path.startswith(TESTS):
+        return {path.removeprefix(TESTS)}
+    if journey := re.fullmatch(r"tests/journeys/test_(\w+)\.py", path):
+        return {JOURNEY + journey[1]}
+    if path.startswith("tests/journeys/"):
+        return {JOURNEY + name for name in parts.EVERY_RUN}
+    if names := {part.name for part in parts.ALL if path.startswith(f"molecule/{part.scenario}/")}:
+        return names
+    if helper := re.fullmatch(r"tests/support/(\w+)\.py", path):
+        imports = re.compile(rf"support(\.| import (\([^)]*|.*))\b{helper[1]}\b")
+        users = [*PROJECT.glob("molecule/**/*.py"), *PROJECT.glob("tests/journeys/*.py")]
+        users = [user for user in users if imports.search(user.read_text(encoding="utf-8"))]
+        return {name for user in users for name in selectors(str(user.relative_to(PROJECT)))}
+    if ONLY_CHECKED.search(path):
+        return set()
+    return {name for patterns, names in _rules() if any(fnmatchcase(path, one) for one in patterns) for name in names}
 
 
-def left_out(catalog: Sequence[ServerTest], ran: Iterable[tuple[str, str]]) -> tuple[int, int]:
-    """Return how many server tests did not run, and how many there are. A test counts once per part.
+@cache
+def _rules() -> list[tuple[list[str], list[str]]]:
+    return [(rule["paths"], rule["run"]) for rule in yaml.safe_load(AFFECTED.read_text(encoding="utf-8"))]
 
-    :param ran: the part and the id of each test that ran.
-    """
-    everything = {(part.name, test.id) for part in parts.ALL for test in part.tests(catalog)}
-    return len(everything - set(ran)), len(everything)
+
+def selected(jobs: Iterable[Job], names: set[str]) -> list[Job]:
+    """Return the jobs that a selector names, and the others with only the tests that one names."""
+    places = tuple(TESTS + name for name in names if "/" in name)
+    found = []
+    for job in jobs:
+        if any(fnmatchcase(job.name, name) for name in names):
+            found.append(job)
+        elif ids := [test.id for test in job.tests if test.id.startswith(places)]:
+            found.append(narrowed(job, ids))
+    return found

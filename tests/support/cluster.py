@@ -11,7 +11,7 @@ import re
 import secrets
 import shlex
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -24,6 +24,7 @@ from .client import DATABASE, USER
 from .lab import Answer, Lab, Server, wait_until
 from .playbooks import PROJECT, Playbooks
 from .scenarios import WITH_BACKUPS, scenario_variables
+from .snapshot import Snapshot, can_save
 from .stacks import STACKS, Stack, chosen_stack
 from .traffic import Endpoints, Traffic
 
@@ -61,6 +62,7 @@ class Cluster:
     :ivar database: its database nodes; a test that adds one updates this.
     :ivar watched: other lab nodes that are also observed.
     :ivar preamble: SQL that runs before each direct query, for settings that not every PostgreSQL version knows.
+    :ivar after_restore: called when a restore has discarded the rows that were written since the save.
     """
 
     def __init__(self, name: str, prefix: str, release: str, work: Path, *, stack: Stack = STACKS["pacemaker"]) -> None:
@@ -86,6 +88,9 @@ class Cluster:
         self.watched: tuple[str, ...] = ()
         self.preamble = ""
         self.runs: Iterator[int] = iter(range(1, 1000))
+        self.after_restore: list[Callable[[], None]] = []
+        self._snapshot: Snapshot | None = None
+        self._saved_inputs: object = None
 
     @classmethod
     def chosen(cls, work: Path, environment: Mapping[str, str] | None = None) -> Cluster:
@@ -260,7 +265,7 @@ class Cluster:
 
     @contextlib.contextmanager
     def deployed(self, **settings: Any) -> Iterator[None]:
-        """Deploy with other settings, and with the usual ones again afterwards."""
+        """Deploy with other settings, and with the usual ones again afterwards. For a test of the way back, too."""
         usual = self.playbooks.variables
         try:
             self.playbooks.variables = {**usual, **settings}
@@ -271,6 +276,61 @@ class Cluster:
             self.playbooks.variables = usual
             self.playbooks.must("deploy")
             self.wait_healthy()
+
+    @contextlib.contextmanager
+    def reconfigured(self, **settings: Any) -> Iterator[None]:
+        """Deploy with other settings, and restore the saved lab afterwards. A lab that cannot be saved is redeployed.
+
+        The restore is a power cut, so no client load may outlast the block.
+        """
+        if not can_save(self.lab):
+            with self.deployed(**settings):
+                yield
+            return
+        with self.restored_afterwards():
+            self.playbooks.variables = {**self.playbooks.variables, **settings}
+            self.playbooks.must("deploy")
+            self.wait_healthy()
+            yield
+
+    # Saving and restoring
+
+    def _inputs(self) -> object:
+        playbooks = self.playbooks
+        return playbooks.inventory, playbooks.further, dict(playbooks.variables), self.database
+
+    def save(self) -> None:
+        """Save the lab, which must be healthy."""
+        self.wait_healthy()
+        self._snapshot, self._saved_inputs = Snapshot(self.lab), self._inputs()
+        self._snapshot.save()
+        # On a slow host the freeze may outlast the failure tolerance.
+        self.recover()
+
+    def can_restore(self) -> bool:
+        """Return whether the lab was saved with the servers, the inventory and the variables that it has now."""
+        return self._snapshot is not None and self._saved_inputs == self._inputs() and self._snapshot.fits(self.lab)
+
+    def restore(self) -> None:
+        """Put the saved lab back and return when it is healthy. Either node may be the primary then."""
+        assert self._snapshot is not None and self.can_restore(), "the lab was not saved in this configuration"
+        self._snapshot.restore()
+        for callback in self.after_restore:
+            callback()
+        wait_until(lambda: "primary" in self.roles().values(), 2 * HEALTHY_SECONDS, "a node is primary again")
+        self.recover()
+
+    @contextlib.contextmanager
+    def restored_afterwards(self) -> Iterator[None]:
+        """Discard whatever the block does to the servers and to the variables."""
+        if not self.can_restore():
+            self.save()
+        usual = self.playbooks.variables
+        try:
+            yield
+        finally:
+            self.playbooks.variables = usual
+            self.restore()
 
     # Client actions
 

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from testinfra.host import Host
 
-pytestmark = [pytest.mark.scenarios("keepalived", "vote"), pytest.mark.core("keepalived", "vote-trixie")]
+pytestmark = pytest.mark.scenarios("keepalived", "vote")
 
 
 def test_commits_wait_for_the_named_synchronous_standby(clients: Cluster) -> None:

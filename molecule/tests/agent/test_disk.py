@@ -91,7 +91,10 @@ def disks(clients: Cluster) -> Iterator[Cluster]:
         undo.callback(wait_until, lambda: dropped(clients), 60, "the tablespace is dropped")
         undo.callback(clients.wait_healthy)
         clients.must_sql(clients.primary(), f"CREATE TABLESPACE small LOCATION '{SMALL}'")
-        clients.playbooks.must("deploy", postgresql_tablespace_directories=[FAR, SMALL])
+        usual = clients.playbooks.variables
+        undo.callback(setattr, clients.playbooks, "variables", usual)
+        clients.playbooks.variables = {**usual, "postgresql_tablespace_directories": [FAR, SMALL]}
+        clients.playbooks.must("deploy")
         yield clients
 
 

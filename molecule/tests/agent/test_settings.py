@@ -53,7 +53,7 @@ def nothing_is_acknowledged(run: FaultRun) -> None:
 
 def test_strict_without_a_fence_device(clients: Cluster, fault_log: FaultLog) -> None:
     """Safety then depends only on the old primary being unable to acknowledge a commit. The price: writes wait."""
-    with clients.deployed(pgha_replication_mode="strict", pgha_fence_devices=[]):
+    with clients.reconfigured(pgha_replication_mode="strict", pgha_fence_devices=[]):
         with fault_log.run(clients, "strict, standby's power cut") as run:
             run.mark_fault()
             with faults.power_cut(run.standby):
@@ -81,7 +81,7 @@ def test_alerts_reach_a_program_a_web_server_and_a_mailbox(clients: Cluster) -> 
         server.must(f"{APT} dma", timeout=120)
     with Listener(f"{clients.prefix}.2.1") as listener:
         hooks = {"command": HOOK, "webhook": f"{listener.address}/pgha", "mail": "root@localhost"}
-        with clients.deployed(pgha_hooks=hooks):
+        with clients.reconfigured(pgha_hooks=hooks):
             after = clients.other(clients.primary())
             clients.playbooks.must("switchover")
             wait_until(lambda: "promote" in after.ssh(f"cat {EVENTS}").stdout, 30, "the program got the event")
@@ -96,8 +96,6 @@ def test_alerts_reach_a_program_a_web_server_and_a_mailbox(clients: Cluster) -> 
             # The program gets the same complete event.
             lines = [json.loads(line) for line in after.must(f"cat {EVENTS}").splitlines()]
             assert report[0] in lines, lines
-    for server in clients.servers():
-        server.must(f"rm -f {HOOK} {EVENTS}")
 
 
 def test_a_deploy_replaces_another_version_of_the_agent(clients: Cluster, fault_log: FaultLog) -> None:

@@ -80,7 +80,7 @@ def test_stopping_keepalived_on_the_primary_causes_no_promotion(clients: Cluster
 @pytest.mark.parametrize(
     ("deaf", "ways"),
     [
-        pytest.param("standby", BOTH, id="both-ways", marks=pytest.mark.core("keepalived")),
+        pytest.param("standby", BOTH, id="both-ways"),
         pytest.param("standby", ("input",), id="the-standby-hears-nothing", marks=full_only),
         pytest.param("primary", ("input",), id="the-primary-hears-nothing", marks=full_only),
     ],

@@ -108,7 +108,7 @@ def test_wal_that_a_lost_primary_had_not_archived_is_archived_by_its_successor(c
 @full_only
 def test_a_lost_repository_raises_alerts_drops_wal_and_causes_no_failover(clients: Cluster) -> None:
     limited = {"repository": "host", "encrypt": True, "archive_queue_max": "64MB"}
-    with clients.deployed(pgha_backup=limited):
+    with clients.reconfigured(pgha_backup=limited):
         primary, before = clients.primary(), started_at(clients)
         seen = len(health.events(primary))
         with faults.service_stopped(clients.lab["b1"], f"pgha-backup-{clients.name}-server"):

@@ -17,7 +17,6 @@ from testinfra.host import Host
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker", "keepalived", "vote"),
-    pytest.mark.core("pacemaker", "keepalived", "vote-trixie"),
 ]
 
 

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from testinfra.host import Host
 
-pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.core("pacemaker")]
+pytestmark = pytest.mark.scenarios("pacemaker")
 
 # SHA-256 of the function pgsql_notify in resource-agents 4.12 (Debian 12) and 4.16 (Debian 13).
 KNOWN_RULES = "a995eb1099d3a4b4f17780d2749dc47acc580a81eba6ff892845fc6d52b62b4d"

@@ -34,7 +34,6 @@ def readable(server: Server, places: Iterable[str], words: Iterable[str]) -> lis
     return server.ssh(script, stdin="".join(f"{word}\n" for word in words)).stdout.splitlines()
 
 
-@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_no_secret_appears_on_a_command_line_or_in_a_world_readable_file(clients: Cluster) -> None:
     secrets = [line.split(": ", 1)[1].strip("'\"") for line in secrets_of(clients).splitlines() if "password: " in line]
     assert secrets
@@ -53,14 +52,12 @@ def secrets_of(cluster: Cluster) -> str:
     return (directory / "secrets.yml").read_text(encoding="utf-8") + f"\npassword: {power}\n"
 
 
-@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_fence_check_reports_every_node_as_safe(clients: Cluster) -> None:
     result = clients.playbooks.must("fence_check")
     assert "unsafe" not in result.output
     assert "unknown" not in result.output.lower().replace("unknown_", "")
 
 
-@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_status_names_the_actual_primary(clients: Cluster) -> None:
     report = clients.status()
     assert report["primary"] == clients.primary().name
@@ -96,7 +93,6 @@ def test_deploy_refuses_bad_input_before_it_touches_a_node(
     assert not result.changed
 
 
-@pytest.mark.core("pacemaker", "keepalived", "vote-trixie", "drbd")
 def test_the_secrets_file_is_private_and_untracked(clients: Cluster) -> None:
     path = clients.lab.directory / "secrets.yml"
     assert path.stat().st_mode & 0o777 == 0o600

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, InstalledPlaybooks
 
-pytestmark = [pytest.mark.scenarios("vote"), pytest.mark.before_deploy(order=8), pytest.mark.core("vote-trixie")]
+pytestmark = [pytest.mark.scenarios("vote"), pytest.mark.before_deploy(order=8)]
 
 SUDO_LOGIN = PROJECT / "molecule" / "vote" / "inventory" / "login.yml"
 

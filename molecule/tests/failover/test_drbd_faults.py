@@ -56,7 +56,7 @@ def loses_power_and_is_banned(run: FaultRun) -> Iterator[None]:
 FAULTS = [
     # Restarted in place, which is faster than moving the disk and the VIP first.
     Fault("postgres killed", lambda run: faults.killed(run.primary, "postgres"), False, 90, alone=False),
-    Fault("primary's power cut", loses_power_and_is_banned, True, 180, short=True, core=("drbd",)),
+    Fault("primary's power cut", loses_power_and_is_banned, True, 180, short=True),
     Fault("all the primary's cables cut", lambda run: faults.cables_cut(run.primary), True, 180),
     Fault(
         "primary's replication cable cut",

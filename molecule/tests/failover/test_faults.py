@@ -23,21 +23,13 @@ from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote", "patroni"), pytest.mark.usefixtures("healed")]
 
-CORE = ("pacemaker", "keepalived", "vote-trixie")
 FAULTS = [
-    Fault("postgres killed", lambda run: faults.killed(run.primary, "postgres"), None, short=True, core=("pacemaker",)),
-    Fault("primary's power cut", lambda run: faults.power_cut(run.primary), True, short=True, core=CORE),
+    Fault("postgres killed", lambda run: faults.killed(run.primary, "postgres"), None, short=True),
+    Fault("primary's power cut", lambda run: faults.power_cut(run.primary), True, short=True),
     Fault("primary frozen", lambda run: faults.frozen(run.primary), True, suspends=True),
     Fault("primary's public cable cut", lambda run: faults.cables_cut(run.primary, "public"), True, 60, False),
     Fault("primary's replication cable cut", lambda run: faults.cables_cut(run.primary, "replication"), False, 60),
-    Fault(
-        "all the primary's cables cut",
-        lambda run: faults.cables_cut(run.primary),
-        True,
-        60,
-        short=True,
-        core=CORE,
-    ),
+    Fault("all the primary's cables cut", lambda run: faults.cables_cut(run.primary), True, 60, short=True),
     Fault("standby's power cut", lambda run: faults.power_cut(run.standby), False, 60),
 ]
 

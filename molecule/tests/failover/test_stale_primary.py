@@ -39,7 +39,6 @@ def must_not_start(server: Server) -> None:
     assert "only-the-cluster-manager-starts-PostgreSQL" in answer.stderr
 
 
-@pytest.mark.core("keepalived")
 def test_a_crashed_primary_does_not_start_in_the_same_boot(clients: Cluster, fault_log: FaultLog) -> None:
     with fault_log.run(clients, "started after a crash") as run:
         run.mark_fault()
@@ -84,7 +83,6 @@ def test_a_former_primary_that_boots_with_autostart_accepts_no_write(clients: Cl
         assert clients.must_sql(new, "SELECT pg_postmaster_start_time()") == since
 
 
-@pytest.mark.core("vote-trixie")
 def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster, fault_log: FaultLog) -> None:
     """No stored state identifies that node; only the WAL does."""
     with fault_log.run(clients, "newest data") as run:

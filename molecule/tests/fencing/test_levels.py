@@ -33,7 +33,7 @@ LEVELS = [device(1, ".2.2"), device(2, ".2.1")]
 
 
 def test_a_second_level_fences_when_the_first_one_is_dead(clients: Cluster, fault_log: FaultLog) -> None:
-    with clients.deployed(pgha_fence_devices=LEVELS), fault_log.run(clients, "power cut, first level dead") as run:
+    with clients.reconfigured(pgha_fence_devices=LEVELS), fault_log.run(clients, "power cut, first level dead") as run:
         run.mark_fault()
         with faults.power_cut(run.primary):
             run.writes_return(120)

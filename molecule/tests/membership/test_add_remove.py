@@ -79,7 +79,6 @@ def test_status_advises_adding_a_node_that_is_only_in_the_inventory(clients: Clu
     assert not refused.changed
 
 
-@pytest.mark.core("pacemaker")
 def test_a_node_is_added_under_load(clients: Cluster, three: Playbooks, fault_log: FaultLog) -> None:
     clients.wait_healthy()
     before, daemons, seen = started(clients), device_daemons(clients), partitions(clients)
@@ -171,7 +170,6 @@ def test_the_primary_is_not_removed(clients: Cluster, three: Playbooks) -> None:
 
 
 @pytest.mark.requires("test_a_node_is_added_under_load")
-@pytest.mark.core("pacemaker")
 def test_a_node_is_removed_under_load_even_after_an_interruption(
     clients: Cluster, three: Playbooks, fault_log: FaultLog
 ) -> None:

@@ -55,14 +55,10 @@ def packages_fail(server: Server) -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def _restore_settings(clients: Cluster) -> Iterator[None]:
     """Return to the inventory's settings, so that later tests find no drift and no pending restart."""
-    yield
-    clients.playbooks.must("reload")
-    if clients.status()["restart_pending"]:
-        clients.playbooks.must("rolling_restart")
-    clients.wait_healthy()
+    with clients.restored_afterwards():
+        yield
 
 
-@pytest.mark.core("vote-trixie")
 def test_rolling_restart_applies_a_reloaded_setting_under_load(clients: Cluster, fault_log: FaultLog) -> None:
     clients.playbooks.must("reload", pgha_postgresql_settings={"max_files_per_process": 1200})
     assert clients.status()["restart_pending"] == {name: ["max_files_per_process"] for name in clients.database}

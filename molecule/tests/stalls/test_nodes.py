@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd"), 
 STALLS, SECONDS = 10, 4.0
 
 
-@pytest.mark.parametrize("role", [pytest.param("primary", marks=pytest.mark.core("pacemaker")), "standby"])
+@pytest.mark.parametrize("role", ["primary", "standby"])
 def test_ten_stalls_cause_no_fencing_and_no_promotion(clients: Cluster, fault_log: FaultLog, role: str) -> None:
     with fault_log.run(clients, f"{role} stalls {STALLS} times") as run:
         before = continuity(clients, run.primary)

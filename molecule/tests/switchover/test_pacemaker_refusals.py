@@ -72,7 +72,7 @@ def failures(cluster: Cluster) -> str:
 def late_standby(cluster: Cluster) -> Iterator[None]:
     """A standby that lags far behind but is still connected."""
     primary, standby = cluster.primary(), cluster.other(cluster.primary())
-    with cluster.deployed(pgha_postgresql_settings={"wal_sender_timeout": "10min"}), contextlib.ExitStack() as undo:
+    with cluster.reconfigured(pgha_postgresql_settings={"wal_sender_timeout": "10min"}), contextlib.ExitStack() as undo:
         undo.callback(standby.must, "pkill -CONT -f 'postgres.*walreceiver'")
         standby.must("pkill -STOP -f 'postgres.*walreceiver'")
         # No synchronous commit, which would block: the lag must be the only reason for the refusal.

@@ -73,7 +73,7 @@ class Pooled(Traffic):
         self._start("writer", "writer", [*place, "--name", self.name, "--answer-seconds", "25"], "--ledger")
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def pool(clients: Cluster) -> Iterator[Pool]:
     """The PgBouncer; it is removed afterwards."""
     vote = clients.lab["v1"]

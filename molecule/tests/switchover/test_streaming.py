@@ -23,12 +23,10 @@ from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.stacks import FAR
 
-# `make test` runs fewer: each takes half a minute, and ten mostly refine the measured outage.
 TIMES = 2 if SHORT else int(os.environ.get("PGHA_SWITCHOVERS", "10"))
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 
 
-@pytest.mark.core("pacemaker")
 def test_switchovers_in_a_row(clients: Cluster, fault_log: FaultLog) -> None:
     must_switch_in_a_row(clients, fault_log, TIMES, healthy=clients.wait_healthy)
 

@@ -87,7 +87,7 @@ def test_a_fault_undoes_itself_when_the_controller_is_lost(clients: Cluster, tmp
 
 @pytest.mark.stacks("pacemaker")
 def test_a_drill_fails_when_an_asynchronous_standby_lags(clients: Cluster, tmp_path: Path) -> None:
-    with clients.deployed(pgha_replication_mode="async"), ThreadPoolExecutor() as pool:
+    with clients.reconfigured(pgha_replication_mode="async"), ThreadPoolExecutor() as pool:
         assert "-e pgha_accept=data_loss" in drill(clients, tmp_path).output
         old, since = clients.primary(), time.time()
         new = clients.other(old)

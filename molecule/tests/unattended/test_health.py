@@ -38,7 +38,6 @@ def must_answer_for_their_roles(cluster: Cluster) -> None:
 
 
 @pytest.mark.scenarios("unattended", "vote", "drbd", "shared_disk")
-@pytest.mark.core("vote-trixie")
 def test_each_node_answers_for_its_role(cluster: Cluster) -> None:
     cluster.wait_healthy()
     must_answer_for_their_roles(cluster)

@@ -21,7 +21,6 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Pl
 from ansible_collections.pgha.cluster.tests.support.stacks import Agents
 
 pytestmark = [
-    pytest.mark.core("upgrade-vote"),
     pytest.mark.scenarios("upgrade"),
     pytest.mark.before_deploy,
 ]

@@ -33,7 +33,7 @@ def unseen(run: FaultRun, server: Server) -> contextlib.AbstractContextManager[N
 
 # The primary must keep running undisturbed.
 AWAY = [
-    Fault(name, inject, False, alone=False, steady=True, short=short, core=("vote-trixie",) if "power" in name else ())
+    Fault(name, inject, False, alone=False, steady=True, short=short)
     for name, short, inject in (
         ("witness's power cut", True, lambda run: faults.power_cut(vote(run))),
         ("witness slow", True, lambda run: faults.frozen(vote(run))),

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 
-pytestmark = [pytest.mark.scenarios("vote"), pytest.mark.core("vote-trixie")]
+pytestmark = pytest.mark.scenarios("vote")
 
 PORT = 5433
 # An SSLRequest, which PostgreSQL answers with one letter. Prints that letter, `closed`, or `silent`.

@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import secrets
 import shutil
 import time
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support import faults
@@ -50,10 +50,17 @@ def test_the_last_node_continues_when_the_witness_is_also_permanently_lost(
             run.primary_is(last)
 
 
-@pytest.fixture
-def unlisted(clients: Cluster, tmp_path: Path) -> Iterator[Cluster]:
-    """The cluster with an inventory that has no witness; the witness is added again afterwards."""
-    inventory = tmp_path / "inventory"
+@pytest.fixture(scope="module")
+def removal() -> Iterator[contextlib.ExitStack]:
+    """Closing it adds the witness again. Until then the tests share one cluster without a witness."""
+    with contextlib.ExitStack() as undo:
+        yield undo
+
+
+@pytest.fixture(scope="module")
+def unlisted(clients: Cluster, removal: contextlib.ExitStack, tmp_path_factory: pytest.TempPathFactory) -> Cluster:
+    """The cluster with an inventory that has no witness."""
+    inventory = tmp_path_factory.mktemp("unlisted") / "inventory"
     shutil.copytree(clients.playbooks.inventory, inventory)
     hosts = inventory / "hosts.yml"
     text, end = hosts.read_text(encoding="utf-8"), "    pgha_vote:\n"
@@ -61,16 +68,18 @@ def unlisted(clients: Cluster, tmp_path: Path) -> Iterator[Cluster]:
     hosts.write_text(text[: text.index(end)], encoding="utf-8")
     original = clients.playbooks
     clients.playbooks = Playbooks(inventory, original.variables)
-    try:
-        yield clients
-    finally:
+
+    @removal.callback
+    def add_the_witness() -> None:
         clients.playbooks = original
         clients.lab.heal()
         clients.wait_healthy()
         original.must("deploy")
 
+    return clients
 
-@pytest.fixture
+
+@pytest.fixture(scope="module")
 def alone(unlisted: Cluster) -> Cluster:
     """The cluster, deployed without its witness."""
     unlisted.playbooks.must("deploy")
@@ -165,8 +174,9 @@ def test_the_last_of_three_continues_when_both_others_are_permanently_lost(three
             run.primary_is(last)
 
 
-@pytest.mark.requires("test_two_nodes_without_a_witness_decide_by_fencing")
-def test_the_witness_votes_again_after_it_is_added_back(clients: Cluster) -> None:
+@pytest.mark.usefixtures("alone")
+def test_the_witness_votes_again_after_it_is_added_back(clients: Cluster, removal: contextlib.ExitStack) -> None:
+    removal.close()
     report = quorum(clients)
     assert (report["Total votes"], report["Quorate"]) == ("3", "Yes")
     assert "Qdevice" in report["Flags"]

@@ -1,87 +1,183 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Running jobs against a fake `molecule`: results, time limits, and removing the lab."""
+"""Whole runs, with a fake `molecule`, a fake `make`, and small journeys in a real pytest."""
 
 from __future__ import annotations
 
 import json
+import os
+import signal
+import threading
 import time
-from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.tests.runner import execution, journal, parts, plan
-from ansible_collections.pgha.cluster.tests.runner.catalog import ServerTest
+from ansible_collections.pgha.cluster.tests.runner import __main__ as runner
+from ansible_collections.pgha.cluster.tests.runner import execution, journal, parts, plan, summary
+from ansible_collections.pgha.cluster.tests.runner.catalog import PROJECT, ServerTest
 from ansible_collections.pgha.cluster.tests.runner.execution import Executor
-from ansible_collections.pgha.cluster.tests.runner.journal import SCENARIO, Entry
+from ansible_collections.pgha.cluster.tests.runner.journal import JOB
 from ansible_collections.pgha.cluster.tests.runner.plan import Job
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
-JOB = Job("vote", parts.PARTS["vote"], [])
+PARTS = {part.name: Job(part.name, part) for part in parts.ALL}
+HANGS = """
+import pathlib, signal, sys
+def test_a():
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        pathlib.Path("lab").touch()
+        signal.pause()
+    finally:
+        pathlib.Path("lab").unlink()
+def test_b(): pass
+"""
 
 
 @pytest.fixture(name="programs")
 def _programs(tmp_path, monkeypatch):
+    """A project in tmp_path, as seen by root, whose checks pass and whose journeys have one step."""
     monkeypatch.setattr(execution, "PROJECT", tmp_path)
-    monkeypatch.setattr(execution, "BUILD", tmp_path)
-    return FakePrograms(tmp_path / "bin", monkeypatch)
+    for module in (execution, runner, summary):
+        monkeypatch.setattr(module, "BUILD", tmp_path)
+    monkeypatch.setattr(runner, "LATEST", tmp_path / "latest")
+    monkeypatch.setattr(runner, "HISTORY", tmp_path / "history")
+    monkeypatch.setattr(runner, "revision", lambda: "r")
+    monkeypatch.setattr(runner, "git", lambda *_arguments: b"8")
+    monkeypatch.setattr(runner, "collect", lambda: [ServerTest("molecule/tests/service/test_web.py::t", ("web",))])
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(signal, "signal", lambda _number, _handler: None)
+    monkeypatch.setenv("PYTHONPATH", str(PROJECT / ".collections"))
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    monkeypatch.setenv("PGHA_HISTORIES", "1")
+    (tmp_path / "tests" / "journeys").mkdir(parents=True)
+    for name in (*parts.EVERY_RUN, *parts.ROTATION):
+        write_journey(tmp_path, name, "def test_step(): pass")
+    programs = FakePrograms(tmp_path / "bin", monkeypatch)
+    programs.add("make", "nice")
+    # Only root may raise a priority.
+    programs.add("nice", '[ $# = 0 ] || { shift 2; exec "$@"; }')
+    return programs
 
 
-def outcome(executor):
-    return journal.read(executor.journal_of("vote"))[SCENARIO].outcome
+def write_journey(project, name, text):
+    (project / "tests" / "journeys" / f"test_{name}.py").write_text(text)
+
+
+def ran(project):
+    return {path.stem.removeprefix("journey-") for path in project.glob("*.log")}
+
+
+def last_line(project):
+    return (project / "summary.txt").read_text().splitlines()[-1]
+
+
+@pytest.mark.parametrize(
+    ("options", "expected", "passed"),
+    [
+        ([], {"checks", "minimal", "vote", "patroni"}, 7),
+        (["--journey", "vote"], {"checks", "minimal", "vote"}, 5),
+        (["--only", "core"], {"minimal", "vote"}, 4),
+        (["--only", "slice", "--slice", "7"], {"drbd"}, 2),
+    ],
+)
+def test_the_default_run_has_the_checks_and_the_journeys(tmp_path, programs, options, expected, passed) -> None:
+    assert runner.main(["default", *options]) == 0
+    assert (ran(tmp_path), last_line(tmp_path)) == (expected, f"{passed} passed, 0 failed")
+    assert ("-n 19 make -k check" in programs.calls("nice")) == ("checks" in expected)
+
+
+@pytest.mark.usefixtures("programs")
+def test_without_root_only_the_checks_run_and_the_first_line_says_so(tmp_path, monkeypatch, capsys) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    assert runner.main(["default"]) == 0
+    first = capsys.readouterr().out.splitlines()[0]
+    assert first == "Left out, because a lab needs root: journey-minimal, journey-vote, journey-patroni"
+    assert runner.main(["default", "--only", "core"]) == 1
+    assert (ran(tmp_path), last_line(tmp_path)) == ({"checks"}, "0 passed, 1 failed")
+
+
+@pytest.mark.usefixtures("programs")
+@pytest.mark.parametrize(
+    ("text", "last"),
+    [
+        ("import pytest\ndef test_a(): pass\ndef test_b(): pytest.skip()", "2 passed, 1 failed"),
+        ("import pytest\ndef test_a(): pytest.exit('enough', 0)\ndef test_b(): pass", "1 passed, 2 failed"),
+        ("def test_a(): pass\ndef test_b(): assert False", "1 passed, 2 failed"),
+        ("import missing", "0 passed, 1 failed"),
+        ("", "0 passed, 1 failed"),
+    ],
+)
+def test_a_step_that_has_not_passed_fails_the_run(tmp_path, text, last) -> None:
+    write_journey(tmp_path, "drbd", text)
+    assert runner.main(["default", "--only", "slice", "--journey", "drbd"]) == 1
+    assert last_line(tmp_path) == last
+
+
+@pytest.mark.usefixtures("programs")
+def test_a_terminated_journey_removes_its_lab_and_no_other_job_starts(tmp_path) -> None:
+    write_journey(tmp_path, "vote", HANGS)
+    executor, job = Executor(tmp_path, "r"), Job("journey-vote")
+    running = threading.Thread(target=executor.run_all, args=([job, Job("checks")], 1))
+    running.start()
+    try:
+        wait_until((tmp_path / "lab").exists, 120, "the journey runs")
+    finally:
+        executor.limit = time.time()
+        running.join()
+    assert (ran(tmp_path), (tmp_path / "lab").exists()) == ({"vote"}, False)
+    assert [entry.outcome for entry in summary.results_of(job, journal.read(executor.journal_of(job)))] == [
+        "failed"
+    ] * 3
 
 
 @pytest.mark.parametrize(("status", "expected", "cleanup"), [(0, "passed", []), (2, "failed", ["destroy -s vote"])])
 def test_the_exit_status_of_molecule_is_recorded(tmp_path, programs, status, expected, cleanup) -> None:
     programs.add("molecule", f'[ "$1" = destroy ] || {{ echo "$PGHA_LAB"; exit {status}; }}')
-    executor = Executor(tmp_path, "r")
-    executor.run_all([JOB], labs=2, checks=False)
-    assert outcome(executor) == expected
+    Executor(tmp_path, "r").run(PARTS["vote"])
+    assert journal.read(tmp_path / "vote.jsonl")[JOB].outcome == expected
     assert programs.calls("molecule") == ["destroy -s vote", "test -s vote", *cleanup]
-    assert (tmp_path / "vote.log").read_text() == f"{JOB.part.lab}\n"
-
-
-def test_a_job_is_terminated_at_the_limit_and_its_lab_is_removed(tmp_path, programs) -> None:
-    programs.add("molecule", '[ "$1" = destroy ] || sleep 600')
-    executor = Executor(tmp_path, "r", limit=time.time() + 2)
-    executor.run_all([JOB], labs=1, checks=False)
-    assert outcome(executor) == "started"
-    assert programs.calls("molecule")[-1] == "destroy -s vote"
+    assert (tmp_path / "vote.log").read_text() == "tvote\n"
 
 
 def test_a_part_that_runs_alone_overlaps_with_no_other_lab(tmp_path, programs) -> None:
     log = tmp_path / "order"
     programs.add("molecule", f'[ "$1" = destroy ] || {{ echo "$3" >>{log}; sleep 0.5; echo "$3" >>{log}; }}')
-    jobs = [Job(name, parts.PARTS[name], []) for name in ("vote", "watchdog", "web")]
-    Executor(tmp_path, "r").run_all(jobs, labs=2, checks=False)
+    Executor(tmp_path, "r").run_all([PARTS[name] for name in ("vote", "watchdog", "web")], 2)
     assert log.read_text().split() == ["vote", "vote", "watchdog", "watchdog", "web", "web"]
 
 
-def test_the_deadline_holds_back_a_slice_but_not_the_core(tmp_path, programs) -> None:
+def test_the_full_run_resumes_and_its_durations_are_recorded(tmp_path, programs, monkeypatch) -> None:
+    everything = ["all", "checks", "journey-drbd"]
+    programs.add("make", "exit 2")
+    assert runner.main(everything) == 1
+    (tmp_path / "journey-drbd.log").unlink()
+    programs.add("make", "")
+    assert runner.main(everything) == 0
+    assert (ran(tmp_path), last_line(tmp_path)) == ({"checks"}, "3 passed, 0 failed")
+    assert runner.main(["all", "nothing"]) == 1
+
+    monkeypatch.setattr(plan, "durations", dict)
+    monkeypatch.setattr(plan, "DURATIONS", tmp_path / "durations.json")
+    runner.main(["durations"])
+    recorded = json.loads(plan.DURATIONS.read_text())
+    assert {name: list(seconds) for name, seconds in recorded.items() if seconds} == {
+        "checks": [JOB],
+        "journey-drbd": [JOB],
+    }
+
+
+def test_a_change_is_listed_or_run_after_the_part_that_prepares_the_host(programs, monkeypatch, capsys) -> None:
+    monkeypatch.setattr(runner, "changed_paths", lambda base: [base])
     programs.add("molecule", "")
-    executor = Executor(tmp_path, "r", deadline=time.time())
-    executor.run_all([Job("slice", parts.PARTS["web"], [], optional=True), JOB], labs=1, checks=False)
-    assert programs.calls("molecule") == ["destroy -s vote", "test -s vote"]
-
-
-def test_a_slice_starts_only_if_its_first_test_fits_before_the_deadline(tmp_path, programs, monkeypatch) -> None:
-    monkeypatch.setattr(plan, "load_durations", lambda: {"web": {"long": 7200}, "vote": {"short": 60}})
-    programs.add("molecule", '[ "$1" = destroy ] || cat "$PGHA_EXPECTED"')
-    jobs = [
-        Job("web", parts.PARTS["web"], [ServerTest("long")], optional=True),
-        Job("vote", parts.PARTS["vote"], [ServerTest("short")], optional=True),
+    assert runner.main(["changed", "--base", "README.md"]) == 0
+    assert runner.main(["changed", "--base", "molecule/web/converge.yml", "--list"]) == 0
+    assert "    molecule/tests/service/test_web.py::t\n" in capsys.readouterr().out
+    assert not programs.calls("molecule")
+    # The fake runs no test.
+    assert runner.main(["changed", "--base", "molecule/web/converge.yml"]) == 1
+    assert [call for call in programs.calls("molecule") if call.startswith("test")] == [
+        "test -s default",
+        "test -s web",
     ]
-    Executor(tmp_path, "r", deadline=time.time() + 3600).run_all(jobs, labs=1, checks=False)
-    assert programs.calls("molecule") == ["destroy -s vote", "test -s vote"]
-    assert json.loads((tmp_path / "vote.log").read_text()) == {"short": 60}
-
-
-@pytest.mark.parametrize(("core_seconds", "expected"), [(180, {"short": 60}), (720, {"short": 120}), (3600, None)])
-def test_a_slice_expects_to_be_as_much_slower_as_the_core_was(tmp_path, programs, monkeypatch, core_seconds, expected):
-    monkeypatch.setattr(plan, "load_durations", lambda: {"web": {"short": 60}})
-    monkeypatch.setattr(execution, "Entry", lambda *fields: replace(Entry(*fields), seconds=core_seconds))
-    programs.add("molecule", '[ "$1" = destroy ] || cat "$PGHA_EXPECTED"')
-    jobs = [JOB, Job("web", parts.PARTS["web"], [ServerTest("short")], optional=True)]
-    Executor(tmp_path, "r", deadline=time.time() + 3600).run_all(jobs, labs=1, checks=False)
-    log = tmp_path / "web.log"
-    assert (json.loads(log.read_text()) if log.exists() else None) == expected

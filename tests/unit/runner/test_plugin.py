@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import time
 
 import pytest
 from ansible_collections.pgha.cluster.tests.runner import journal
@@ -17,7 +16,7 @@ from ansible_collections.pgha.cluster.tests.runner.catalog import PROJECT
 CONFTEST = """
 from ansible_collections.pgha.cluster.tests.runner import plugin
 def pytest_configure(config):
-    plugin.register(config, [])
+    config.pluginmanager.register(plugin)
 """
 TESTS = """
 import pytest
@@ -39,8 +38,6 @@ def test_other_stack(): pass
 @pytest.mark.scenarios("web")
 def test_other_scenario(): pass
 """
-TOMORROW = {"PGHA_STOP_AT": str(time.time() + 86400), "PGHA_EXPECTED": "expected.json"}
-NEXT_MONTH = {**TOMORROW, "PGHA_STOP_AT": str(time.time() + 30 * 86400)}
 
 
 @pytest.mark.parametrize(
@@ -48,11 +45,7 @@ NEXT_MONTH = {**TOMORROW, "PGHA_STOP_AT": str(time.time() + 30 * 86400)}
     [
         (False, {}, 0, [("first", "passed"), ("second", "passed")]),
         (True, {}, 1, [("after", "passed"), ("teardown", "failed")]),
-        (True, {"PGHA_FAULTS": "short", "PGHA_STOP_AT": "1"}, 0, [("after", "skipped")]),
-        (False, NEXT_MONTH, 0, [("first", "passed"), ("second", "passed")]),
-        (False, TOMORROW, 0, [("first", "passed"), ("second", "skipped")]),
-        (False, {"PGHA_STOP_AT": "1"}, 0, [("first", "passed"), ("second", "skipped")]),
-        (True, TOMORROW, 0, [("after", "skipped"), ("teardown", "skipped")]),
+        (True, {"PGHA_FAULTS": "short"}, 0, [("after", "passed")]),
         (False, {"PGHA_SELECTION": "selection.txt"}, 0, []),
     ],
 )
@@ -62,7 +55,6 @@ def test_a_verify_step_runs_and_records_its_own_tests(tmp_path, converged, envir
         "test_x.py": TESTS,
         "state.yml": f"converged: {converged}",
         "selection.txt": "test_x.py::test_after\n",
-        "expected.json": '{"test_x.py::test_first": 60, "test_x.py::test_second": 1e6, "test_x.py::test_after": 1e6}',
     }
     for name, text in files.items():
         (tmp_path / name).write_text(text)

@@ -1,0 +1,116 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# What `make test-changed` runs for a changed path. Every rule that matches counts, and `*` also matches `/`.
+# Under `run`, a name with a slash is a directory or file below molecule/tests. Any other names jobs of `make test-plan`.
+# Changed tests, scenarios and files of tests/support need no rule.
+
+# What every cluster uses.
+- paths:
+    - ansible.cfg
+    - galaxy.yml
+    - meta/*
+    - playbooks/confirm.yml
+    - playbooks/discover.yml
+    - playbooks/refuse.yml
+    - playbooks/status.yml
+    - playbooks/tasks/all_servers.yml
+    - playbooks/tasks/find_primary.yml
+    - playbooks/vars/cluster.yml
+    - plugins/action/*
+    - plugins/callback/*
+    - plugins/filter/*.py
+    - plugins/module_utils/__init__.py
+    - plugins/module_utils/common/*
+    - plugins/module_utils/inventory/*
+    - plugins/module_utils/model/*
+    - plugins/module_utils/operations/*
+    - plugins/module_utils/stacks/*
+    - plugins/module_utils/status/*
+    - plugins/modules/cluster_check.py
+    - plugins/modules/cluster_status.py
+    - plugins/modules/*_info.py
+    - plugins/modules/warn.py
+    - plugins/plugin_utils/*
+    - roles/common/*
+  run: [journey-minimal, journey-vote, cluster/]
+- paths:
+    - playbooks/converge.yml
+    - playbooks/deploy.yml
+    - playbooks/set_up.yml
+    - plugins/*/deploy_record.py
+    - plugins/*/node_code.py
+    - plugins/*/place.py
+    - plugins/modules/cluster_data_plan.py
+    - plugins/modules/cluster_deploy_check.py
+    - plugins/modules/daemon.py
+    - roles/host/*
+    - roles/postgresql/*
+  run: [journey-minimal, journey-release_upgrade, deploy/, upgrade/]
+
+# Stacks.
+- paths: [roles/stack_pacemaker/*, "*/stacks/pacemaker*", plugins/modules/pgsql_*, plugins/modules/crm_*]
+  run: [journey-minimal, journey-three_nodes, pacemaker, pacemaker-trixie]
+- paths: [roles/*pacemaker/*, plugins/module_utils/pacemaker/*]
+  run: [journey-minimal, journey-drbd, pacemaker, pacemaker-trixie]
+- paths: ["*corosync*", plugins/modules/q*_certificate.py, roles/vote_host/*]
+  run: [journey-minimal, cluster/test_pacemaker.py, settings/test_corosync.py, witness/test_removal.py]
+- paths: [plugins/module_utils/agent/*, "*/stacks/agent*", plugins/modules/agent_*, roles/*_agent/*]
+  run: [journey-vote, keepalived, vote]
+- paths: ["*keepalived*", "*vrrp*"]
+  run: [journey-keepalived, agent/test_vrrp.py]
+- paths: [roles/stack_vote/*, roles/vote_relay/*, plugins/module_utils/daemons/*]
+  run: [journey-vote, vote, clients/test_routed.py]
+- paths: ["*patroni*", roles/zookeeper/*]
+  run: [journey-patroni, "patroni*"]
+- paths: ["*drbd*", plugins/module_utils/storage/*, plugins/modules/cluster_split_brain_*, "*/cluster_verify_*"]
+  run: [journey-drbd, "drbd*", web]
+- paths: ["*shared_disk*", plugins/module_utils/storage/*, roles/stack_drbd/*, inventories/lab_shared/*]
+  run: [shared_disk, san]
+- paths: ["*nfs*"]
+  run: [nfs]
+
+# Features and operations.
+- paths: ["*fence*", "*fencing*"]
+  run: [fencing/]
+- paths: [roles/sbd/*, "*watchdog*"]
+  run: ["watchdog*"]
+- paths: [plugins/module_utils/postgres/*, plugins/modules/postgres_*]
+  run: [journey-minimal, journey-vote, rebuild/, failover/test_stale_primary.py, switchover/test_streaming.py]
+- paths: ["*rebuild*", plugins/modules/pg_basebackup.py, plugins/modules/pg_conninfo.py, plugins/modules/pg_standby.py]
+  run: [rebuild/, unattended/test_rejoin.py]
+- paths: [plugins/module_utils/node/*, roles/common_node/*, "*rejoin*", "*maintenance*"]
+  run: [journey-minimal, unattended/test_alerts.py, unattended/test_health.py, unattended/test_rejoin.py]
+- paths: ["*monitoring*", plugins/module_utils/node/metrics.py]
+  run: [unattended/test_prometheus.py]
+- paths: ["*drill*"]
+  run: [unattended/test_drill.py]
+- paths: ["*switchover*", plugins/modules/pooler_pause.py]
+  run: [switchover/]
+- paths: [playbooks/failover.yml, "*failover_check*", "*force_promote*"]
+  run: [failover/]
+- paths: ["*add_standby*", "*remove_standby*", "*/cluster_add_*", "*/cluster_remove_*"]
+  run: [membership/, patroni/test_operations.py]
+- paths: ["*reload*", "*restart*", roles/postgresql/*, plugins/filter/config_files.py]
+  run: [settings/]
+- paths: ["*secrets*", "*rotation*"]
+  run: [clients/test_rotation.py, deploy/test_secrets.py]
+- paths: ["*prox*", "*pgbouncer*", "*pgpool*", "*clients*", "*application*", "*sizing*"]
+  run: [journey-vote, clients/]
+- paths: ["*backup*", "*pgbackrest*", "*restore*"]
+  run: [journey-vote, backups/]
+- paths: ["*upgrade*"]
+  run: [journey-major_upgrade, major_upgrade/]
+
+# Inventories, the lab, and what the tests share.
+- paths: [inventories/example_minimal/*, inventories/example_pacemaker/*]
+  run: [journey-minimal, journey-three_nodes]
+- paths: [inventories/example_vote/*]
+  run: [journey-vote]
+- paths: [inventories/lab_*, molecule/conftest.py, molecule/shared/*, .config/molecule/*]
+  run: [cluster/]
+- paths: [inventories/lab_routed/*]
+  run: [routed]
+- paths: [inventories/lab_san/*]
+  run: [san]
+- paths: [playbooks/lab.yml, roles/lab/*, plugins/module_utils/lab/*, plugins/modules/lab_*, plugins/filter/lab.py]
+  run: [lab, journey-minimal, journey-drbd, deploy/test_bare_lab.py]
