@@ -23,7 +23,7 @@ from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, run
 from ..model.backups import BackupState
-from . import alerts, backup_watch, events, failover_slots
+from . import alerts, backup_watch, events, failover_slots, promotion_slots
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .detector import Detector, Memory
 from .events import Event
@@ -207,12 +207,16 @@ class Observer:
             self._backup = None
 
     def _maintain_slots(self) -> None:
-        if self._config.failover_slots and isinstance(self._service, PostgresProbe):
-            try:
+        if not isinstance(self._service, PostgresProbe):
+            return
+        try:
+            if self._config.failover_slots:
                 failover_slots.maintain(self._service.ask, self._seen, self._view.members, self._state_directory)
-                self._complain("failover slots", None)
-            except (PghaError, OSError) as error:
-                self._complain("failover slots", error)
+            if self._config.patroni:
+                promotion_slots.release(self._service.ask, self._seen, self._view.members)
+            self._complain("replication slots", None)
+        except (PghaError, OSError) as error:
+            self._complain("replication slots", error)
 
     def _report(self, found: list[Event]) -> None:
         """Send the events before storing them: the disk may be the problem."""

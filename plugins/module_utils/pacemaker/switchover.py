@@ -260,6 +260,9 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
             raise _promotion_refused(unproven) from unproven
         # Before the promotion: from then on, only a clean shutdown leaves this node's data safe to restart.
         write_primary_files(options.state_directory, OWNER)
+        # Afterwards a slot would begin at the promotion's checkpoint, past the divergence point.
+        with suppress(PghaError):
+            candidate.make_slots(list(options.slots))
         candidate.promote(time.monotonic() + FINAL_WAL_SECONDS)
         clock.end_phase("promotion")
         with suppress(PghaError):

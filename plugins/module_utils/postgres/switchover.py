@@ -247,6 +247,6 @@ class Candidate:
         wait_until(promoted, deadline, "this server is promoted")
 
     def make_slots(self, names: list[str]) -> None:
-        """Create the standbys' slots, so that WAL is retained from now on."""
+        """Create the standbys' slots, which retain WAL from the last checkpoint or restartpoint on."""
         for name in names:
             self._local.ask(SLOT, (name, name))

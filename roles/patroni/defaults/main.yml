@@ -6,6 +6,7 @@ patroni_port: 8009
 patroni_zookeeper: {}
 patroni_zookeeper_port: 2281
 patroni_postgresql: {}
+patroni_promotion_slots: []
 patroni_bootstrap: {}
 patroni_tls_ca_certificate: ""
 patroni_tls_ca_key: ""

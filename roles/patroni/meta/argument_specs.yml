@@ -35,7 +35,15 @@ argument_specs:
         default: {}
         description: >-
           The instance: C(address) for the standbys, C(port), C(data_directory), C(bin_directory), C(config_directory),
-          C(replication_user), C(rewind_user), C(socket_directories), and the C(mounts) that it needs.
+          C(replication_user), C(rewind_user), C(socket_directories), the C(mounts) that it needs, and optionally the
+          C(session) options of a superuser's connection.
+      patroni_promotion_slots:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          Physical replication slots that this member creates just before it is promoted. They must be listed in C(ignore_slots).
+          This role does not drop them.
       patroni_bootstrap:
         type: dict
         default: {}

@@ -12,6 +12,7 @@
       # Before the configuration, without which the packaged unit does not start.
       - {path: "{{ __patroni_drop_in }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'drop-in.conf.j2') }}"}
       - {path: "{{ __patroni_tls }}/postgresql.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'postgresql.conf.j2') }}"}
+      - {path: "{{ __patroni_tls }}/pre-promote", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'pre-promote.j2') }}"}
       - {path: "{{ __patroni_config }}", group: postgres, mode: "0640", content: "{{ lookup('ansible.builtin.template', 'config.yml.j2') }}"}
       - {path: /etc/pgha/patroni.json, mode: "0644", content: "{{ __patroni_client | to_nice_json }}\n"}
       - {path: /etc/needrestart/conf.d, state: directory, mode: "0755"}

@@ -11,6 +11,7 @@
     patroni_zookeeper_port: "{{ __stack_patroni_layout.zookeeper_port }}"
     # Strict mode follows in `start`: it would block the creation of the roles that the first standby needs.
     patroni_bootstrap: "{{ __stack_patroni_settings | combine({'synchronous_mode_strict': false}) }}"
+    patroni_promotion_slots: "{{ __stack_patroni_topology.slots | dict2items | rejectattr('key', 'eq', inventory_hostname) | map(attribute='value') }}"
     patroni_postgresql:
       address: "{{ __stack_patroni_topology.peers[inventory_hostname] }}"
       port: "{{ postgresql_port }}"
@@ -20,6 +21,7 @@
       socket_directories: "{{ __postgresql_wanted.unix_socket_directories }}"
       replication_user: "{{ postgresql_replication_user }}"
       rewind_user: "{{ postgresql_rewind_user }}"
+      session: "{{ __postgresql_session }}"
       mounts: "{{ [postgresql_data_directory, postgresql_wal_directory] | select | list + postgresql_tablespace_directories }}"
     patroni_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
     patroni_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"

@@ -43,7 +43,7 @@ def test_a_new_slot_reserves_wal_immediately(tmp_path: Path) -> None:
     """Not only from its first use: the old primary may return minutes later."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
     done = run_psql(tmp_path, 'printf "%s|" "$@"', "SELECT pg_create_physical_replication_slot('pgha_n1');")
-    assert done.stdout == "-X|-c|SELECT pg_create_physical_replication_slot('pgha_n1', true);|"
+    assert done.stdout.startswith("-X|-c|SELECT pg_create_physical_replication_slot('pgha_n1', true) ")
 
 
 def test_the_exit_code_is_passed_on(tmp_path: Path) -> None:

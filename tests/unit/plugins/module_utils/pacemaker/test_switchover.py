@@ -225,6 +225,8 @@ def test_the_old_primary_is_marked_disconnect_before_the_promotion(
     assert recorded == ["DISCONNECT"]
     assert cluster.record("pm-t2") == "LATEST"
     assert list(phases) == ["stop", "promotion", "addresses"]
+    first = next(statement for statement in local.asked if "pg_promote" in statement or "_slot(" in statement)
+    assert "pg_create_physical_replication_slot" in first, "a later slot would not retain the divergence point"
     assert (options.state_directory / pgsql_state.LOCK_FILE).exists()
 
 

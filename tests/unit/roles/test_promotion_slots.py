@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A promotion retains the WAL that the old primary needs, with a real PostgreSQL that is written to at once."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.node import promotion_slots
+from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import PRIMARY, STANDBY, ServiceView
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.agent_hooks import AGENT, FUNCTION
+from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.unit.roles.test_postgres_wrappers import rendered
+
+SLOTS = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"
+# The resource agent's own slot functions, around a promotion after which clients write at once.
+RESOURCE_AGENT = """
+SU=runuser OCF_RESKEY_pgdba=postgres NODENAME=n2 NODE_LIST=$OCF_RESKEY_node_list OCF_ERR_GENERIC=1
+psql_options="-h $OCF_RESKEY_socketdir -p $OCF_RESKEY_pgport"
+ocf_log() { :; }
+ocf_exit_reason() { echo "$*" >&2; }
+case $1 in
+monitor) delete_replication_slots ;;
+promote)
+    exec_sql "SELECT pg_promote()"
+    for _ in 1 2 3; do exec_sql "INSERT INTO ledger DEFAULT VALUES; SELECT pg_switch_wal()"; done
+    exec_sql CHECKPOINT
+    create_replication_slots
+    ;;
+esac
+"""
+
+
+@pytest.fixture(name="pair")
+def _pair() -> Iterator[tuple[LocalPostgres, LocalPostgres]]:
+    with busy.small_segments() as old:
+        yield old, old.standby()
+
+
+def assert_retains_the_divergence_point(server: LocalPostgres) -> None:
+    busy.advance(server, 3)
+    divergence = (server.data / "pg_wal/00000002.history").read_text().split()[1]
+    assert server.sql(f"SELECT bool_and(restart_lsn <= '{divergence}') FROM pg_replication_slots") == "t"
+
+
+def test_the_resource_agent_keeps_the_slots_from_before_the_promotion(pair, tmp_path: Path) -> None:
+    old, new = pair
+    psql, _pg_ctl = rendered(new, "pacemaker", tmp_path)
+    functions = [found[0] for found in FUNCTION.finditer(AGENT.read_text()) if "slot" in found[1] or "sql" in found[1]]
+    agent = tmp_path / "resource.d/heartbeat/pgsql"
+    agent.parent.mkdir(parents=True)
+    agent.write_text("\n".join(["#!/bin/sh", *functions, RESOURCE_AGENT]))
+    agent.chmod(0o755)
+    parameters = {
+        "pgdata": new.data, "psql": psql, "socketdir": new.directory, "pgport": new.port,
+        "node_list": "n1 n2 db-3", "replication_slot_name": "pgha", "CRM_meta_on_node": "n2",
+    }  # fmt: skip
+    environment = {f"OCF_RESKEY_{name}": str(value) for name, value in parameters.items()}
+    environment |= {"PATH": os.environ["PATH"], "OCF_ROOT": str(tmp_path), "HA_RSCTMP": str(tmp_path)}
+
+    new.sql("SELECT pg_create_physical_replication_slot('pgha_n1', true)")
+    subprocess.run([agent, "monitor"], env=environment, cwd="/", check=True, timeout=60)
+    assert not new.sql(SLOTS), "a standby drops the slots of its time as primary"
+
+    with busy.load(old):
+        old.kill()
+    wrapper = PROJECT / "roles/stack_pacemaker/files/pgsql"
+    subprocess.run(["/bin/sh", wrapper, "promote"], env=environment, cwd="/", check=True, timeout=60)
+    assert new.sql(SLOTS) == "pgha_db_3 pgha_n1"
+    assert_retains_the_divergence_point(new)
+
+
+def test_a_patroni_member_holds_the_wal_until_each_node_streams(pair, tmp_path: Path) -> None:
+    old, new = pair
+    instance = {"bin_directory": str(new.bin), "socket_directories": f"{new.directory}, /tmp", "port": new.port}
+    template = {"src": str(PROJECT / "roles/patroni/templates/pre-promote.j2"), "mode": "0644"}
+    lists = {"fitting": ["pgha_n1", "pgha_n3"], "too-many": [f"pgha_n{number}" for number in range(3, 9)]}
+    tasks = [
+        {
+            "ansible.builtin.template": {**template, "dest": str(new.directory / name)},
+            "vars": {"patroni_postgresql": instance, "patroni_promotion_slots": slots, "ansible_managed": "Managed"},
+        }
+        for name, slots in lists.items()
+    ]
+    done = play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": tasks})
+    assert done.returncode == 0, done.stdout + done.stderr
+    nodes = ["n1", "n2", "n3"]
+
+    new.must("/bin/sh", "too-many")
+    assert not new.sql(SLOTS), "Patroni could not create its own"
+    new.must("/bin/sh", "fitting")
+    promotion_slots.release(new.sql, ServiceView(STANDBY, streaming=True), nodes)
+    assert not new.sql(SLOTS), "a standby that streams needs none"
+
+    with busy.load(old):
+        old.kill()
+    new.must("/bin/sh", "fitting")
+    new.must("/bin/sh", "fitting")
+    busy.promote(new)
+    assert_retains_the_divergence_point(new)
+    replicas = [{"name": "n1", "state": "catchup"}, {"name": "n3", "state": "streaming"}]
+    promotion_slots.release(new.sql, ServiceView(PRIMARY, replicas=replicas), nodes)
+    assert new.sql(SLOTS) == "pgha_n1"
