@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
 from ..module_utils.common import spellings
 from ..module_utils.node.config import EXPORTER_PORTS
+from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
 from ..module_utils.stacks.registry import stack_named
 
 
@@ -34,9 +35,19 @@ def exporter_port(job: str) -> int:
     return EXPORTER_PORTS[job]
 
 
+def safety_constraints(replication: str, mode: str = "sync", vips: Collection[str] = ()) -> str:
+    """Return the constraints that status checks, in crmsh syntax."""
+    return "\n".join(map(str, for_drbd() if replication == "drbd" else for_streaming(mode, vips)))
+
+
 class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {"capabilities": capabilities, "exporter_port": exporter_port, "health_sources": health_sources}
+        return {
+            "capabilities": capabilities,
+            "exporter_port": exporter_port,
+            "health_sources": health_sources,
+            "safety_constraints": safety_constraints,
+        }

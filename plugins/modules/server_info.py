@@ -91,6 +91,11 @@ options:
         description: The replication mode.
         type: str
         default: sync
+      vips:
+        description: The kinds of VIP that the cluster must have, such as V(write). By default those in the CIB.
+        type: list
+        elements: str
+        version_added: 0.3.0
       record:
         description: The file of M(pgha.cluster.deploy_record).
         type: path

@@ -9,31 +9,11 @@ Pure. This module util is private to the collection.
 from __future__ import annotations
 
 import xml.etree.ElementTree as ET
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from .parse import parse_properties
+from .safety_constraints import PRIMARY_VIPS, Constraint, for_drbd, for_streaming
 
-BANS = {
-    "data-must-be-proven": {("pgha-data", "not_defined", ""), ("pgha-data", "ne", "ready")},
-    "memory-must-be-current": {("pgha-current", "not_defined", "")},
-    "only-with-every-commit": {
-        ("postgresql-data-status", "defined", ""),
-        ("postgresql-data-status", "ne", "LATEST"),
-        ("postgresql-data-status", "ne", "STREAMING|SYNC"),
-    },
-    "only-who-answers": {("postgresql-status", "eq", "STOP")},
-    "only-a-complete-disk": {("master-disk", "not_defined", ""), ("master-disk", "lt", "10")},
-}
-"""Location rules with the score -INFINITY, and their expressions."""
-ASYNC = ("postgresql-data-status", "ne", "STREAMING|ASYNC")
-STREAMING = (
-    *(name for name in BANS if name != "only-a-complete-disk"),
-    "write-with-primary",
-    "replication-with-primary",
-    "promote-before-write",
-    "promote-before-replication",
-)
-DRBD = ("only-a-complete-disk", "service-with-disk", "promote-before-service")
 LEFT_ON = {
     "startup-fencing": "a node that has not been seen counts as off without being fenced",
     "enable-startup-probes": "a primary that is already running goes unnoticed",
@@ -42,21 +22,13 @@ LEFT_ON = {
 FALSE = ("false", "no", "n", "off", "0")
 
 
-def _constraint(cib: ET.Element, name: str, mode: str) -> str:
-    element = cib.find(f"configuration/constraints/*[@id='{name}']")
-    if element is None:
-        return f"the constraint {name} is missing from the CIB"
-    if name in BANS:
-        wanted = BANS[name] | ({ASYNC} if name == "only-with-every-commit" and mode == "async" else set())
-        found = {
-            (one.get("attribute"), one.get("operation"), one.get("value", "")) for one in element.iter("expression")
-        }
-        intact = found == wanted and [rule.get("score") for rule in element.iterfind("rule")] == ["-INFINITY"]
-    elif element.tag == "rsc_order":
-        intact = element.get("kind", "Mandatory") == "Mandatory"
-    else:
-        intact = element.get("score") in ("INFINITY", "+INFINITY")
-    return "" if intact else f"the constraint {name} has been changed in the CIB"
+def _constraints(cib: ET.Element, constraints: Iterable[Constraint]) -> Iterator[str]:
+    for constraint in constraints:
+        element = cib.find(f"configuration/constraints/*[@id='{constraint.name}']")
+        if element is None:
+            yield f"the constraint {constraint.name} is missing from the CIB"
+        elif not constraint.is_intact(element):
+            yield f"the constraint {constraint.name} has been changed in the CIB"
 
 
 def _pairs(element: ET.Element, kind: str) -> Mapping[str, str]:
@@ -83,8 +55,17 @@ def _postgresql(cib: ET.Element, mode: str) -> Iterator[str]:
             yield f"the operation {one.get('id')} of the resource postgresql is disabled, or its failure is ignored"
 
 
-def drift(cib: ET.Element, *, streaming: bool, mode: str, fenced: bool) -> Iterator[tuple[str, str]]:
-    """Yield each difference with the command that reverts it; the command is empty if a deploy reverts it."""
+def _has(cib: ET.Element, resource: str) -> bool:
+    return cib.find(f"configuration/resources/*[@id='{resource}']") is not None
+
+
+def drift(
+    cib: ET.Element, *, streaming: bool, mode: str, fenced: bool, vips: Collection[str] | None = None
+) -> Iterator[tuple[str, str]]:
+    """Yield each difference with the command that reverts it; the command is empty if a deploy reverts it.
+
+    :param vips: the kinds of VIP in the inventory; by default those in the CIB.
+    """
     properties = parse_properties(cib)
     fencing = properties.get("stonith-enabled", "true").lower() not in FALSE
     if fenced and not fencing:
@@ -101,9 +82,9 @@ def drift(cib: ET.Element, *, streaming: bool, mode: str, fenced: bool) -> Itera
         if fenced and ours and requires in ("nothing", "quorum"):
             text = f"requires is {requires} for {name} in the CIB: a failover does not wait for fencing"
             yield text, f"on any node: crm configure edit, and remove requires={requires}"
-    if not streaming:
-        replicated = cib.find("configuration/resources/clone[@id='disk-clone']") is not None
-        found = [_constraint(cib, name, mode) for name in DRBD if replicated]
+    if streaming:
+        kinds = [kind for kind in PRIMARY_VIPS if _has(cib, f"{kind}-address")] if vips is None else vips
+        found = [*_constraints(cib, for_streaming(mode, kinds)), *_postgresql(cib, mode)]
     else:
-        found = [*(_constraint(cib, name, mode) for name in STREAMING), *_postgresql(cib, mode)]
-    yield from ((text, "") for text in found if text)
+        found = [*_constraints(cib, for_drbd() if _has(cib, "disk-clone") else [])]
+    yield from ((text, "") for text in found)

@@ -25,6 +25,7 @@ from .registry import stack_named
 OPTIONS: dict[str, dict[str, Any]] = {
     "stack": {"type": "str", "required": True},
     "mode": {"type": "str", "default": "sync"},
+    "vips": {"type": "list", "elements": "str"},
     "record": {"type": "path", "required": True},
     "config_directory": {"type": "path"},
 }
@@ -166,6 +167,8 @@ def look(
     if data_directory and capabilities.corosync and (traces or cib is not None):
         found += [(f"on {name}, {one}", HOOK_STEP) for one in agent_hooks.problems(replication=capabilities.streaming)]
     if cib is not None:
-        changed = cib_drift.drift(cib, streaming=capabilities.streaming, mode=given["mode"], fenced=fenced)
+        changed = cib_drift.drift(
+            cib, streaming=capabilities.streaming, mode=given["mode"], fenced=fenced, vips=given.get("vips")
+        )
         found += [(f"drift: {text}", step) for text, step in changed]
     return [{"problem": problem, "step": step} for problem, step in found]

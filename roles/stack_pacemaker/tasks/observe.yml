@@ -25,6 +25,7 @@
     drift:
       stack: pacemaker
       mode: "{{ __stack_pacemaker_input_replication_mode }}"
+      vips: "{{ __stack_pacemaker_topology.virtual | list }}"
       record: "/var/lib/pgha-deploy-{{ __stack_pacemaker_input_cluster_name }}.json"
       config_directory: "{{ postgresql_config_directory }}"
   register: stack_pacemaker_observed

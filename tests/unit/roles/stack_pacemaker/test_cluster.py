@@ -12,6 +12,7 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.pgha.cluster.plugins.filter.stacks import safety_constraints
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from jinja2 import ChainableUndefined, Environment
@@ -53,6 +54,7 @@ def rendered(template: str, **known: object) -> str:
         "pgha.cluster.fence_topology": lambda *_given: [],
         "pgha.cluster.fence_delay": len,
         "pgha.cluster.export_primitives": list,
+        "pgha.cluster.safety_constraints": safety_constraints,
     }
     return environment.from_string((PROJECT / "roles" / template).read_text("utf-8")).render(known)
 

@@ -14,13 +14,33 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 DEPLOYED = (PROJECT / "tests/fixtures/pacemaker/2.1/configuration-deployed.xml").read_text(encoding="utf-8")
 
 
-def said(text: str, mode: str = "sync") -> list[str]:
+def said(text: str, mode: str = "sync", vips: list[str] | None = None) -> list[str]:
     cib = ET.fromstring(f"<cib>{text}</cib>")
-    return [problem for problem, _step in drift(cib, streaming=True, mode=mode, fenced=True)]
+    return [problem for problem, _step in drift(cib, streaming=True, mode=mode, fenced=True, vips=vips)]
 
 
 def test_a_deployed_cluster_has_no_drift() -> None:
     assert said(DEPLOYED) == []
+
+
+def without_the_replication_vip() -> str:
+    configuration = ET.fromstring(DEPLOYED)
+    for section in (configuration.find("resources"), configuration.find("constraints")):
+        for element in [element for element in section if "replication-address" in element.attrib.values()]:
+            section.remove(element)
+    return ET.tostring(configuration, encoding="unicode")
+
+
+@pytest.mark.parametrize("vips", [["write"], ["write", "read"], None])
+def test_a_cluster_without_a_replication_vip_has_no_drift(vips: list[str] | None) -> None:
+    assert said(without_the_replication_vip(), vips=vips) == []
+
+
+def test_the_constraints_of_a_vip_in_the_inventory_must_exist() -> None:
+    assert said(without_the_replication_vip(), vips=["write", "replication"]) == [
+        "the constraint replication-with-primary is missing from the CIB",
+        "the constraint promote-before-replication is missing from the CIB",
+    ]
 
 
 def test_a_replication_mode_that_differs_from_the_inventory_is_drift() -> None:
