@@ -51,7 +51,7 @@ options:
         type: dict
         required: true
       bmc_address:
-        description: The address of the server's BMC, in the network C(management).
+        description: The address of the server's BMC, in the network C(management), or without one in C(public).
         type: str
         required: true
       bmc_port:

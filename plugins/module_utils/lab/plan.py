@@ -71,8 +71,9 @@ def _subnet(network: Network) -> ipaddress.IPv4Network | None:
 def _address_problems(lab: Lab) -> Iterable[str]:
     subnets = {network.name: _subnet(network) for network in lab.networks}
     seen: dict[str, str] = {network.gateway: "this host" for network in lab.networks if _subnet(network)}
+    bmc_network = "management" if "management" in subnets else "public"
     for server in lab.servers:
-        for network, address in [*server.addresses.items(), ("management", server.bmc_address)]:
+        for network, address in [*server.addresses.items(), (bmc_network, server.bmc_address)]:
             what = f"{server.name}'s BMC" if address == server.bmc_address else f"{server.name} ({network})"
             subnet = subnets.get(network)
             if network not in subnets:

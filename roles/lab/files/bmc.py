@@ -73,6 +73,13 @@ class Bmc:
             process = subprocess.Popen(
                 argv, cwd=self.directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
             )
+            subprocess.Popen(
+                [os.path.join(LAB, "cipher_suites"), self.configuration, str(process.pid)],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+            )
         with open(self.pidfile, "w", encoding="utf-8") as file:
             file.write(str(process.pid))
 
