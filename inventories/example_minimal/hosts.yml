@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The smallest real cluster: two nodes on one network, and one database. Keep the vault_* variables in a vault.
+# The smallest real cluster: two nodes on one network, and one database. The vault_* variables are in group_vars/all.yml.
 all:
   vars:
     pgha_stack: pacemaker

@@ -19,8 +19,8 @@ def test_the_secrets_file_is_created_in_a_copied_inventory(tmp_path: Path) -> No
     named = [re.findall(r"^ *pgha_secrets_file: (.*)", text, re.MULTILINE)[0] for text in texts]
     assert len(set(named)) == 1 < len(named), "all examples use the same path, so testing one is enough"
     mine = tmp_path / "mine"
-    # This one has no group_vars yet.
-    shutil.copytree(PROJECT / "inventories/example_minimal", mine)
+    # Without its group_vars, which the deploy must then create.
+    shutil.copytree(PROJECT / "inventories/example_minimal", mine, ignore=shutil.ignore_patterns("group_vars"))
     play = {
         "hosts": "localhost",
         "gather_facts": False,
