@@ -165,9 +165,18 @@ molecule-%: venv programs ## One scenario, such as molecule-pacemaker (RELEASE=b
 	@export PGHA_RELEASE=$(RELEASE) PGHA_STACK=$(or $(STACK_OF_$*),$*); \
 	molecule destroy -s $* && molecule test -s $*
 
+.PHONY: soak
+soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|patroni MINUTES=30 SEED= RELEASE=)
+	@PYTHONPATH=$(COLLECTIONS) python -m tests.soak $(STACK) --release $(RELEASE) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED))
+
 .PHONY: bench
-bench: venv ## Measure deploy time, write outages, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
+bench: venv ## Measure deploy time, write outages idle and under load, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench$(if $(PROXY),.proxies,$(if $(WITH_BACKUP),.backups))
+	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) bench-busy)
+
+.PHONY: bench-busy
+bench-busy: venv programs ## Measure outage and time to redundancy under the application's load, beside Patroni (STACK= RELEASE=)
+	PGHA_STACK='$(STACK)' PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.busy
 
 .PHONY: bench-compare
 bench-compare: venv ## Measure the same faults on every stack, Patroni included, for hours; resumes (STACKS="vote patroni")

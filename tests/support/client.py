@@ -12,5 +12,5 @@ USER = "pgha_test"
 
 
 def login(port: int) -> Login:
-    """Return their login; the password comes from the environment (PGPASSWORD)."""
-    return Login(DATABASE, USER, os.environ["PGPASSWORD"], port)
+    """Return their login, from the environment that :class:`traffic.Traffic` sets."""
+    return Login(os.environ.get("PGDATABASE", DATABASE), os.environ.get("PGUSER", USER), os.environ["PGPASSWORD"], port)

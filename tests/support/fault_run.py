@@ -145,12 +145,12 @@ class FaultLog:
             measured.commits = traffic.acknowledged_since(0)
             measured.primary_after = cluster.primary().name
         traffic.check_guarantees(cluster.rows(traffic), run.shared, asynchronous=run.asynchronous, resumed=run.resumed)
-        self._must_have_kept(cluster.written())
+        self.must_have_kept(cluster.written())
         self.measured.append(measured)
         self.path.parent.mkdir(parents=True, exist_ok=True)
         self.path.write_text(json.dumps([asdict(one) for one in self.measured], indent=1) + "\n", encoding="utf-8")
 
-    def _must_have_kept(self, rows: dict[str, int]) -> None:
+    def must_have_kept(self, rows: dict[str, int]) -> None:
         """Fail if the primary lacks rows of an earlier run, as it would after a faulty rebuild."""
         gone = {
             writer: (count, rows.get(writer, 0)) for writer, count in self.kept.items() if rows.get(writer, 0) < count

@@ -27,6 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
     State,
 )
 
+from .client import DATABASE, USER
 from .lab import patient, wait_until
 
 PACKAGE = __package__ or ""
@@ -72,6 +73,8 @@ class Endpoints:
     port: int = 5432
     entry: tuple[str, int] | None = None
     """The address and port that the writer uses instead of the write VIP."""
+    database: str = DATABASE
+    user: str = USER
 
 
 @dataclass
@@ -133,6 +136,8 @@ class Traffic:
         argv += ["--seconds", str(patient(self.seconds))]
         environment = {
             **os.environ,
+            "PGDATABASE": self.place.database,
+            "PGUSER": self.place.user,
             "PGPASSWORD": self.place.password,
             "PYTHONPATH": os.pathsep.join(path for path in sys.path if path),
         }

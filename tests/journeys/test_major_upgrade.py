@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""example_vote with backups goes from PostgreSQL 15 to 17 under the application's load, as the manual describes."""
+
+import re
+
+from ansible_collections.pgha.cluster.tests.support import steps
+from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
+
+EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,))
+OLD_PACKAGES = (
+    "cd /etc/apt && sed -n '1s/trixie/bookworm/w sources.list.d/previous.list' sources.list && apt-get -qq update"
+)
+
+
+def test_deploy(cluster, application):
+    for server in cluster.servers():
+        server.must(OLD_PACKAGES, timeout=300)
+    cluster.declare("version", {"postgresql_version": 15})
+    deploy_and_start(application)
+
+
+def test_upgrade(cluster, application):
+    cluster.declare("version", {"postgresql_version": 17})
+    with application.step("upgrade") as run:
+        output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
+        run.primary_is(run.primary)
+    assert application.ask("SHOW server_version_num").startswith("17")
+    # The manual's last step.
+    old_data = {path for paths in re.findall(r"Delete((?: /[\w/.-]+)+)", output) for path in paths.split()}
+    assert any(path.startswith(application.tablespace) for path in old_data), output[-3000:]
+    for server in cluster.servers():
+        server.must(f"rm -rf {' '.join(old_data)}")
+
+
+def test_crash(application):
+    steps.crash(application)
+
+
+def test_verify_backup(application):
+    steps.without_interruption(application, "verify_backup")
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.verify()

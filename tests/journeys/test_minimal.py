@@ -1,0 +1,106 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The README's install recipe, word for word, and then a first day: a drill, a switchover and a crash.
+
+Only the addresses and the secrets of example_minimal change. Ansible has its default configuration, runs the installed
+archive, and logs in as a user with sudo.
+"""
+
+import json
+import re
+import secrets
+import shlex
+import shutil
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support import steps
+from ansible_collections.pgha.cluster.tests.support.examples import Example
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, InstalledPlaybooks
+from ansible_collections.pgha.cluster.tests.support.terminal import type_into_a_shell
+from ansible_collections.pgha.cluster.tests.support.users import SUDO_USER, add_sudo_user
+
+EXAMPLE = Example("minimal", "jminimal", "10.150")
+VAULT_PASSWORD = secrets.token_hex(8)
+
+
+class UsersPlaybooks(InstalledPlaybooks):
+    """The Ansible, the collection and the inventory that the recipe leaves in a home directory."""
+
+    def __init__(self, home, ssh_options):
+        (home / ".ansible" / "collections").mkdir(parents=True)
+        super().__init__(home / ".ansible" / "collections", home / "inventory", {})
+        self.home, self.ssh_options = home, ssh_options
+        (home / "vault_password").write_text(VAULT_PASSWORD)
+
+    def shell_environment(self):
+        """That of a new login shell. The user's name and key are those of ~/.ssh/config."""
+        inherited = {name: value for name, value in super().environment().items() if not name.startswith("ANSIBLE_")}
+        path = ":".join(entry for entry in inherited["PATH"].split(":") if not entry.startswith(str(PROJECT)))
+        ssh = f"{self.ssh_options} -o User={SUDO_USER}"
+        return {**inherited, "HOME": str(self.home), "PATH": path, "ANSIBLE_SSH_COMMON_ARGS": ssh}
+
+    def environment(self):
+        shell = self.shell_environment()
+        return {
+            **shell,
+            "PATH": f"{self.home}/ansible/bin:{shell['PATH']}",
+            "ANSIBLE_CONFIG": str(self.config),
+            "ANSIBLE_VAULT_PASSWORD_FILE": str(self.home / "vault_password"),
+        }
+
+
+@pytest.fixture(scope="module")
+def home(tmp_path_factory):
+    # Not below the checkout: the path of an SSH control socket is limited to 108 bytes.
+    path = tmp_path_factory.mktemp("home")
+    yield path
+    shutil.rmtree(path)
+
+
+def test_the_readme_installs_and_deploys(cluster, application, home):
+    for server in cluster.lab:
+        add_sudo_user(server)
+    recipe = re.search(r"^## Install it$.*?```sh\n(.*?)```", (PROJECT / "README.md").read_text(), re.M | re.S)[1]
+    cluster.playbooks = UsersPlaybooks(home, cluster.ssh_options)
+    # In place of typing, the editor copies the files that have the lab's addresses and secrets.
+    editor = home / "editor"
+    editor.write_text(f'#!/bin/sh\nfor file; do cp {shlex.quote(str(cluster.work))}/"$file" "$file" || exit; done\n')
+    editor.chmod(0o755)
+    environment = {**cluster.playbooks.shell_environment(), "EDITOR": str(editor)}
+    output = type_into_a_shell(recipe, PROJECT, environment, password=VAULT_PASSWORD, seconds=1200)
+    (cluster.work / "recipe.log").write_text(output)
+    assert cluster.password not in (home / "inventory/group_vars/all.yml").read_text() + output
+    application.require_status_ok()
+
+
+def test_the_application_moves_in(cluster, application, home):
+    """Its preloaded extension needs a restart."""
+    settings = {"pgha_postgresql_settings": application.variables["pgha_postgresql_settings"]}
+    (home / "inventory/group_vars/pgha_database.yml").write_text(json.dumps(settings))
+    cluster.playbooks.must("reload")
+    cluster.playbooks.must("rolling_restart")
+    application.start()
+
+
+def test_drill(cluster, application):
+    with application.step("drill"):
+        output = cluster.playbooks.must(
+            "drill", pgha_confirm=cluster.cluster_name, pgha_output_directory=str(cluster.work)
+        ).output
+    [report] = cluster.work.glob("drill-*.json")
+    assert [fault["rpo_commits"] for fault in json.loads(report.read_text())["faults"]] == [0] * 5
+    # The drill would rebuild a former primary that does not rejoin by itself.
+    assert "Copy the primary's data" not in output
+
+
+def test_switchover(application):
+    steps.switchover(application)
+
+
+def test_crash_and_rejoin(application):
+    steps.crash(application)
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.verify()

@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A busy cluster that the last release has deployed, with proxies and backups, takes this tree without interruption."""
+
+import pytest
+from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
+from ansible_collections.pgha.cluster.tests.support import releases, steps
+from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support.playbooks import Playbooks
+
+
+@pytest.fixture(scope="module")
+def example(tmp_path_factory):
+    """The release's own example: an upgrade must need no edit."""
+    tree = releases.export(releases.RELEASE_0_2_0, tmp_path_factory.mktemp("release"))
+    return Example("vote", "jrelease", "10.157", additions=(PROXIES, BACKUPS), tree=tree)
+
+
+def instances(application):
+    return [application.ask(steps.STARTED, server) for server in application.cluster.servers()]
+
+
+def test_the_release_deploys_and_takes_a_backup(cluster, application, example):
+    cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, cluster.playbooks.variables)
+    deploy_and_start(application)
+    # At this verbosity Ansible prints the file of each task.
+    assert f"task path: {example.tree}/.collections/" in cluster.playbooks.must("backup", "-vv").output
+
+
+def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(cluster, application):
+    before, promised = instances(application), shape_of(cluster.status())
+    cluster.playbooks = Playbooks(cluster.inventory, cluster.playbooks.variables)
+    steps.without_interruption(application, "deploy")
+    assert instances(application) == before
+    assert not breaks(promised, shape_of(cluster.status()))
+
+
+def test_another_deploy_changes_nothing(cluster):
+    again = cluster.playbooks.must("deploy", pgha_thorough=True)
+    assert not again.changed, again.changes
+
+
+def test_the_backup_of_the_release_is_restorable(application):
+    steps.without_interruption(application, "verify_backup")
+
+
+def test_crash(application):
+    steps.crash(application)
+
+
+@pytest.mark.parametrize("entry", steps.ENTRIES)
+def test_every_port_leads_to_the_new_roles(application, entry):
+    steps.ask_with_driver(application, "psycopg", entry)
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.verify()

@@ -1,0 +1,46 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""example_pacemaker with a third node, on Debian 13, with a busy application."""
+
+from ansible_collections.pgha.cluster.tests.support import faults, steps
+from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.examples import Example
+
+THIRD_NODE = """
+pgha_database:
+  hosts:
+    db3:
+      ansible_host: {prefix}.2.13
+      pgha_addresses: {public: {prefix}.0.13, replication: {prefix}.1.13, management: {prefix}.2.13}
+      pgha_fence_devices:
+        - name: fence-db3
+          agent: fence_ipmilan
+          options: {ip: {prefix}.2.113, username: fencing, lanplus: 1}
+          secrets: {password: "{{ vault_fence_db3_password }}"}
+"""
+EXAMPLE = Example("pacemaker", "jthree", "10.155", "trixie", (THIRD_NODE,))
+
+
+def test_deploy(application):
+    deploy_and_start(application)
+
+
+def test_switchover(application):
+    steps.switchover(application)
+
+
+def test_crash(application):
+    steps.crash(application)
+
+
+def test_power_cut(application):
+    steps.power_cut(application)
+
+
+def test_power_cut_of_a_standby(application):
+    steps.lose_standby(application, "power cut of a standby", faults.power_cut)
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.verify()

@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""example_vote with proxies and backups, a busy application and real drivers: a power cut, and a restore to a time."""
+
+import time
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
+from ansible_collections.pgha.cluster.tests.support import drivers, steps
+from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, PROXIES, Example
+
+EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS))
+
+
+def test_deploy(application):
+    deploy_and_start(application)
+
+
+@pytest.mark.parametrize("entry", steps.ENTRIES)
+@pytest.mark.parametrize("driver", drivers.DRIVERS)
+def test_a_driver_gets_its_own_results(application, driver, entry):
+    steps.ask_with_driver(application, driver, entry)
+
+
+def test_power_cut(application):
+    steps.power_cut(application)
+
+
+@pytest.mark.parametrize("entry", steps.ENTRIES)
+def test_every_port_leads_to_the_new_roles(application, entry):
+    steps.ask_with_driver(application, "psycopg", entry)
+
+
+def test_backup(application):
+    steps.without_interruption(application, "backup", pgha_backup_type="full")
+
+
+def test_verify_backup(application):
+    steps.without_interruption(application, "verify_backup")
+
+
+def test_restore_to_the_time_before_a_mistake(cluster, application):
+    application.ask("CREATE TABLE precious AS SELECT generate_series(1, 1000) AS n")
+    with cluster.traffic("restore") as traffic:
+        application.wait_busy()
+        before = time.monotonic()
+        target = application.ask("SELECT now()")
+        after = time.monotonic()
+        application.ask("DROP TABLE precious")
+        traffic.wait_writes(time.monotonic(), steps.OUTAGE_SECONDS, "clients commit after the mistake")
+        began = time.monotonic()
+        cluster.playbooks.must("restore", pgha_confirm=cluster.cluster_name, pgha_restore_to=target)
+        ended = time.monotonic()
+        cluster.recover()
+        traffic.wait_writes(ended, steps.OUTAGE_SECONDS, "clients commit on the restored cluster")
+
+    assert application.ask("SELECT count(*) FROM precious") == "1000"
+    rows = set(cluster.rows(traffic))
+    commits = [attempt for attempt in traffic.ledger() if attempt.outcome is Outcome.ACKNOWLEDGED]
+    assert not rows & {commit.number for commit in commits if after < commit.started < commit.ended < began}
+    # What the restore discards is one run of commits, from the target until it stopped the old primary.
+    missing = [commit for commit in commits if commit.number not in rows]
+    assert before < missing[0].ended and missing[-1].started < ended
+    assert not [number for number in rows if missing[0].number < number < missing[-1].number]
+    traffic.check_guarantees([*rows, *(commit.number for commit in missing)], {cluster.read})
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.verify()

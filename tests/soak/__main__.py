@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`make soak`: random faults and operations on an example cluster with the application's load.
+
+After each, the cluster must be redundant again by itself with no commit lost. A seed repeats the order, not the timing.
+"""
+
+from __future__ import annotations
+
+import argparse
+import secrets
+import signal
+import time
+
+from ..support.application import application_on, deploy_and_start
+from ..support.examples import Example, on_a_lab
+from .events import EVENTS, sequence
+
+STACKS = ("pacemaker", "keepalived", "vote", "patroni")
+
+
+def soak(stack: str, release: str, minutes: float, seed: int) -> int:
+    """Deploy, start events for this many minutes, and check the data; return the number of events."""
+    example = Example(stack, f"s{stack}", f"10.{160 + STACKS.index(stack)}", release)
+    with on_a_lab(example) as cluster, application_on(cluster) as application:
+        print(f"Deploying. The inventory and the logs are in {cluster.work}", flush=True)
+        deploy_and_start(application)
+        print(application.faults.table()[0], flush=True)
+        end, events = time.monotonic() + minutes * 60, sequence(seed)
+        while time.monotonic() < end:
+            EVENTS[next(events)](application)
+            print(application.faults.table()[-1], flush=True)
+        application.verify()
+    return len(application.faults.measured)
+
+
+def main() -> None:
+    """Run the soak that the command line describes."""
+    parser = argparse.ArgumentParser(prog="make soak", description=__doc__)
+    parser.add_argument("stack", choices=STACKS)
+    parser.add_argument("--release", default="bookworm")
+    parser.add_argument("--minutes", type=float, default=30)
+    parser.add_argument("--seed", type=int, default=secrets.randbelow(10**6))
+    options = parser.parse_args()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    print(
+        f"To repeat: make soak STACK={options.stack} RELEASE={options.release} MINUTES={options.minutes:g} "
+        f"SEED={options.seed}",
+        flush=True,
+    )
+    print(f"{soak(options.stack, options.release, options.minutes, options.seed)} passed, 0 failed")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,77 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The faults and operations of a soak, and their order for a seed."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+
+from ..support import faults, steps
+from ..support.application import Application
+
+STALL_SECONDS = 2
+"""With the delays of a busy machine on top, still within the default failure tolerance."""
+
+
+def stall(application: Application) -> None:
+    """Stall the primary, which must not move it."""
+    with application.step("stall") as run:
+        run.primary.stall(STALL_SECONDS)
+        run.must_stay()
+
+
+def freeze(application: Application) -> None:
+    """Freeze the primary. Without fencing it resumes, and is writable until its lease is found to have expired."""
+    steps.lose_primary(application, "freeze", faults.frozen, resumes=application.cluster.stack.lease_seconds > 0)
+
+
+def crash_standby(application: Application) -> None:
+    """Kill the standby's postmaster."""
+    steps.lose_standby(application, "crash of the standby", partial(faults.killed, program="postgres"))
+
+
+def lose_witness(application: Application) -> None:
+    """Cut the witness's power, which must not move the primary."""
+    with application.step("power cut of the witness") as run, faults.power_cut(run.cluster.lab["vote1"]):
+        run.must_stay(15)
+
+
+def rolling_restart(application: Application) -> None:
+    """Restart every node."""
+    with application.step("rolling restart") as run:
+        run.cluster.playbooks.must("rolling_restart", pgha_restart="all")
+
+
+def clone(application: Application) -> None:
+    """Rebuild the standby from scratch."""
+    cluster = application.cluster
+    target = cluster.other(cluster.primary()).name
+    steps.without_interruption(application, "rebuild_standby", pgha_target=target, pgha_rebuild="clone")
+
+
+EVENTS: Mapping[str, Callable[[Application], object]] = {
+    "switchover": steps.switchover,
+    "crash": steps.crash,
+    "power cut": steps.power_cut,
+    "freeze": freeze,
+    "cable cut": partial(steps.lose_primary, name="cable cut", fault=faults.cables_cut),
+    "shutdown": partial(steps.lose_primary, name="shutdown", fault=faults.shut_down),
+    "stall": stall,
+    "crash of the standby": crash_standby,
+    "power cut of the standby": partial(steps.lose_standby, name="power cut of the standby", fault=faults.power_cut),
+    "freeze of the standby": partial(steps.lose_standby, name="freeze of the standby", fault=faults.frozen),
+    "power cut of the witness": lose_witness,
+    "rolling restart": rolling_restart,
+    "clone": clone,
+    "deploy": partial(steps.without_interruption, playbook="deploy"),
+}
+
+
+def sequence(seed: int) -> Iterator[str]:
+    """Yield events without end, in shuffled rounds, so that even a short soak has many kinds."""
+    generator = random.Random(seed)
+    while True:
+        yield from generator.sample(sorted(EVENTS), len(EVENTS))

@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The application's load: pgbench with the scripts in shop/, started again whenever it ends."""
+
+from __future__ import annotations
+
+import contextlib
+import subprocess
+import threading
+import time
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+SCRIPTS = Path(__file__).with_name("shop")
+MIX = (
+    "--builtin=tpcb-like@200",
+    f"--file={SCRIPTS / 'order.sql'}@100",
+    f"--file={SCRIPTS / 'document.sql'}@200",
+    f"--file={SCRIPTS / 'vacuum.sql'}@1",
+)
+RATE = 100
+"""Transactions a second. Two in five rewrite a document of 64 kB, so this writes about 4 MB of WAL a second."""
+CLIENTS = 4
+SESSION_SECONDS = 10
+HUNG_SECONDS = 5
+"""A frozen server keeps its connections open, so a run is killed this long after it should have ended."""
+RETRY_SECONDS = 0.5
+LIMIT_SECONDS = 24 * 3600
+
+
+def _run(environment: Mapping[str, str], log: Path, stopped: threading.Event) -> None:
+    argv = ["pgbench", "--no-vacuum", f"--client={CLIENTS}", f"--rate={RATE}", f"--time={SESSION_SECONDS}", *MIX]
+    limit = time.monotonic() + LIMIT_SECONDS
+    with log.open("ab") as errors:
+        while not stopped.is_set() and time.monotonic() < limit:
+            hung = time.monotonic() + SESSION_SECONDS + HUNG_SECONDS
+            with subprocess.Popen(argv, env=environment, stdout=subprocess.DEVNULL, stderr=errors) as pgbench:
+                while not stopped.wait(RETRY_SECONDS) and pgbench.poll() is None and time.monotonic() < hung:
+                    pass
+                pgbench.kill()
+
+
+@contextlib.contextmanager
+def running(environment: Mapping[str, str], log: Path) -> Iterator[None]:
+    """Run the load.
+
+    :param environment: with libpq's variables for the primary.
+    :param log: receives pgbench's errors.
+    """
+    stopped = threading.Event()
+    thread = threading.Thread(target=_run, args=(environment, log, stopped), daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        stopped.set()
+        thread.join()

@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Operations and faults on a cluster with the application. Each step ends with a redundant cluster."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable
+
+from . import drivers, faults
+from .application import Application
+from .lab import Server, wait_until
+from .proxies import PORTS, READ_PORT
+
+OUTAGE_SECONDS = 120
+STARTED = "SELECT pg_postmaster_start_time()"
+ENTRIES = {
+    "write VIP": (5432, True),
+    "read VIP": (5432, False),
+    "HAProxy write": (PORTS["haproxy"], True),
+    "HAProxy read": (READ_PORT, False),
+    "Pgpool-II": (PORTS["pgpool"], True),
+}
+"""The port of each way into the cluster, and whether it takes writes.
+
+PgBouncer is missing: before 1.21 it does not track prepared statements in transaction mode, so these drivers fail.
+"""
+Fault = Callable[[Server], contextlib.AbstractContextManager[None]]
+
+
+def switchover(application: Application) -> None:
+    """Switch over."""
+    with application.step("switchover") as run:
+        run.cluster.playbooks.must("switchover")
+        assert run.cluster.primary().name != run.primary.name
+
+
+def crash(application: Application) -> None:
+    """Kill the primary's postmaster. Patroni and drbd restart it in place; the other stacks fail over."""
+    with application.step("crash") as run:
+        before = application.ask(STARTED, run.primary)
+        with faults.killed(run.primary, "postgres"):
+            run.writes_return(OUTAGE_SECONDS)
+        # The backends outlive the postmaster for a moment, and may have acknowledged those commits.
+        wait_until(lambda: run.cluster.sql(run.primary, STARTED) != before, OUTAGE_SECONDS, "the old instance is gone")
+
+
+def lose_primary(application: Application, name: str, fault: Fault, *, resumes: bool = False) -> None:
+    """Keep a fault up on the primary until another node has taken over.
+
+    :param resumes: it is not fenced, and continues where it was when the fault ends.
+    """
+    with application.step(name) as run:
+        run.resumed = resumes
+        with fault(run.primary):
+            wait_until(
+                lambda: run.traffic.accepting_since(run.fault_time) - {run.primary.name},
+                OUTAGE_SECONDS,
+                "another node accepts writes",
+            )
+            run.writes_return(OUTAGE_SECONDS)
+
+
+def power_cut(application: Application) -> None:
+    """Cut the primary's power."""
+    lose_primary(application, "power cut", faults.power_cut)
+
+
+def lose_standby(application: Application, name: str, fault: Fault) -> None:
+    """Keep a fault up on a standby until the load has gone on without it."""
+    with application.step(name) as run:
+        with fault(run.standby):
+            run.writes_return(OUTAGE_SECONDS)
+            application.wait_busy()
+        run.must_stay(1)
+
+
+def without_interruption(application: Application, playbook: str, **variables: object) -> str:
+    """Run a playbook that must neither restart nor move the primary; return its output."""
+    with application.step(playbook) as run:
+        result = run.cluster.playbooks.must(playbook, **variables)
+        run.must_stay(1)
+    return result.output
+
+
+def ask_with_driver(application: Application, driver: str, entry: str) -> None:
+    """Use one of the ENTRIES of a cluster with a proxy host, and require the right answers."""
+    cluster = application.cluster
+    port, writable = ENTRIES[entry]
+    host = {"write VIP": cluster.write, "read VIP": cluster.read}.get(entry) or cluster.lab["proxy1"].address
+    for statements in (drivers.WRITES, drivers.READS) if writable else (drivers.READS,):
+        assert drivers.DRIVERS[driver](host, application.login(port), statements) == drivers.EXPECTED, (driver, entry)
