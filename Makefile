@@ -105,13 +105,24 @@ test-plan: venv ## List the jobs of test-all and how long they take
 	@python -m tests.runner plan
 
 .PHONY: check
-check: venv programs ## The checks that need no server
-	+@$(MAKE) --jobs=2 --output-sync=target lint types unit sanity docs galaxy
+check: venv programs ## The checks that need no server, each with its time
+	+@$(call timed,check) $(MAKE) --jobs=2 --output-sync=recurse $(addprefix timed-,unit lint docs types sanity galaxy)
+
+timed = TIMEFORMAT='make $(1): %0R s, CPU %0U s user and %0S s system'; time
+timed-%:
+	+@$(call timed,$*) $(MAKE) --old-file=venv --old-file=programs $*
+
+.PHONY: quick
+quick: venv programs ## Lint, types and unit tests for what changed (BASE=commit; default: uncommitted changes, or else the last commit)
+	@$(call timed,quick) PYTHONPATH=$(COLLECTIONS) python tools/quick.py $(BASE)
 
 # The real programs that unit tests run. Before anything runs in parallel, because apt takes a lock.
 .PHONY: programs
 programs: venv
 	@tools/prerequisites tests
+
+# For a user who cannot install it, `make programs` says that it is left out.
+SHELLCHECK = $(if $(shell command -v shellcheck)$(filter 0,$(shell id -u)),shellcheck,@true)
 
 .PHONY: lint
 lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the unit tests check the rendered shell templates)
@@ -119,17 +130,21 @@ lint: venv ## ruff, import-linter, yamllint, shellcheck and ansible-lint (the un
 	ruff format --check .
 	cd plugins && lint-imports --no-cache --no-logo ../pyproject.toml
 	yamllint --strict .
-	shellcheck $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
+	$(SHELLCHECK) $$(grep -rlE '^#!.*\b(ba)?sh$$|^# shellcheck shell=' .ci tools roles/*/files)
 	ansible-lint --offline --profile production --strict
 
 .PHONY: types
 types: venv ## mypy, strict, on the source
 	MYPYPATH=$(COLLECTIONS):roles/lab/files mypy --no-error-summary
 
+# One more than the cores, because many tests wait for a process.
+WORKERS ?= $(shell echo $$(($$(nproc) + 1)))
+test-all: export PGHA_HISTORIES ?= 500
+
 .PHONY: unit
-unit: venv programs ## Unit tests
+unit: venv programs ## Unit tests (WORKERS=number)
 	@mkdir -p build/results
-	pytest -q --junitxml=build/results/unit.xml tests/unit
+	pytest -q --numprocesses=$(WORKERS) --dist=loadfile --junitxml=build/results/unit.xml tests/unit
 
 .PHONY: sanity
 sanity: venv ## ansible-test sanity, all of its tests

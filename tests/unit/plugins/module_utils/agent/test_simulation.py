@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Thousands of simulated histories: no acknowledged commit lost, never two writable primaries, redundancy restored.
+"""Simulated histories: no acknowledged commit lost, never two writable primaries, redundancy restored.
 
 Each rule is also removed once, and the histories must then find the violation that it prevents. A rule whose removal
 goes unnoticed would be untested.
@@ -29,7 +29,8 @@ from ansible_collections.pgha.cluster.tests.support.histories import play
 from ansible_collections.pgha.cluster.tests.support.simulated_rejoin import Rejoin
 from ansible_collections.pgha.cluster.tests.support.simulation import LINKS, InvariantError, World
 
-HISTORIES = int(os.environ.get("PGHA_HISTORIES", "500"))
+HISTORIES = int(os.environ.get("PGHA_HISTORIES", "50"))
+"""For each setting. `make test-all` plays 500."""
 SETTINGS = {
     "sync, fencing, witness host": {"strict": False, "fencing": True, "vote": True},
     "sync, fencing, VRRP": {"strict": False, "fencing": True, "vote": False},
