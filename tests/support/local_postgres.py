@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import atexit
 import contextlib
+import functools
 import os
 import shutil
 import signal
@@ -114,6 +116,17 @@ class LocalPostgres:
         return other
 
 
+@functools.cache
+def _new_data_directory(programs: Path) -> Path:
+    """Run initdb once per process, because a copy costs a tenth as much. All copies have one system identifier."""
+    directory = Path(tempfile.mkdtemp(prefix="pgha-", dir="/tmp"))
+    atexit.register(shutil.rmtree, directory)
+    shutil.chown(directory, OWNER, OWNER)
+    template = LocalPostgres(directory, programs)
+    template.must("initdb", "-D", template.data, "--no-sync", "--auth=trust", "--data-checksums", "-E", "UTF8")
+    return template.data
+
+
 @contextlib.contextmanager
 def local_postgres(*settings: str) -> Iterator[LocalPostgres]:
     """Run a new primary. Afterwards every process in its directory is killed."""
@@ -123,7 +136,7 @@ def local_postgres(*settings: str) -> Iterator[LocalPostgres]:
         shutil.chown(name, OWNER, OWNER)
         server = LocalPostgres(Path(name), programs)
         try:
-            server.must("initdb", "-D", server.data, "--no-sync", "--auth=trust", "--data-checksums", "-E", "UTF8")
+            server.must("/bin/cp", "--archive", _new_data_directory(programs), server.data)
             server.start("shared_buffers = 16MB", "shared_memory_type = mmap", *settings)
             yield server
         finally:

@@ -5,34 +5,39 @@
 
 from __future__ import annotations
 
+import functools
 import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 PLAYBOOKS = PROJECT / "playbooks"
 NO_VERBS = ("confirm", "converge", "lab", "refuse", "set_up", "set_up_backups", "set_up_clients")
 VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
 
 
-def plays(playbook: str) -> Iterator[dict[str, Any]]:
+@functools.cache
+def plays(playbook: str) -> list[dict[str, Any]]:
     """Return the plays of a playbook in order, including those of imported playbooks."""
-    for play in yaml.safe_load((PLAYBOOKS / playbook).read_text("utf-8")):
+    found = []
+    for play in house.load(PLAYBOOKS / playbook):
         imported = play.get("ansible.builtin.import_playbook")
-        yield from plays(imported) if imported else [play]
+        found += plays(imported) if imported else [play]
+    return found
 
 
 @pytest.mark.parametrize("verb", VERBS)
 def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
     """The controller is not an inventory host, so it finds the secrets only through vars_files."""
-    derived = yaml.safe_load((PLAYBOOKS / "vars/cluster.yml").read_text("utf-8"))
+    derived = house.load(PLAYBOOKS / "vars/cluster.yml")
     for play in plays(f"{verb}.yml"):
-        read = [name for name in derived if name in yaml.safe_dump(play, width=10000)]
+        text = repr(play)
+        read = [name for name in derived if name in text]
         assert not read or "vars/cluster.yml" in play.get("vars_files", ()), (play["name"], read)
 
 

@@ -14,7 +14,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, shutdown
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show_templates
 
 SETTINGS = ("default_transaction_isolation = serializable", "wal_sender_timeout = 0", "restore_command = 'exit 1'")
 
@@ -38,20 +39,14 @@ def rendered(server: LocalPostgres, stack: str, tmp_path: Path) -> tuple[str, st
         "ansible_managed": "Managed",
     }
     play = {
-        "hosts": "all",
-        "gather_facts": False,
         "vars": variables,
         "vars_files": [str(PROJECT / "roles/postgresql/vars/main.yml"), str(role / "vars/main.yml")],
-        "tasks": [
-            {"ansible.builtin.template": {"src": f"{role}/templates/{name}.j2", "dest": str(tmp_path / name)}}
-            for name in names
-        ],
+        "tasks": [show_templates(role / "templates" / f"{name}.j2" for name in names)],
     }
-    done = play_here(tmp_path, play)
-    assert done.returncode == 0, done.stdout + done.stderr
+    [texts] = evaluate(tmp_path, play)
     shutil.copy(shutdown.__file__, server.directory)
-    for name in names:
-        text = (tmp_path / name).read_text()
+    for name, original in zip(names, texts, strict=True):
+        text = original
         for fixed in ("/usr/local/lib/pgha", "/var/run/postgresql", "/var/lib/pgha"):
             text = text.replace(fixed, str(server.directory))
         (server.directory / name).write_text(text)

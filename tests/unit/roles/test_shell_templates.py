@@ -4,11 +4,14 @@
 """shellcheck on every shell template, as Ansible renders it for the lab's inventory."""
 
 import re
+import shutil
 import subprocess
 import sys
 
+import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.rendering import show_templates, shown
 
 SHELL = re.compile(r"#!/(?:usr/)?bin/(?:env )?(?:ba)?sh\b")
 TEMPLATES = [path for path in sorted(PROJECT.glob("roles/*/templates/*")) if SHELL.search(path.read_text("utf-8")[:80])]
@@ -18,6 +21,7 @@ GIVEN = {
     "ansible_become": False,
     "ansible_python_interpreter": sys.executable,
     "postgresql_version": "15",
+    "patroni_postgresql": {"bin_directory": "/usr/lib/postgresql/15/bin", "port": 5432, "socket_directories": "/run"},
     "__drbd_generation": 8,
     "drbd_servers": [{"name": "n1"}, {"name": "n2"}],
     "__drbd_mine": [{"name": "n1"}],
@@ -29,6 +33,9 @@ def variable_files(role):
     return [str(path) for name in names if (path := PROJECT / "roles" / role / name).exists()]
 
 
+@pytest.mark.skipif(
+    not shutil.which("shellcheck"), reason="NOT RUN: needs the package shellcheck (tools/prerequisites)"
+)
 def test_rendered_shell_templates_pass_shellcheck(tmp_path):
     assert len(TEMPLATES) >= 10
     scripts = {path: tmp_path / f"{path.parents[1].name}-{path.stem}" for path in TEMPLATES}
@@ -40,7 +47,7 @@ def test_rendered_shell_templates_pass_shellcheck(tmp_path):
             *(one for role in roles for one in variable_files(role)),
             f"{PROJECT}/playbooks/vars/cluster.yml",
         ],
-        "tasks": [{"template": {"src": str(path), "dest": str(script)}} for path, script in scripts.items()],
+        "tasks": [show_templates(scripts)],
     }
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
     (tmp_path / "given.yml").write_text(yaml.safe_dump(GIVEN))
@@ -48,5 +55,8 @@ def test_rendered_shell_templates_pass_shellcheck(tmp_path):
     argv += ["-e", f"@{tmp_path}/given.yml"]
     done = subprocess.run(argv, cwd=PROJECT, env=Playbooks.environment(), capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+    [texts] = shown(done.stdout)
+    for script, text in zip(scripts.values(), texts, strict=True):
+        script.write_text(text, encoding="utf-8")
     done = subprocess.run(["shellcheck", *scripts.values()], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

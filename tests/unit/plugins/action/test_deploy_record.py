@@ -5,40 +5,33 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.action import deploy_record
-from ansible_collections.pgha.cluster.tests.support.playbooks import play_here
+from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
+
+CASES: list[tuple[dict[str, Any], bool]] = [
+    ({"postgresql_port": 5001}, True),
+    ({"postgresql_port": "{{ 5001 }}", "pgha_accept": "restart", "somebody_elses": 1, "lab_shares": 2}, True),
+    ({"postgresql_port": 5002}, False),
+    ({}, False),
+    ({"postgresql_port": 5001, "pgha_firewall": True}, False),
+]
+"""Variables, and whether they are the same inputs as the recorded ones."""
 
 
-def differences(place: Path, **variables: Any) -> list[str]:
-    """Record with one value, and compare with these."""
-    task = {"path": str(place / "record"), "trees": []}
+def test_a_changed_variable_changes_the_inputs(tmp_path: Path) -> None:
+    task = {"path": str(tmp_path / "record"), "trees": []}
     tasks = [
-        {"pgha.cluster.deploy_record": {"state": "recorded", **task}, "vars": {"postgresql_port": "{{ 5000 + 1 }}"}},
-        {"pgha.cluster.deploy_record": {"state": "compared", **task}, "vars": variables, "register": "found"},
-        {"ansible.builtin.copy": {"content": "{{ found.differences | to_json }}", "dest": str(place / "said")}},
+        {"pgha.cluster.deploy_record": {"state": "recorded", **task}, "vars": {"postgresql_port": "{{ 5000 + 1 }}"}}
     ]
-    played = play_here(place, {"hosts": "all", "gather_facts": False, "tasks": tasks})
-    assert played.returncode == 0, played.stdout + played.stderr
-    return list(json.loads((place / "said").read_text()))
-
-
-@pytest.mark.parametrize(
-    ("variables", "same"),
-    [
-        ({"postgresql_port": 5001}, True),
-        ({"postgresql_port": "{{ 5001 }}", "pgha_accept": "restart", "somebody_elses": 1, "lab_shares": 2}, True),
-        ({"postgresql_port": 5002}, False),
-        ({}, False),
-        ({"postgresql_port": 5001, "pgha_firewall": True}, False),
-    ],
-)
-def test_a_changed_variable_changes_the_inputs(tmp_path: Path, variables: dict[str, Any], same: bool) -> None:
-    assert (differences(tmp_path, **variables) == []) is same
+    for variables, _same in CASES:
+        compare = {"pgha.cluster.deploy_record": {"state": "compared", **task}, "vars": variables, "register": "found"}
+        tasks += [compare, show("found.differences")]
+    differences = evaluate(tmp_path, {"tasks": tasks})
+    assert [(variables, found == []) for (variables, _same), found in zip(CASES, differences, strict=True)] == CASES
 
 
 def test_an_untemplated_value_includes_the_variables_it_refers_to() -> None:

@@ -13,7 +13,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard 
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show_templates
 
 
 class Node:
@@ -29,15 +30,14 @@ class Node:
         )
         self.plain_start = [postgres.bin / "pg_ctl", "start", "-D", data, "-l", self.log]
         self.debian_start = [*self.plain_start, "-o", f"-c config_file={self.config}/postgresql.conf"]
-        template = {"src": str(PROJECT / "roles/postgresql/templates/pgha-start-permit.j2"), "dest": str(self.program)}
+        template = PROJECT / "roles/postgresql/templates/pgha-start-permit.j2"
         variables = {
             "ansible_managed": "", "postgresql_version": 15, "postgresql_cluster": "main",
             "postgresql_config_directory": str(self.config), "postgresql_data_directory": str(self.postgres.data),
         }  # fmt: skip
-        task = {"ansible.builtin.template": {**template, "mode": "0755"}}
-        played = play_here(place, {"hosts": "all", "gather_facts": False, "vars": variables, "tasks": [task]})
-        assert played.returncode == 0, played.stdout
-        self.program.write_text(self.program.read_text().replace(str(PERMIT), str(self.permit)))
+        [[text]] = evaluate(place, {"vars": variables, "tasks": [show_templates([template])]})
+        self.program.write_text(text.replace(str(PERMIT), str(self.permit)))
+        self.program.chmod(0o755)
         postgres.stop()
         self.must(*self.debian_start)
 

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
 
 INSTALLED = {
     "none": "procps systemd",
@@ -27,19 +27,14 @@ SERVICES = {
 
 
 def test_a_time_service_is_installed_only_where_there_is_none(tmp_path: Path) -> None:
-    template = "{{ {'installs': __host_wanted, 'runs': __host_time_service} | to_json }}"
-    place = f"{tmp_path}/{{{{ inventory_hostname }}}}"
     play = {
-        "hosts": "all",
-        "gather_facts": False,
         "vars_files": [str(PROJECT / f"roles/host/vars/{name}.yml") for name in ("main", "debian")],
         "vars": {"host_time_sync": "on", "host_packages": ["postgresql"]},
-        "tasks": [{"ansible.builtin.copy": {"content": template, "dest": place, "mode": "0600"}}],
+        "tasks": [show("[inventory_hostname, {'installs': __host_wanted, 'runs': __host_time_service}]")],
     }
     servers = {name: {"host_installed": packages} for name, packages in INSTALLED.items()}
-    done = play_here(tmp_path, play, hosts=servers)
-    assert done.returncode == 0, done.stdout + done.stderr
-    results = {name: json.loads((tmp_path / name).read_text("utf-8")) for name in INSTALLED}
+    found = dict(evaluate(tmp_path, play, hosts=servers))
+    results = {name: found[name] for name in INSTALLED}
     assert {name: one["runs"] for name, one in results.items()} == SERVICES
     assert [name for name, one in results.items() if "chrony" in one["installs"]] == ["none", "chrony"]
     assert all("postgresql" in one["installs"] for one in results.values())

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+import functools
 import random
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -78,8 +79,9 @@ LOST: Mapping[str, Any] = {
 """A standby whose primary is lost. Independent random values would hardly ever lead to a promotion."""
 
 
-def observations() -> Iterator[Observation]:
-    """Generate observations; every second one is close to a takeover."""
+@functools.cache
+def observations() -> list[Observation]:
+    """Return observations; every second one is close to a takeover."""
     rng = random.Random(1)
 
     def some(values: Mapping[str, tuple[Any, ...]], near: Mapping[str, Any]) -> dict[str, Any]:
@@ -88,10 +90,11 @@ def observations() -> Iterator[Observation]:
             for name, drawn in values.items()
         }
 
-    for number in range(COUNT):
-        near = LOST if number % 2 else {}
+    def draw(near: Mapping[str, Any]) -> Observation:
         peer_state = PeerState(**some(PEER_STATE, near)) if rng.random() < 0.8 else None
-        yield Observation(boot="b", record=StateRecord(**some(RECORD, near)), peer_state=peer_state, **some(OWN, near))
+        return Observation(boot="b", record=StateRecord(**some(RECORD, near)), peer_state=peer_state, **some(OWN, near))
+
+    return [draw(LOST if number % 2 else {}) for number in range(COUNT)]
 
 
 def test_the_observations_lead_to_every_proof() -> None:
