@@ -168,17 +168,14 @@ class ExampleCluster(Cluster):
 
     def fill_in_secrets(self, bmc_password: str) -> None:
         """Give each ``vault_*`` variable of the inventory its value."""
-        shared = self.inventory / "group_vars" / "all.yml"
-        values = {"vault_bmc_password": bmc_password, "vault_shop_password": self.password}
-        text, filled = re.subn(
-            r"^(vault_\w+): .*$",
-            lambda found: f'{found[1]}: "{values[found[1]]}"',
-            shared.read_text(encoding="utf-8"),
-            flags=re.MULTILINE,
-        )
-        shared.write_text(text, encoding="utf-8")
-        if not filled:
-            self.declare("vault", values | {f"vault_fence_{node}_password": bmc_password for node in self.database})
+        values = {f"vault_fence_{node}_password": bmc_password for node in self.database}
+        values |= {"vault_bmc_password": bmc_password, "vault_shop_password": self.password}
+        for path in (self.inventory / "group_vars").glob("*.yml"):
+            text = path.read_text(encoding="utf-8")
+            filled = re.sub(r"(?m)^(vault_\w+): .*$", lambda found: f'{found[1]}: "{values.pop(found[1])}"', text)
+            path.write_text(filled, encoding="utf-8")
+        # Those that only the application or an added host uses.
+        self.declare("vault", values)
 
     def recover(self) -> list[str]:
         """Wait until the cluster has healed without any playbook."""

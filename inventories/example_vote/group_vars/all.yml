@@ -1,11 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Cluster-wide variables. Keep the passwords of the fence devices (vault_fence_db1_password, vault_fence_db2_password) in an
-# encrypted file next to this one:
+# Cluster-wide variables. The passwords of the fence devices are in pgha_database.yml, next to this file.
 #
-#   .venv/bin/ansible-vault create inventories/mine/group_vars/pgha_database.yml
-#
-# Every playbook then needs --ask-vault-pass. To include it in the commands that messages suggest:
+# Once that is encrypted, every playbook needs --ask-vault-pass. To include it in the commands that messages suggest:
 # pgha_playbook_options: --ask-vault-pass
 
 # The SSH user. A user other than root needs sudo, and ansible_become for each group in hosts.yml; set here, it would also apply

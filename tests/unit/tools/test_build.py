@@ -28,4 +28,5 @@ def test_nobody_s_servers_and_secrets_are_packed(tmp_path: Path) -> None:
     subprocess.run(build, cwd=source, env=Playbooks.environment(), check=True, capture_output=True)
     with tarfile.open(next(tmp_path.glob("*.tar.gz"))) as archive:
         packed = {name for name in archive.getnames() if name.startswith("inventories/") and name.endswith(".yml")}
-    assert packed == {"inventories/example_vote/hosts.yml", "inventories/example_vote/group_vars/all.yml"}
+    shipped = ("hosts.yml", "group_vars/all.yml", "group_vars/pgha_database.yml")
+    assert packed == {f"inventories/example_vote/{name}" for name in shipped}

@@ -1,0 +1,24 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The example inventories need nothing but addresses and passwords."""
+
+import pytest
+from ansible_collections.pgha.cluster.tests.support.examples import DOCUMENTATION_SUBNETS, Example, ExampleCluster
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+
+EXAMPLES = sorted(path.name.removeprefix("example_") for path in (PROJECT / "inventories").glob("example_*"))
+
+
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_an_example_is_valid_with_a_lab_s_addresses_and_passwords(name, tmp_path):
+    cluster = ExampleCluster(Example(name, "unused", "10.199"), tmp_path)
+    cluster.fill_in_secrets("secret")
+    assert not [path for path in cluster.inventory.rglob("*.yml") if DOCUMENTATION_SUBNETS.search(path.read_text())]
+    cluster.playbooks.must("refuse")
+
+
+@pytest.mark.parametrize("name", [name for name in EXAMPLES if name != "patroni"])
+def test_a_password_that_was_not_filled_in_is_named(name):
+    refused = Playbooks(PROJECT / "inventories" / f"example_{name}", {}).run("refuse")
+    assert "db1: pgha_fence_devices: secrets.password is missing or empty" in refused.output
