@@ -6,17 +6,25 @@
 from __future__ import annotations
 
 import contextlib
+import shutil
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import standby
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, pgdata, standby
 
 from .lab import wait_until
 from .local_postgres import OWNER, LocalPostgres, local_postgres
 
 SEGMENT = 2**20
 SETTINGS = ("wal_keep_size = 0", "min_wal_size = 4MB", "wal_retrieve_retry_interval = 100ms", "autovacuum = off")
-WRITE = "INSERT INTO ledger DEFAULT VALUES; SELECT pg_logical_emit_message(true, 'load', repeat('x', 100000));"
+WRITE = """INSERT INTO ledger DEFAULT VALUES;
+SELECT count(pg_logical_emit_message(true, 'load', repeat('x', 1000))) FROM generate_series(1, 50);
+"""
+
+# Now, because the owner of the data may not be able to read the Python environment.
+gateway.load_driver()
 
 
 @contextlib.contextmanager
@@ -32,7 +40,7 @@ def small_segments(*settings: str) -> Iterator[LocalPostgres]:
 
 @contextlib.contextmanager
 def load(server: LocalPostgres) -> Iterator[None]:
-    """Write about 10 MB of WAL a second."""
+    """Write about 5 MB of WAL a second."""
     script = server.directory / "load.sql"
     script.write_text(WRITE)
     script.chmod(0o644)
@@ -52,14 +60,14 @@ def position(server: LocalPostgres) -> int:
 
 def advance(server: LocalPostgres, segments: int, *, checkpoint: bool = True) -> None:
     """Write into several new segments, and then remove the WAL that nothing retains."""
-    server.sql(
-        *["INSERT INTO ledger DEFAULT VALUES", "SELECT pg_switch_wal()"] * segments, *["CHECKPOINT"] * checkpoint
-    )
+    insert = "INSERT INTO ledger DEFAULT VALUES"
+    server.sql(*[insert, "SELECT pg_switch_wal()"] * segments, insert, *["CHECKPOINT"] * checkpoint)
 
 
 def wait_for_replay(primary: LocalPostgres, replica: LocalPostgres) -> None:
     """Wait until a standby has replayed what the primary has written by now."""
     replayed = f"SELECT pg_last_wal_replay_lsn() - '0/0' >= {position(primary)}"
+    wait_until(lambda: pgdata.postmaster_status(replica.data) == "ready", 60, f"{replica.name} is consistent")
     wait_until(lambda: replica.sql(replayed) == "t", 60, f"{replica.name} has caught up")
 
 
@@ -78,12 +86,52 @@ def arguments(node: LocalPostgres, primary: LocalPostgres, **more: Any) -> dict[
     return {**defaults, **own, **primary.login, **rewind, **more}
 
 
-def stream(node: LocalPostgres, primary: LocalPostgres) -> None:
-    """Start a node as a standby, and wait until it has caught up."""
+def follow(node: LocalPostgres, primary: LocalPostgres) -> None:
+    """Start a node as a standby, without waiting until it is consistent."""
     (node.data / "postgresql.auto.conf").write_text("")
     conninfo = f"host={primary.directory} port={primary.port} application_name={node.name}"
-    node.start(f"primary_conninfo = '{conninfo}'", f"primary_slot_name = 'pgha_{node.name}'")
+    with (node.data / "postgresql.conf").open("a") as conf:
+        conf.write(f"port = {node.port}\nprimary_conninfo = '{conninfo}'\nprimary_slot_name = 'pgha_{node.name}'\n")
+    node.must("pg_ctl", "start", "--no-wait", "-D", node.data, "-l", node.directory / f"{node.name}.log")
+    wait_until(lambda: pgdata.postmaster_pid(node.data) and pgdata.postmaster_status(node.data), 30, "it runs")
+
+
+def stream(node: LocalPostgres, primary: LocalPostgres) -> None:
+    """Start a node as a standby, and wait until it has caught up."""
+    follow(node, primary)
     wait_for_replay(primary, node)
+
+
+def archive_to_repository(primary: LocalPostgres) -> Path:
+    """Have a primary archive with pgBackRest as the stanza ``main``; return the configuration file."""
+    if not shutil.which("pgbackrest"):
+        pytest.skip("NOT RUN: needs the package pgbackrest (tools/prerequisites)")
+    place, path = primary.directory, primary.directory / "pgbackrest.conf"
+    path.write_text(
+        f"[global]\nrepo1-path={place}/repository\nlock-path={place}\nlog-level-file=off\ncompress-type=lz4\n"
+        f"start-fast=y\n[main]\npg1-path={primary.data}\npg1-port={primary.port}\npg1-socket-path={place}\n"
+    )
+    path.chmod(0o644)
+    primary.must("/usr/bin/pgbackrest", f"--config={path}", "--stanza=main", "stanza-create")
+    primary.stop()
+    push = f"pgbackrest --config={path} --stanza=main --pg1-path=$PWD archive-push %p"
+    primary.start("archive_mode = on", f"archive_command = '{push}'")
+    return path
+
+
+def lose_wal(primary: LocalPostgres, slot: str) -> None:
+    """Write on until a slot is invalidated, and the primary has removed the WAL that the slot retained."""
+    primary.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '2MB'", "SELECT pg_reload_conf()")
+    advance(primary, 9, checkpoint=False)
+    newest = primary.sql(f"SELECT pg_walfile_name(pg_current_wal_lsn() - {3 * SEGMENT})")
+
+    def removed() -> bool:
+        primary.sql("INSERT INTO ledger DEFAULT VALUES", "CHECKPOINT")
+        return not any(path.name[8:] < newest[8:] for path in (primary.data / "pg_wal").glob("?" * 24))
+
+    wait_until(removed, 60, "the primary has removed its older WAL")
+    assert primary.sql(f"SELECT wal_status FROM pg_replication_slots WHERE slot_name = '{slot}'") == "lost"
+    primary.sql("ALTER SYSTEM RESET max_slot_wal_keep_size", "SELECT pg_reload_conf()")
 
 
 def assert_equal(primary: LocalPostgres, replica: LocalPostgres) -> None:
