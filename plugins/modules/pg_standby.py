@@ -15,8 +15,8 @@ author:
 description:
   - Leaves the directory unchanged if control data, WAL and timeline history prove that it can stream from the primary.
   - Otherwise runs C(pg_rewind), whose cost depends on the changes since the divergence point, not on the database size.
-    First it verifies that both servers have identical WAL before that point and that the primary still has the WAL
-    after it. It runs crash recovery without recycling WAL that C(pg_rewind) needs, and saves the diverged WAL in
+    First it verifies that both servers have identical WAL before that point and that the WAL after it is still
+    available. It runs crash recovery without recycling WAL that C(pg_rewind) needs, and saves the diverged WAL in
     C(<data_directory>.pgha-diverged-<UTC time>).
   - Clones like M(pgha.cluster.pg_basebackup) if a rewind is impossible, not provably safe, or fails. A directory in
     which C(pg_rewind) was interrupted is never used again; the next run clones.
@@ -37,6 +37,14 @@ options:
     type: str
     default: ""
     version_added: 0.2.0
+  wal_of:
+    description:
+      - The name of a cluster. WAL that the primary has removed then comes from its backup repository, and does not
+        force a clone. Once the standby runs, the node's service C(pgha-catch-up) fetches it.
+      - It has no effect on a node without the backups of that cluster, or without that service.
+    type: str
+    default: ""
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""
@@ -119,12 +127,14 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.backup.config import load
 from ..module_utils.backup.standby_copy import from_repository
 from ..module_utils.common.boundary import finish
+from ..module_utils.node.catch_up import archive_of
 from ..module_utils.postgres.standby import ARGUMENTS, work
 
 
 def main() -> None:
     """Entry point."""
-    spec = {**ARGUMENTS, "config_file": {"type": "path"}, "backups_of": {"type": "str", "default": ""}}
+    cluster = {"type": "str", "default": ""}
+    spec = {**ARGUMENTS, "config_file": {"type": "path"}, "backups_of": cluster, "wal_of": cluster}
     module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
     given = {**module.params, "rewind": True}
 
@@ -132,7 +142,10 @@ def main() -> None:
         return from_repository(load(given["backups_of"]), origin, progress)
 
     restorer = restore if given["backups_of"] else None
-    finish(module, lambda: work(given, check_mode=module.check_mode, log=module.log, restorer=restorer))
+    archive = archive_of(given["wal_of"])
+    finish(
+        module, lambda: work(given, check_mode=module.check_mode, log=module.log, restorer=restorer, archive=archive)
+    )
 
 
 if __name__ == "__main__":

@@ -65,6 +65,9 @@ def patch_gateway(monkeypatch: pytest.MonkeyPatch) -> Primary:
     primary = Primary()
     for name in ("source", "ensure_slot", "drop_slot", "missing_wal"):
         monkeypatch.setattr(gateway, name, getattr(primary, name))
+    monkeypatch.setattr(gateway, "flushed", lambda _login: Lsn.parse("0/9000000"))
+    monkeypatch.setattr(gateway, "wal_segments", lambda _login: set())
+    monkeypatch.setattr(gateway, "fetch_wal", lambda _login, _name, _path: False)
     return primary
 
 

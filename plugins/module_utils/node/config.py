@@ -35,6 +35,7 @@ class NodeConfig:
     :ivar allowed: the addresses and networks that the health service answers.
     :ivar hook_user: the user that the alert hooks run as.
     :ivar failover_slots: the standbys synchronise logical failover slots.
+    :ivar peers: the address at which the standbys reach each node.
     """
 
     cluster: str
@@ -55,6 +56,7 @@ class NodeConfig:
     hook_user: str = ""
     failover_slots: bool = False
     patroni: bool = False
+    peers: dict[str, str] = field(default_factory=dict)
 
     @property
     def membership_unit(self) -> str:

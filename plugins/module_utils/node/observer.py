@@ -31,7 +31,7 @@ from .manager import Manager, manager_of
 from .rejoin import plan
 from .rejoin.ledger import LedgerFile
 from .service import PostgresProbe, UnitProbe
-from .snapshot import PRIMARY, STANDBY, STOPPED, UNRESPONSIVE, ManagerView, RejoinView, ServiceView, Snapshot
+from .snapshot import PRIMARY, STANDBY, STARTING, STOPPED, UNRESPONSIVE, ManagerView, RejoinView, ServiceView, Snapshot
 
 LOG = alerts.LOG
 TICK_SECONDS = 0.15
@@ -40,6 +40,9 @@ UNSETTLED_SECONDS = 20.0
 """For how long after a change both sources are polled more often."""
 LAUNCH_SECONDS = 3.0
 REJOIN_UNIT = "pgha-rejoin.service"
+CATCH_UP_UNIT = "pgha-catch-up.service"
+CATCH_UP_SECONDS = 10.0
+"""How long a standby does not stream before each start of that unit."""
 
 
 class Service(Protocol):
@@ -107,6 +110,7 @@ class Observer:
         self._errors: dict[str, str] = {}
         self._was_primary, self._housekeeping = False, Poll()
         self._backup: BackupState | None = None
+        self._stalled_since: float | None = None
 
     def _complain(self, what: str, error: Exception | None) -> None:
         """Log an error once, until it changes or ends."""
@@ -206,6 +210,21 @@ class Observer:
             self._complain("backups", error)
             self._backup = None
 
+    def _catch_up(self) -> None:
+        """Have a standby that does not stream take the WAL that it lacks from the backup repository."""
+        view, now = self._view, self._clock()
+        stalled = self._config.streaming and self._seen.state in (STANDBY, STARTING) and not self._seen.streaming
+        if not stalled or self._backup is None or view.paused or view.primary in ("", self._config.name):
+            self._stalled_since = None
+        elif self._stalled_since is None:
+            self._stalled_since = now
+        elif now - self._stalled_since >= CATCH_UP_SECONDS:
+            self._stalled_since = now
+            try:
+                self._runner(["systemctl", "start", "--no-block", CATCH_UP_UNIT], timeout=self._config.tolerance)
+            except (PghaError, OSError) as error:
+                self._complain("catch-up", error)
+
     def _maintain_slots(self) -> None:
         if not isinstance(self._service, PostgresProbe):
             return
@@ -272,6 +291,7 @@ class Observer:
             self._complain("event log", error)
         if due:
             self._maintain_slots()
+            self._catch_up()
 
 
 def _shape(service: ServiceView) -> object:

@@ -15,6 +15,7 @@ import select
 import threading
 import time
 from collections.abc import Collection, Iterator
+from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
@@ -29,6 +30,7 @@ QUERY_SECONDS = 5.0
 COPY_QUERY_SECONDS = 30.0
 """For a clone or rewind: no client waits, and a primary that is checkpointing or has very many tables is slow."""
 CHECKPOINT_SECONDS = 600.0
+CHUNK_BYTES = 4 * 2**20
 
 # Lets the kernel detect a server that stops responding, which also ends a hung copy.
 KEEPALIVE = {
@@ -273,6 +275,30 @@ def checkpoint(parameters: dict[str, Any]) -> None:
     """
     with contextlib.closing(Session(**parameters)) as session:
         session.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
+
+
+def flushed(parameters: dict[str, Any]) -> Lsn:
+    """Return the position before which a primary's WAL files no longer change."""
+    with contextlib.closing(Session(**parameters)) as session:
+        return Lsn.parse(session.ask("SELECT pg_current_wal_flush_lsn()::text")[0][0])
+
+
+def wal_segments(parameters: dict[str, Any]) -> set[str]:
+    """Return the segments in the server's pg_wal, including those that it has preallocated or recycled."""
+    statement = "SELECT name FROM pg_ls_dir('pg_wal', true, false) AS name WHERE name ~ '^[0-9A-F]{24}$'"
+    with contextlib.closing(Session(**parameters)) as session:
+        return {name for (name,) in session.ask(statement, seconds=COPY_QUERY_SECONDS)}
+
+
+def fetch_wal(parameters: dict[str, Any], name: str, path: Path) -> bool:
+    """Copy a complete segment from the server's pg_wal; return False if the server has removed it."""
+    statement = "SELECT pg_read_binary_file(%s, %s, %s, true)"
+    with contextlib.closing(Session(**parameters)) as session, path.open("wb") as copy:
+        # The last, empty read also proves that the file was not recycled during the copy.
+        while True:
+            chunk = session.ask(statement, (f"pg_wal/{name}", copy.tell(), CHUNK_BYTES), seconds=COPY_QUERY_SECONDS)
+            if chunk[0][0] is None or not copy.write(chunk[0][0]):
+                return chunk[0][0] is not None
 
 
 def digests(parameters: dict[str, Any], names: list[str], length: int) -> list[str]:

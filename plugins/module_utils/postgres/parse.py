@@ -117,6 +117,14 @@ def wal_end(timeline: int, errors: str) -> Position | None:
     return Position(timeline, Lsn.parse(last.group(1)), is_end=False) if last else None
 
 
+def checkpoints(records: str) -> list[tuple[Lsn, Lsn]]:
+    """Return the position and the redo position of each checkpoint in the output of pg_waldump."""
+    found = re.findall(
+        r"lsn: (\S+), prev \S+ desc: CHECKPOINT_(?:ONLINE|SHUTDOWN) redo ([0-9A-F]+/[0-9A-F]+);", records
+    )
+    return [(Lsn.parse(position), Lsn.parse(redo)) for position, redo in found]
+
+
 def rewind_cost(words: str) -> int:
     """Return the bytes to copy from the output of ``pg_rewind --progress``, which counts whole megabytes."""
     found = re.search(r"need to copy (\d+) MB", words)

@@ -20,7 +20,7 @@ from ..common.runner import Runner, run
 from . import parse
 from .model import LIBRARIES, UPDATE, Backup, Control, History, Lsn, Position, State
 from .plan import Target
-from .wal_files import segment_name, waldump
+from .wal_files import last_written, segment_name, waldump
 
 LIBRARY_REPLACED = re.compile(r"\.so[.\d]* \(deleted\)$", re.MULTILINE)
 """A deleted library in /proc/<pid>/maps. An update of OpenSSL, for example, takes effect only after a restart."""
@@ -189,6 +189,17 @@ def _contiguous_end(directory: Path, timeline: int, start: Lsn, segment_bytes: i
     while (directory / segment_name(timeline, place, segment_bytes)).exists():
         place = Lsn(place.value + segment_bytes)
     return place
+
+
+def last_segment(data_directory: Path, found: Control) -> Position:
+    """Return the last segment that a standby can replay from its own pg_wal. It needs other WAL from there on."""
+    label, timeline = data_directory / "backup_label", found.reached_timeline
+    try:
+        start = parse.label_start(label.read_text(encoding="utf-8"))
+    except FileNotFoundError:
+        start = found.redo_lsn
+    own = history(data_directory, timeline) or History(timeline)
+    return last_written(data_directory / "pg_wal", own, start, found.segment_bytes)
 
 
 def obstacle(data_directory: Path) -> str:

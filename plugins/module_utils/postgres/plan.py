@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides whether a data directory can stream from the primary as it is, after a rewind, or only as a new clone.
 
-Pure. Data is kept only if control data, WAL and timeline history prove that the primary has all of it and still has the
-WAL that comes next. A primary that did not shut down cleanly may hold WAL that it never sent.
+Pure. Data is kept only if control data, WAL and timeline history prove that the primary has all of it, and the WAL
+that comes next is available. A primary that did not shut down cleanly may hold WAL that it never sent.
 
 pg_rewind is used only from a divergence point that both servers provably share. pg_rewind itself trusts timeline
 numbers, but two servers that were promoted independently give the same number to different timelines.
@@ -15,7 +15,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..common.errors import PghaError
 from .model import Backup, Control, History, Lsn, Position, State
@@ -49,6 +49,7 @@ class Target:
     :ivar backup: the WAL range of a clone that has never been started. Its control data are still the primary's.
     :ivar wal_end: the end of the WAL of a stopped standby or clone, which may have received more than it replayed.
     :ivar wal_gone: the primary's error if it no longer has the next WAL.
+    :ivar wal_archived: the primary no longer has the next WAL, but the backup repository does.
     :ivar history: the history of its timeline; None if there is no history file.
     :ivar half_rewound: pg_rewind started on it and did not finish.
     :ivar rewind_blocker: a finding that rules out pg_rewind.
@@ -66,6 +67,7 @@ class Target:
     backup: Backup | None = None
     wal_end: Position | None = None
     wal_gone: str = ""
+    wal_archived: bool = False
     history: History | None = None
     half_rewound: bool = False
     rewind_blocker: str = ""
@@ -283,6 +285,8 @@ def clone_plan(
         step = CloneStep(Decision.CLONE, "a new clone was requested")
     else:
         step = _assess_data(target, source)
+        if target.wal_archived:
+            step = replace(step, reason=f"{step.reason}; it first replays WAL from the backup repository")
         if step.undo and rewind:
             step = _prefer_rewind(target, source, step)
     if step.decision is Decision.CLONE:

@@ -8,15 +8,19 @@ Working names next to the data directory:
 - ``<data>.pgha-rewind.json``: exists while pg_rewind modifies the data directory, and holds its inode. A directory that
   it names is inconsistent and is never started; the next run clones.
 - ``<data>.pgha-diverged-<UTC time>``: the WAL of the undone changes, so that no write vanishes without a trace (S4).
+- ``<data>.pgha-common-wal``: exists during a rewind, with the WAL that its replay needs and pg_rewind would delete.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import hashlib
 import shutil
-from collections.abc import Mapping
+import tempfile
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TextIO
@@ -24,18 +28,23 @@ from typing import Any, TextIO
 from ..common.errors import PghaError
 from ..common.files import sync
 from ..common.runner import Completed, Runner, run
-from . import gateway, parse, pgdata
+from . import gateway, parse, pgdata, wal_supply
 from .clone import conninfo, run_copy, write_json
 from .model import Control, History, Lsn, Position, State
 from .pgdata_swap import mark_standby
 from .plan import Source
 from .session import copy_options
 from .start_guard import permitted
-from .wal_files import is_written, segment_name, segments_between, start_of
+from .wal_files import is_written, position_in, segment_name, segment_on, segments_between, start_of, waldump
+from .wal_supply import WalArchive
 
 ALL_WAL = 2**31 - 1
 """The maximum of wal_keep_size, in megabytes."""
 CLEAN_SHUTDOWN = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
+
+
+class WalGoneError(PghaError):
+    """A rewind needs WAL that no longer exists anywhere. pg_rewind has not run. The message is the reason."""
 
 
 @dataclass(frozen=True)
@@ -46,6 +55,7 @@ class Rewinder:
     :ivar config_file: postgresql.conf, if it is outside the data directory.
     :ivar timeout: seconds for each tool.
     :ivar keep: how many directories of diverged WAL to keep; at least one is.
+    :ivar archive: has the WAL that both servers have removed; None without backups.
     """
 
     data: Path
@@ -55,6 +65,7 @@ class Rewinder:
     timeout: float
     keep: int
     runner: Runner = run
+    archive: WalArchive | None = None
 
     def blocker(self, control: Control, source: Source, login: Mapping[str, Any]) -> str:
         """Return why the data must not be rewound although its control data allow it, or "".
@@ -65,13 +76,14 @@ class Rewinder:
         if divergence is None:
             return "its timeline is not an ancestor of the primary's"
         after = source.history.after(divergence.timeline)
-        if not self._same_wal(control, divergence, after):
-            return f"its WAL before {divergence} is not provably the primary's"
         first = Position(after, divergence.lsn)
-        gone = gateway.missing_wal(dict(login), first, control.segment_bytes, source.position)
-        return f"the primary no longer has the WAL from {divergence.lsn} on: {gone}" if gone else ""
+        if gone := wal_supply.coverage(login, source, first, control.segment_bytes, self.archive).gone:
+            return f"the primary no longer has the WAL from {divergence.lsn} on: {gone}"
+        if not self._same_wal(control, divergence, source):
+            return f"its WAL before {divergence} is not provably the primary's"
+        return ""
 
-    def _same_wal(self, control: Control, divergence: Position, after: int) -> bool:
+    def _same_wal(self, control: Control, divergence: Position, source: Source) -> bool:
         """Return whether the WAL just before the divergence point is identical on both servers."""
         # If the timelines diverge at a segment boundary, compare the previous segment.
         position = Lsn(divergence.lsn.value - 1)
@@ -79,12 +91,16 @@ class Rewinder:
         own = self.data / "pg_wal" / segment_name(divergence.timeline, position, control.segment_bytes)
         if not own.exists():
             return False
-        with own.open("rb") as opened:
-            digest = hashlib.sha256(opened.read(length)).hexdigest()
+        after = source.history.after(divergence.timeline)
         # A promotion renames the current segment to .partial and copies its beginning to the new timeline.
         names = [own.name, f"{own.name}.partial", segment_name(after, position, control.segment_bytes)]
         found = gateway.digests(dict(self.login), names, length)
-        return bool(found) and set(found) == {digest}
+        if not found and self.archive and position < self.archive.end(source, position, control.segment_bytes):
+            name = segment_on(source.history, position, control.segment_bytes)
+            with tempfile.TemporaryDirectory(prefix="pgha-") as directory:
+                copy = Path(directory, name)
+                found = [_digest(copy, length)] if self.archive.fetch(name, copy) else []
+        return set(found) == {_digest(own, length)}
 
     def _argv(self, *more: str) -> list[str]:
         parameters = {**gateway.KEEPALIVE, **self.login, "dbname": "postgres", "application_name": "pgha_rewind"}
@@ -164,6 +180,65 @@ class Rewinder:
             shutil.rmtree(directory)
         return kept
 
+    def _provide(self, name: str, segment_bytes: int) -> bool:
+        """Fetch a segment unless pg_wal has it; return False if neither the primary nor the archive does."""
+        wal = self.data / "pg_wal"
+        sources: list[wal_supply.Fetch] = [functools.partial(gateway.fetch_wal, dict(self.login))]
+        sources += [self.archive.fetch] if self.archive else []
+        return is_written(wal / name, segment_bytes) or any(
+            wal_supply.install(name, wal, segment_bytes, fetch) for fetch in sources
+        )
+
+    def _common_wal(self, control: Control, history: History, divergence: Lsn) -> list[str]:
+        """Complete pg_wal back to the last common checkpoint; return the segments before that of the divergence point.
+
+        A checkpoint after the divergence point, such as that of a clean shutdown, removes this WAL on a busy server.
+
+        :raises WalGoneError: a segment no longer exists.
+        """
+        size = control.segment_bytes
+        timeline = control.reached_timeline
+        own = History(timeline, tuple(switch for switch in history.switches if switch.timeline < timeline))
+        redo = control.redo_lsn if control.checkpoint_lsn < divergence else None
+        start, names = Lsn(divergence.value - 1).segment_start(size), list[str]()
+        while redo is None or redo.value < start.value + size:
+            name = segment_on(own, start, size)
+            if not self._provide(name, size):
+                raise WalGoneError(f"the WAL back to the last common checkpoint is gone: {name} is missing")
+            redo = redo or self._last_redo(name, names[-1] if names else name, divergence, size)
+            names.append(name)
+            start = Lsn(start.value - size)
+        return [name for name in names if start_of(name, size) < divergence.segment_start(size)]
+
+    def _last_redo(self, name: str, following: str, divergence: Lsn, segment_bytes: int) -> Lsn | None:
+        """Return the redo position of the last checkpoint in a segment that is before the divergence point."""
+        first = position_in(name, segment_bytes)
+        # The checkpoint record may end in the following segment.
+        end = Lsn(start_of(following if following[:8] == name[:8] else name, segment_bytes).value + segment_bytes)
+        call = waldump(self.binaries, self.data, first.timeline, first.lsn, end, segment_bytes=segment_bytes)
+        # pg_waldump exits with an error at the end of the WAL.
+        found = parse.checkpoints(self.runner([*call, "--rmgr=XLOG"], timeout=self.timeout).stdout)
+        return max((redo for position, redo in found if position < divergence), default=None)
+
+    @contextlib.contextmanager
+    def _preserved(self, names: list[str]) -> Iterator[None]:
+        """Put back the segments that pg_rewind deletes because the primary has removed them."""
+        wal, aside = self.data / "pg_wal", pgdata.beside(self.data, "common-wal")
+        shutil.rmtree(aside, ignore_errors=True)
+        aside.mkdir(mode=0o700)
+        try:
+            # Not the others: pg_rewind overwrites those in place, and a link would change with them.
+            for name in set(names) - gateway.wal_segments(dict(self.login)):
+                _link_or_copy(wal / name, aside / name)
+            yield
+            for segment in aside.iterdir():
+                if not (wal / segment.name).exists():
+                    _link_or_copy(segment, wal / segment.name)
+                    sync(wal / segment.name)
+            sync(wal)
+        finally:
+            shutil.rmtree(aside)
+
     def rewind(self, control: Control, history: History, stamp: str, progress: TextIO) -> dict[str, Any]:
         """Undo the changes after the divergence point; return the module result.
 
@@ -176,30 +251,41 @@ class Rewinder:
             raise PghaError("The timeline of the data directory is not an ancestor of the primary's.")
         if control.state not in CLEAN_SHUTDOWN:
             self.recover()
+        common = self._common_wal(control, history, divergence.lsn)
         gateway.checkpoint(dict(self.login))
         kept = self.keep_diverged(control, divergence, stamp)
-        # The data is intact up to here. Writing the journal earlier would force a needless clone after a failure.
         journal = pgdata.beside(self.data, "rewind.json")
-        write_json(journal, {"inode": self.data.stat().st_ino, "stamp": stamp})
-        run_copy(self._argv(), self.login.get("password"), self.timeout, progress)
+        with self._preserved(common):
+            complete = gateway.flushed(dict(self.login))
+            # The data is intact up to here. Writing the journal earlier would force a needless clone after a failure.
+            write_json(journal, {"inode": self.data.stat().st_ino, "stamp": stamp})
+            run_copy(self._argv(), self.login.get("password"), self.timeout, progress)
         progress.seek(0)
         cost = _cost(progress.read())
         if cost is None:
             raise PghaError("pg_rewind found no divergence, although the timelines have diverged.")
         # It describes the clone that this directory once was, and would be mistaken for its current state.
         (self.data / "backup_manifest").unlink(missing_ok=True)
+        self._drop_segments_after(complete, control.segment_bytes)
         self._check(history, divergence.lsn, control.segment_bytes)
         mark_standby(self.data)
         journal.unlink()
         sync(self.data.parent)
         return {"copied_bytes": cost, "diverged_wal": str(kept), "progress_file": progress.name}
 
+    def _drop_segments_after(self, complete: Lsn, segment_bytes: int) -> None:
+        """Remove what the primary wrote during the copy, so that only the last segment can be incomplete."""
+        for segment in (self.data / "pg_wal").glob("[0-9A-F]" * 24):
+            if complete < start_of(segment.name, segment_bytes):
+                segment.unlink()
+        sync(self.data / "pg_wal")
+
     def _check(self, history: History, divergence: Lsn, segment_bytes: int) -> None:
         """Check that the WAL is present from the last common checkpoint to the segment with the divergence point.
 
         Without that segment PostgreSQL falls back to its own, replays the undone changes and waits forever. Later WAL
-        may be missing, incomplete or recycled, because the primary writes on during the rewind. PostgreSQL streams from
-        the first invalid record on, and never returns to an earlier timeline.
+        may be missing or incomplete, because the primary writes on during the rewind. PostgreSQL streams from the first
+        invalid record on, and never returns to an earlier timeline.
         """
         label = self.data / "backup_label"
         if not label.exists():
@@ -207,8 +293,21 @@ class Rewinder:
         start = parse.label_start(label.read_text(encoding="utf-8"))
         for name in segments_between(history, start, divergence, segment_bytes):
             # A checkpoint on the primary may have removed the segment since it was checked.
-            if not is_written(self.data / "pg_wal" / name, segment_bytes):
+            if not self._provide(name, segment_bytes):
                 raise PghaError(f"After pg_rewind the WAL from {start_of(name, segment_bytes)} on is missing.")
+
+
+def _digest(segment: Path, length: int) -> str:
+    with segment.open("rb") as opened:
+        return hashlib.sha256(opened.read(length)).hexdigest()
+
+
+def _link_or_copy(segment: Path, place: Path) -> None:
+    try:
+        place.hardlink_to(segment)
+    except OSError:
+        # pg_wal has a disk of its own.
+        shutil.copy(segment, place)
 
 
 def _cost(said: str) -> int | None:

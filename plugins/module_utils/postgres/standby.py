@@ -18,12 +18,13 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ..common.errors import PghaError
-from . import auto_conf, gateway, pgdata, wal_directory
+from . import auto_conf, gateway, pgdata, wal_directory, wal_supply
 from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers, utc_stamp
-from .model import Control
+from .model import Control, Position, State
 from .pgdata_swap import drop_older, mark_standby, put_in_place
 from .plan import CloneStep, Decision, Source, Target, clone_plan, position_of, refuse_source
-from .rewind import CLEAN_SHUTDOWN, Rewinder
+from .rewind import CLEAN_SHUTDOWN, Rewinder, WalGoneError
+from .wal_supply import WalArchive
 
 CONNECTION = ("host", "port", "user", "sslmode", "sslrootcert")
 
@@ -82,6 +83,7 @@ class Job:
     :ivar log: writes a line to the node's system log, for the operator to watch during a long clone.
     :ivar estimate: report the size of a rewind, if it can be known in advance.
     :ivar restorer: makes the copy in place of pg_basebackup.
+    :ivar archive: has the WAL that the primary has removed. Something must feed it to the standby once that runs.
     """
 
     given: Mapping[str, Any]
@@ -90,6 +92,7 @@ class Job:
     log: Callable[[str], None]
     estimate: bool = False
     restorer: Restorer | None = None
+    archive: WalArchive | None = None
 
     @property
     def connection(self) -> dict[str, Any]:
@@ -113,13 +116,24 @@ class Job:
         """The pg_rewind wrapper for this data directory."""
         login = {**self.login, "user": self.given["catalog_user"]}
         given = self.given
-        return Rewinder(self.data, self.binaries, login, given["config_file"] or "", given["timeout"], given["keep"])
+        settings = given["config_file"] or "", given["timeout"], given["keep"]
+        return Rewinder(self.data, self.binaries, login, *settings, archive=self.archive)
 
-    def plan(self, *, force: bool) -> tuple[CloneStep, Source, Target]:
-        """Inspect both servers and decide."""
+    def _source(self) -> Source:
         source = gateway.source(self.login, self.given["catalog_user"], self.given["slot"])
         refuse_source(source, self.given["expected_system_identifier"])
-        target = replace(pgdata.target(self.data, self.binaries), overrides=self.overrides)
+        return source
+
+    def plan(self, *, force: bool, blocker: str = "") -> tuple[CloneStep, Source, Target]:
+        """Inspect both servers and decide.
+
+        :param blocker: what an attempt to rewind has found to rule it out.
+        """
+        source = self._source()
+        target = replace(pgdata.target(self.data, self.binaries), overrides=self.overrides, rewind_blocker=blocker)
+        if target.running:
+            # A standby of a busy primary has passed the position that was read first, and would count as diverged.
+            source = self._source()
 
         def decide(found: Target) -> CloneStep:
             # Reading the primary's files requires the catalog user.
@@ -129,8 +143,9 @@ class Job:
         step, position = decide(target), position_of(target)
         stays = step.decision in (Decision.KEEP, Decision.PREPARE)
         if stays and position and target.control and not target.running:
-            gone = gateway.missing_wal(self.login, position, target.control.segment_bytes, source.position)
-            step = decide(replace(target, wal_gone=gone))
+            first = self._first_needed(target, target.control, position)
+            found = wal_supply.coverage(self.login, source, first, target.control.segment_bytes, self.archive)
+            step = decide(replace(target, wal_gone=found.gone, wal_archived=found.archived_to is not None))
         elif step.decision is Decision.CLONE:
             self._refuse_mapping(source)
             self.wal_directory()
@@ -142,6 +157,13 @@ class Job:
         if step.decision is Decision.CLONE and not self.given.get("clone", True):
             raise CloneNotAllowedError(step.reason)
         return step, source, target
+
+    def _first_needed(self, target: Target, control: Control, position: Position) -> Position:
+        """Return where the node needs WAL from. After a rewind its own ends before its minimum recovery point."""
+        if target.backup is not None or control.state not in (State.STANDBY, State.STANDBY_STOPPED):
+            return position
+        last = pgdata.last_segment(self.data, control)
+        return last if last.lsn.value + control.segment_bytes < position.lsn.value else position
 
     def _assess_rewind(self, control: Control, source: Source) -> tuple[str, int | None]:
         """Return what rules out a rewind, and its size if that can be known in advance."""
@@ -202,7 +224,7 @@ class Job:
         return {"copied_bytes": copied, "moved_aside": moved, "progress_file": progress.name}
 
     def rewind(self, source: Source, target: Target, progress: TextIO) -> dict[str, Any]:
-        """Rewind. A failure inside pg_rewind is returned as a result, and the next plan then chooses a clone.
+        """Rewind. Lost WAL or a failure inside pg_rewind is returned as a result, and the next plan chooses a clone.
 
         :raises PghaError, OSError: it failed before the data was modified; the next run can rewind.
         """
@@ -211,6 +233,9 @@ class Job:
         self.log(f"rewinding {self.data} to {self.given['host']}; progress in {progress.name}")
         try:
             done = self.rewinder.rewind(target.control, source.history, utc_stamp(), progress)
+        except WalGoneError as gone:
+            self.log(f"rewinding is impossible, cloning instead: {gone.message}")
+            return {"rewind_failed": gone.message}
         except (PghaError, OSError) as failed:
             if not pgdata.half_rewound(self.data):
                 raise
@@ -278,7 +303,7 @@ class Job:
                 done.add(pending.decision)
                 result |= self.apply(pending.decision, source, target, progress)
                 aside.add(result.get("moved_aside", ""))
-                pending, source, target = self.plan(force=False)
+                pending, source, target = self.plan(force=False, blocker=result.get("rewind_failed", ""))
                 if pending.decision is Decision.CLONE:
                     result |= self.result(_with_rewind_failure(pending, result.get("rewind_failed", "")), source)
         if pending.decision is not Decision.KEEP:
@@ -297,7 +322,12 @@ def _with_rewind_failure(step: CloneStep, failed: str) -> CloneStep:
 
 
 def work(
-    given: Mapping[str, Any], *, check_mode: bool, log: Callable[[str], None], restorer: Restorer | None = None
+    given: Mapping[str, Any],
+    *,
+    check_mode: bool,
+    log: Callable[[str], None],
+    restorer: Restorer | None = None,
+    archive: WalArchive | None = None,
 ) -> dict[str, Any]:
     """Run the module.
 
@@ -307,7 +337,7 @@ def work(
         # Resolve links, or the link would be moved aside instead of the directory.
         data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
         check_options(given, data)
-        job = Job(given, data, binaries, log, estimate=check_mode, restorer=restorer)
+        job = Job(given, data, binaries, log, estimate=check_mode, restorer=restorer, archive=archive)
         step, source, _target = job.plan(force=given["force"])
         announced = job.result(step, source)
         if check_mode or not announced["changed"]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import struct
 from pathlib import Path
 
-from .model import History, Lsn
+from .model import History, Lsn, Position
 
 PAGE_HEADER = struct.Struct("=HHIQ")
 """XLogPageHeaderData up to xlp_pageaddr. A recycled segment still has the address of its former use there."""
@@ -25,6 +25,11 @@ def segment_name(timeline: int, position: Lsn, segment_bytes: int) -> str:
 def start_of(segment: str, segment_bytes: int) -> Lsn:
     """Return the position at which a segment begins."""
     return Lsn((int(segment[8:16], 16) << 32) + int(segment[16:24], 16) * segment_bytes)
+
+
+def position_in(segment: str, segment_bytes: int) -> Position:
+    """Return the position at which a segment begins, on the timeline in its name."""
+    return Position(int(segment[:8], 16), start_of(segment, segment_bytes))
 
 
 def segment_on(history: History, position: Lsn, segment_bytes: int) -> str:
@@ -48,6 +53,14 @@ def is_written(path: Path, segment_bytes: int) -> bool:
     except (FileNotFoundError, struct.error):
         return False
     return bool(magic) and address == start_of(path.name, segment_bytes).value
+
+
+def last_written(wal: Path, history: History, start: Lsn, segment_bytes: int) -> Position:
+    """Return the start of the last segment before the first gap after a position. It may be incomplete."""
+    last = start.segment_start(segment_bytes)
+    while is_written(wal / segment_on(history, Lsn(last.value + segment_bytes), segment_bytes), segment_bytes):
+        last = Lsn(last.value + segment_bytes)
+    return position_in(segment_on(history, last, segment_bytes), segment_bytes)
 
 
 def waldump(binaries: Path, data: Path, timeline: int, start: Lsn, end: Lsn, *, segment_bytes: int) -> list[str]:

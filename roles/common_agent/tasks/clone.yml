@@ -39,6 +39,7 @@
     # After a restore, the old data of a standby may look valid.
     force: "{{ __common_agent_input_rebuild != 'cheapest' or __pgha_deploy_for | default('') == 'restore' }}"
     replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
+    wal_of: "{{ __common_agent_input_cluster_name }}"
     backups_of: "{{ __common_agent_input_cluster_name if __common_agent_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
   become: true
   become_user: postgres
@@ -58,6 +59,16 @@
   retries: 10
   delay: 1
   changed_when: true
+  when: not ansible_check_mode
+
+# The next wait has a fixed limit, and reports a standby that has stopped advancing.
+- name: Wait while the standby catches up
+  pgha.cluster.pg_standby_wait:
+    data_directory: "{{ postgresql_data_directory }}"
+    bin_directory: "{{ postgresql_bin_directory }}"
+    port: "{{ postgresql_port }}"
+  become: true
+  become_user: postgres
   when: not ansible_check_mode
 
 - name: Wait for the standby

@@ -4,6 +4,7 @@ __common_node_topology: "{{ pgha_topology }}"
 __common_node_stack: "{{ __common_node_input_stack | pgha.cluster.capabilities }}"
 __common_node_programs:
   /usr/local/bin/pgha: node.cli
+  /usr/local/sbin/pgha-catch-up: node.catch_up
   /usr/local/sbin/pgha-health: node.health
   /usr/local/sbin/pgha-notify: node.alerts
   /usr/local/sbin/pgha-observer: node.observer
@@ -41,6 +42,7 @@ __common_node_config:
   rejoin: "{{ __common_node_input_rejoin }}"
   health_port: "{{ __common_node_input_health_port }}"
   allowed: "{{ pgha_health_sources }}"
+  peers: "{{ __common_node_topology.peers }}"
   hook_user: "{{ __common_node_hook_user }}"
   failover_slots: "{{ __postgresql_syncs_slots | default(false) }}"
 __common_node_files:
@@ -61,6 +63,9 @@ __common_node_files:
   - path: /etc/systemd/system/pgha-rejoin.service
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-rejoin.service.j2') }}"
+  - path: /etc/systemd/system/pgha-catch-up.service
+    mode: "0644"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-catch-up.service.j2') }}"
 
 # Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
 __common_node_input_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"

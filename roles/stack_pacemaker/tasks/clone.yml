@@ -34,6 +34,7 @@
     # After a restore, the old data of a standby may look valid.
     force: "{{ __stack_pacemaker_input_rebuild != 'cheapest' or __pgha_deploy_for | default('') == 'restore' }}"
     replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
+    wal_of: "{{ __stack_pacemaker_input_cluster_name }}"
     backups_of: "{{ __stack_pacemaker_input_cluster_name if __stack_pacemaker_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
   become: true
   become_user: postgres
@@ -68,6 +69,16 @@
     - __stack_pacemaker_replaying.postgres.problem != 'it replays its log'
   retries: 17280
   delay: 5
+  when: not ansible_check_mode
+
+# The next wait has a fixed limit, and reports a standby that has stopped advancing.
+- name: Wait while the standby catches up
+  pgha.cluster.pg_standby_wait:
+    data_directory: "{{ postgresql_data_directory }}"
+    bin_directory: "{{ postgresql_bin_directory }}"
+    port: "{{ postgresql_port }}"
+  become: true
+  become_user: postgres
   when: not ansible_check_mode
 
 - name: Wait for the standby

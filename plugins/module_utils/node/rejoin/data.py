@@ -15,9 +15,10 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...postgres import standby
+from ...postgres import gateway, standby
 from ...postgres.disk_space import spare_bytes
 from ...postgres.plan import Decision, Source, Target
+from ..catch_up import archive_of
 
 LOG = logging.getLogger("pgha-rejoin")
 
@@ -31,7 +32,7 @@ def _job(given: Mapping[str, Any]) -> standby.Job:
     # No earlier copy is deleted: it may be the last trace of commits whose loss was accepted.
     arguments = {**defaults, "config_file": None, **given, "rewind": True, "keep": sys.maxsize}
     data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
-    return standby.Job(arguments, data, binaries, LOG.warning)
+    return standby.Job(arguments, data, binaries, LOG.warning, archive=archive_of(given.get("wal_of", "")))
 
 
 def _needed_bytes(job: standby.Job, decision: Decision, source: Source, target: Target) -> int:
@@ -41,6 +42,16 @@ def _needed_bytes(job: standby.Job, decision: Decision, source: Source, target: 
     if target.control is None or divergence is None:
         return 0
     return len(job.rewinder.diverged_segments(target.control, divergence)) * target.control.segment_bytes
+
+
+def _refuse_low_wal_space(job: standby.Job, segment_bytes: int) -> None:
+    """pg_rewind copies the primary's whole pg_wal before it removes anything, and a full disk would force a clone."""
+    wal = job.data / "pg_wal"
+    copied = gateway.wal_segments(dict(job.rewinder.login)) - {segment.name for segment in wal.iterdir()}
+    if (missing := len(copied) * segment_bytes - spare_bytes(wal)) > 0:
+        raise NeedsOperatorError(
+            f"{wal.resolve()} needs {missing // 2**20 + 1} MB more free space for the primary's WAL; free or add some"
+        )
 
 
 def check(given: Mapping[str, Any]) -> str:
@@ -61,6 +72,8 @@ def check(given: Mapping[str, Any]) -> str:
             f"{job.data.parent} needs {missing // 2**20 + 1} MB more free space; remove the copies "
             f"{job.data.name}.pgha-diverged-* and {job.data.name}.pgha-old-* that you no longer need"
         )
+    if step.decision is Decision.REWIND and target.control:
+        _refuse_low_wal_space(job, target.control.segment_bytes)
     return f"{step.decision.value}: {step.reason}"
 
 

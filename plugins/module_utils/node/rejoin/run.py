@@ -37,7 +37,8 @@ def attempt(
         _view, situation = manager.read(resuming=before.unfinished)
         if not plan.decide(situation, config.rejoin, before, time.time())[1]:
             return True
-        given, attempts = {**config.standby, "clone": config.rejoin == "clone"}, before.attempts
+        given = {**config.standby, "clone": config.rejoin == "clone", "wal_of": config.cluster}
+        attempts = before.attempts
         try:
             needed = execute(data.check, given)
             LOG.warning("%s", needed)

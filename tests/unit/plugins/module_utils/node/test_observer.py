@@ -123,3 +123,24 @@ def test_a_promotion_is_published_before_the_backups_are_read(node, monkeypatch)
     node.after(3)
     assert published[0] == "primary" and len(published) <= 4
     assert [argv[-1] for argv in node.commands] == ["pgha-backup-demo-check.service"]
+
+
+@pytest.mark.parametrize(
+    ("service", "manager", "backups", "starts"),
+    [
+        ({"streaming": False}, {}, True, 2),
+        ({"streaming": False, "state": snapshot.STARTING}, {}, True, 2),
+        ({}, {}, True, 0),
+        ({"streaming": False}, {}, False, 0),
+        ({"streaming": False}, {"paused": True}, True, 0),
+        ({"streaming": False}, {"primary": ""}, True, 0),
+    ],
+)
+def test_a_standby_that_does_not_stream_gets_wal_from_the_repository(
+    node, monkeypatch, *, service, manager, backups, starts
+):
+    monkeypatch.setattr(observer.backup_watch, "state_of", lambda _cluster: BackupState() if backups else None)
+    node.manager.answer = (replace(STANDBY.manager, **{"primary": "n2", **manager}), plan.Situation())
+    node.service.answer = replace(STANDBY.service, **service)
+    node.after(28)
+    assert [argv[-1] for argv in node.commands] == [observer.CATCH_UP_UNIT] * starts

@@ -35,7 +35,7 @@ SEGMENT = 16 * 2**20
 DIVERGENCE = Lsn(0x3000000 + 5000)
 HISTORY = History(2, (TimelineSwitch(1, DIVERGENCE),))
 DIVERGENCE_SEGMENT = "000000020000000000000003"
-DIVERGED = replace(CONTROL, timeline=1)
+DIVERGED = replace(CONTROL, timeline=1, checkpoint_lsn=Lsn(0x3000060), redo_lsn=Lsn(0x3000028))
 PRIMARY = Source(True, CONTROL.system_identifier, HISTORY, Lsn(0x9000000), 15)
 # A fake pg_rewind: its output and its effect on the data directory.
 REWIND = """#!/bin/sh
@@ -93,6 +93,9 @@ def _primary(monkeypatch: pytest.MonkeyPatch, wal: bytes) -> dict[str, Any]:
         state["from"] = place
         return str(state["gone"])
 
+    monkeypatch.setattr(gateway, "flushed", lambda _login: PRIMARY.position)
+    monkeypatch.setattr(gateway, "wal_segments", lambda _login: set())
+    monkeypatch.setattr(gateway, "fetch_wal", lambda _login, _name, _path: False)
     for function in (checkpoint, digests, missing_wal):
         monkeypatch.setattr(gateway, function.__name__, function)
     return state
@@ -100,7 +103,7 @@ def _primary(monkeypatch: pytest.MonkeyPatch, wal: bytes) -> dict[str, Any]:
 
 @pytest.fixture(name="wal")
 def _wal() -> bytes:
-    return bytes(number % 251 for number in range(8000))
+    return PAGE_HEADER.pack(0xD110, 0, 1, 3 * SEGMENT) + bytes(number % 251 for number in range(8000))
 
 
 @pytest.fixture(name="rewinder")

@@ -16,6 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata, pgdata_swap, standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.standby import check_options
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_files import PAGE_HEADER, segment_name
 from ansible_collections.pgha.cluster.tests.support.fake_primary import (
     FIXTURES,
     PRINTED,
@@ -281,7 +282,7 @@ def _diverged(given: dict[str, Any], primary: Primary, monkeypatch: pytest.Monke
     scripts = {
         "pg_controldata": f'#!/bin/sh\ncat "{binaries}/$(cat "$2/situation").txt"\n',
         "pg_rewind": REWIND,
-        "pg_waldump": "#!/bin/sh\n",
+        "pg_waldump": "#!/bin/sh\necho 'lsn: 0/04000060, prev 0/04000028, desc: CHECKPOINT_ONLINE redo 0/4000028;'\n",
         "postgres": SINGLE,
     }
     for name, script in scripts.items():
@@ -292,9 +293,10 @@ def _diverged(given: dict[str, Any], primary: Primary, monkeypatch: pytest.Monke
     place = divergence.segment_start(control.segment_bytes)
     # From the last common checkpoint, which the label names, to beyond the divergence point.
     for number in range(-2, 2):
-        name = Lsn(place.value + number * control.segment_bytes).file_name(control.segment_bytes)
-        (wal / f"{control.timeline:08X}{name}").write_bytes(b"x" * 64)
-    (wal / f"{control.timeline + 1:08X}{place.file_name(control.segment_bytes)}").touch()
+        start = Lsn(place.value + number * control.segment_bytes)
+        for timeline in (control.timeline, control.timeline + 1)[: 1 + (number == 0)]:
+            header = PAGE_HEADER.pack(0xD110, 0, timeline, start.value)
+            (wal / segment_name(timeline, start, control.segment_bytes)).write_bytes(header)
     own = wal / f"{control.timeline:08X}{place.file_name(control.segment_bytes)}"
     digest = hashlib.sha256(own.read_bytes()).hexdigest()
     monkeypatch.setattr(gateway, "digests", lambda login, names, length: [digest])
