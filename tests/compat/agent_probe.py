@@ -21,6 +21,7 @@ from typing import Any
 
 from ansible_collections.pgha.cluster.tests.support.agents import agents, settings
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from usage import command_line
 
 TIMING = {
     **{"fresh": 1.0, "lonely": 2.0, "silent": 2.5, "lagging": 1.5, "offer": 5.0, "ailing": 5.0},
@@ -52,15 +53,6 @@ class Probe:
         self.names[f"{' '.join(words)} ({situation}) exits with"] = [str(done.returncode)]
         if done.stdout.startswith("{"):
             self.documents.setdefault(words[0], []).append(json.loads(done.stdout))
-
-    def command_line(self) -> None:
-        """Read verbs, options and choices from the help."""
-        for verb in re.findall(r"^    ([a-z-]+)\b", self.run("--help").stdout, re.MULTILINE):
-            text = self.run(verb, "--help").stdout
-            self.names[verb] = sorted({one for found in re.findall(r"\{([\w,-]+)\}", text) for one in found.split(",")})
-            for line in re.findall(r"^  (-\S.*?)(?:  |$)", text, re.MULTILINE):
-                kind = "value" if re.search(r" [A-Z{]", line) else "flag"
-                self.names |= {f"{verb} {option}": [kind] for option in re.findall(r"--[\w-]+", line)}
 
     def timing(self, directory: Path) -> None:
         """Find the timing keys that a configuration may have."""
@@ -106,7 +98,7 @@ class Probe:
 if __name__ == "__main__":
     probe = Probe(Path(sys.argv[1]))
     with tempfile.TemporaryDirectory() as scratch:
-        probe.command_line()
+        probe.names |= command_line(lambda *words: probe.run(*words).stdout)
         probe.timing(Path(scratch))
         probe.cluster(Path(scratch))
     print(json.dumps({"names": probe.names, "documents": probe.documents}))

@@ -3,11 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the public surface of a tree of this collection through the tools that a user has.
 
-``PYTHONPATH=.collections python -m tests.compat.surface`` writes the snapshot of format 1 from the clone's history.
+``PYTHONPATH=.collections python -m tests.compat.surface NAME`` writes a release's snapshot from the clone's history.
 """
 
 from __future__ import annotations
 
+import argparse
+import ast
 import json
 import re
 import subprocess
@@ -23,7 +25,6 @@ from ansible_collections.pgha.cluster.tests.support import releases
 from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 HERE = Path(__file__).parent
-SNAPSHOT = HERE / "format-1.json"
 PREFIX = "pgha.cluster."
 Entries = Iterator[tuple[str, list[str]]]
 _TYPES = {"string": "str", "integer": "int", "boolean": "bool", "dictionary": "dict", "raw": ANY, "any": ANY}
@@ -162,31 +163,105 @@ def status(tree: Path) -> Shape:
         return shape_of(*(json.loads(file.read_text(encoding="utf-8")) for file in files), name="status")
 
 
-def agent(tree: Path) -> Shape:
-    """Return the verbs, options, exit codes, JSON and timing keys of ``pgha-agent``."""
-    probed = json.loads(_run(tree, "python", "-P", str(HERE / "agent_probe.py"), str(tree)))
+def _probe(tree: Path, script: str, argument: str) -> dict[str, Any]:
+    probed: dict[str, Any] = json.loads(_run(tree, "python", str(HERE / script), argument))
+    return probed
+
+
+def _names_and_shapes(probed: Mapping[str, Any], suffix: str = " ") -> Shape:
     found: Shape = probed["names"]
-    for verb, documents in probed["documents"].items():
-        found |= shape_of(*documents, name=f"{verb} --json ")
+    for name, documents in probed["documents"].items():
+        found |= shape_of(*documents, name=name + suffix)
     return found
 
 
-PARTS: dict[str, Callable[[Path], Shape]] = {
+def agent(tree: Path) -> Shape:
+    """Return the verbs, options, exit codes, JSON and timing keys of ``pgha-agent``."""
+    return _names_and_shapes(_probe(tree, "agent_probe.py", str(tree)), " --json ")
+
+
+def _of_a_node(part: str) -> Callable[[Path], Shape]:
+    return lambda tree: _names_and_shapes(_probe(tree, "node_probe.py", part))
+
+
+def schema(tree: Path) -> Shape:
+    """Return the ``pgha_*`` variables of each stack, with their keys and choices."""
+    found: Shape = {}
+    for stack, (specs,) in _probe(tree, "node_probe.py", "schema")["documents"].items():
+        found |= {stack: [], **dict(_options(stack, specs))}
+    return found
+
+
+def agent_events(tree: Path) -> Shape:
+    """Return the kinds of event that the source of ``pgha-agent`` logs. No short run would produce them all."""
+    sources = (path.read_text(encoding="utf-8") for path in tree.glob("plugins/module_utils/agent/runtime/*.py"))
+    return {
+        word.value: []
+        for call in (node for source in sources for node in ast.walk(ast.parse(source)))
+        if isinstance(call, ast.Call) and ast.unparse(call.func).endswith(("event_log.log", "self.log"))
+        for word in ast.walk(call.args[0])
+        if isinstance(word, ast.Constant)
+    }
+
+
+def programs(tree: Path) -> Shape:
+    """Return the paths at which the roles install the commands that an operator runs."""
+    values = {
+        value
+        for path in (*tree.glob("roles/*/tasks/*.yml"), *tree.glob("roles/*/vars/*.yml"))
+        for mapping in house.mappings(house.load(path))
+        # A task that only looks for a program has no mode.
+        for key, value in (*mapping.items(), *((name, name) for name in mapping))
+        if isinstance(value, str) and (key != "path" or "mode" in mapping)
+    }
+    return {value: [] for value in values if re.fullmatch(r"/usr/.*bin/pgha(-agent|-backup|-start-permit)?", value)}
+
+
+def start_permit(tree: Path) -> Shape:
+    """Return the exit codes of ``pgha-start-permit``, with the permit in a temporary directory."""
+    template = (tree / "roles/postgresql/templates/pgha-start-permit.j2").read_text(encoding="utf-8")
+    found: Shape = {}
+    with tempfile.TemporaryDirectory() as scratch:
+        script = re.sub(r"\{\{.*?\}\}", scratch, template).replace("/run/postgresql", scratch)
+        for words in ("--help", "run", "run true", "run false", "no-such-verb"):
+            done = subprocess.run(["sh", "-c", script, "sh", *words.split()], capture_output=True, check=False)
+            found[f"{words} exits with"] = [str(done.returncode)]
+    return found
+
+
+def alert_rules(tree: Path) -> Shape:
+    """Return the names of the Prometheus alerts."""
+    rules = house.mappings(house.load(tree / "roles/monitoring/files/pgha-rules.yml"))
+    return {rule["alert"]: [] for rule in rules if "alert" in rule}
+
+
+_SINCE_FORMAT_1: dict[str, Callable[[Path], Shape]] = {
     part.__name__: part
     for part in (playbooks, roles, entry_points, variables, modules, filters, make_targets, agent, status)
 }
+PARTS = {
+    **_SINCE_FORMAT_1,
+    **{part.__name__: part for part in (schema, agent_events, programs, start_permit, alert_rules)},
+    **{part: _of_a_node(part) for part in ("pgha", "pgha_backup", "health", "metrics", "events", "finding_codes")},
+}
+SNAPSHOTS = {"format-1": (releases.FORMAT_1, [*_SINCE_FORMAT_1]), "0.2.0": (releases.RELEASE_0_2_0, [*PARTS])}
+"""The commit and the parts of each snapshot, by the name of its file."""
 
 
 def main() -> None:
-    """Write the snapshot, one name per line."""
+    """Write a snapshot, one name per line."""
+    parser = argparse.ArgumentParser(description="Write the public surface of a release to tests/compat.")
+    parser.add_argument("snapshot", choices=SNAPSHOTS)
+    snapshot = parser.parse_args().snapshot
+    commit, parts = SNAPSHOTS[snapshot]
     with tempfile.TemporaryDirectory() as scratch:
-        tree = releases.export(releases.FORMAT_1, Path(scratch))
-        surface = {name: read(tree) for name, read in PARTS.items()}
+        tree = releases.export(commit, Path(scratch))
+        surface = {name: PARTS[name](tree) for name in parts}
         called = _called_entry_points(tree)
     surface["entry_points"] = {name: [] for name in surface["entry_points"] if name in called}
     text = json.dumps(surface, indent=1, sort_keys=True)
     lines = re.sub(r"(?<=: )\[\n(.*?)\n *\]", lambda found: f"[{' '.join(found[1].split())}]", text, flags=re.DOTALL)
-    SNAPSHOT.write_text(lines + "\n", encoding="utf-8")
+    (HERE / f"{snapshot}.json").write_text(lines + "\n", encoding="utf-8")
 
 
 if __name__ == "__main__":
