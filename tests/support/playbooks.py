@@ -223,7 +223,9 @@ def play_here(
     """
     local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
     inventory = {group: {"hosts": hosts or {"localhost": {}}, "vars": local}}
-    for name, content in (("play.yml", [play]), ("hosts.yml", inventory)):
+    # Ansible templates the name before it forks. Otherwise each task imports the filters again, in half a second.
+    named = {"name": "{{ 'vote' | pgha.cluster.normalise('stack') | to_json }}", **play}
+    for name, content in (("play.yml", [named]), ("hosts.yml", inventory)):
         (directory / name).write_text(yaml.safe_dump(content, sort_keys=False), encoding="utf-8")
     program = str(Path(sys.executable).with_name("ansible-playbook"))
     return subprocess.run(

@@ -17,7 +17,8 @@ PLAYS = """
   tasks:
     - {name: Read something, assert: {that: true}}
     - {name: Skip something, debug: {msg: skipped}, when: false}
-    - {name: Write the file, copy: {dest: "{{ playbook_dir }}/{{ inventory_hostname }}", content: "text\\n"}}
+    - name: Write the file
+      lineinfile: {path: "{{ playbook_dir }}/{{ inventory_hostname }}", line: text, create: true}
     - block: [{name: Try it, fail: {msg: handled}}]
       rescue: [{name: Do it otherwise, assert: {that: true}}]
 - {name: (2/3) Without hosts, hosts: all:!all, tasks: [{debug: {msg: never}}]}

@@ -5,13 +5,12 @@
 
 from __future__ import annotations
 
-import subprocess
-from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
 
 NEW: dict[str, Any] = {"generations": None, "configured": False}
 IN_USE: dict[str, Any] = {"generations": {"current": "B5"}, "configured": True}
@@ -35,52 +34,45 @@ def test_both_disk_checks_pass_the_cluster_name() -> None:
     assert all('cluster: "{{ __stack_drbd_new_cluster }}"' in text for text in texts)
 
 
-def check_disk(tmp_path: Path, found: dict[str, Any], **more: Any) -> subprocess.CompletedProcess[str]:
-    play = {
-        "hosts": "localhost",
-        "gather_facts": False,
-        "tasks": [{"ansible.builtin.include_role": {"name": "pgha.cluster.stack_drbd", "tasks_from": "check_disk"}}],
-        "vars": {
-            "pgha_disk": "/nonexistent",
-            "pgha_cluster_name": "orders",
-            "pgha_primary": "localhost",
-            "pgha_data_plan": {"first": "localhost", "resources": [] if found is NEW else ["filesystem"]},
-            "stack_drbd_discovered": {"disk": found},
-            **more,
-        },
+CASES: dict[str, tuple[dict[str, Any], dict[str, Any], str]] = {
+    "new": (NEW, {"pgha_storage": "replicated"}, "No metadata was written: /nonexistent does not exist"),
+    "new-shared": (NEW, {"pgha_storage": "shared"}, "No file system was created: /nonexistent does not exist"),
+    "in-use": (IN_USE, {"pgha_storage": "replicated"}, ""),
+    "moved": (MOVED, {"pgha_storage": "replicated"}, ""),
+    "in-use-shared": (IN_USE, {"pgha_storage": "shared"}, ""),
+    "misnamed": (IN_USE, {"facts": {"nodename": "db1.example.com"}}, "hostnamectl set-hostname misnamed"),
+    "tablespaces": (IN_USE, {"postgresql_tablespace_directories": ["/srv/fast"]}, "only the disk moves"),
+    "foreign-resource": ({**NEW, "others": ["r0"]}, {}, "already has other resources: r0"),
+}
+"""By host: what is on its disk, its other variables, and why it is refused."""
+
+
+@pytest.fixture(name="refusals", scope="module")
+def _refusals(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str | None]:
+    """Check every case in one play, and return the error of each host."""
+    role = {"name": "pgha.cluster.stack_drbd", "tasks_from": "check_disk"}
+    check = {
+        "block": [{"ansible.builtin.include_role": role}, show("[inventory_hostname, none]")],
+        "rescue": [show("[inventory_hostname, ansible_failed_result.msg]")],
     }
-    return play_here(tmp_path, play, "--check")
+    hosts = {
+        name: {
+            "pgha_primary": name,
+            "pgha_data_plan": {"first": name, "resources": [] if found is NEW else ["filesystem"]},
+            "stack_drbd_discovered": {"disk": found},
+            **given,
+        }
+        for name, (found, given, _message) in CASES.items()
+    }
+    common = {"pgha_disk": "/nonexistent", "pgha_cluster_name": "orders", "ansible_facts": "{{ facts | default({}) }}"}
+    play = {"tasks": [check], "vars": common}
+    return dict(evaluate(tmp_path_factory.mktemp("disks"), play, "--check", hosts=hosts))
 
 
-@pytest.mark.parametrize(
-    ("storage", "found", "message"),
-    [
-        ("replicated", NEW, "No metadata was written: /nonexistent does not exist"),
-        ("shared", NEW, "No file system was created: /nonexistent does not exist"),
-        ("replicated", IN_USE, ""),
-        ("replicated", MOVED, ""),
-        ("shared", IN_USE, ""),
-    ],
-)
-def test_a_missing_disk_is_refused(tmp_path: Path, storage: str, found: dict[str, Any], message: str) -> None:
-    done = check_disk(tmp_path, found, pgha_storage=storage)
-    assert (done.returncode == 0) is (not message), done.stdout + done.stderr
-    assert message in done.stdout
-
-
-@pytest.mark.parametrize(
-    ("given", "found", "message"),
-    [
-        ({"ansible_facts": {"nodename": "db1.example.com"}}, IN_USE, "hostnamectl set-hostname localhost"),
-        ({"postgresql_tablespace_directories": ["/srv/fast"]}, IN_USE, "only the disk moves"),
-        ({}, {**NEW, "others": ["r0"]}, "already has other resources: r0"),
-    ],
-    ids=["wrong host name", "tablespaces on another disk", "foreign DRBD resource"],
-)
-def test_a_node_that_could_not_run_the_service_is_refused(
-    tmp_path: Path, given: dict[str, Any], found: dict[str, Any], message: str
+@pytest.mark.parametrize("case", CASES)
+def test_a_missing_disk_or_a_node_that_could_not_run_the_service_is_refused(
+    refusals: dict[str, str | None], case: str
 ) -> None:
-    done = check_disk(tmp_path, found, **given)
-    assert done.returncode != 0
-    # The output may be wrapped anywhere.
-    assert message in " ".join(done.stdout.split()), done.stdout + done.stderr
+    message, refusal = CASES[case][2], refusals[case]
+    assert (refusal is None) is (not message), refusal
+    assert message in " ".join(str(refusal).split())
