@@ -15,13 +15,21 @@ COPY_SECONDS = 600.0
 # -X: overlayfs marks a replaced directory with an extended attribute. --modify-window=-1: compare nanoseconds too.
 RSYNC = ("rsync", "-aHX", "--numeric-ids", "--delete", "--modify-window=-1")
 FILES_VANISHED = 24
-SECRETS = "secrets.yml"
-"""The controller's only state about a cluster. The deploy record is on the servers."""
+URGENT = ("nice", "-n", "-20")
+PACKAGED = ("--exclude=/usr", "--exclude=/var/lib/dpkg")
+CONTROLLER_FILES = ("secrets.yml", "*-ca.crt")
+"""The controller's state about a cluster, in the lab's directory. The deploy record is on the servers."""
 
 
 def can_save(lab: Lab) -> bool:
     """Return whether all servers are containers. A server with its own kernel keeps data in its own page cache."""
     return not any(server.own_kernel for server in lab)
+
+
+def _copy_controller_files(source: Path, target: Path) -> None:
+    for pattern in CONTROLLER_FILES:
+        for path in source.glob(pattern):
+            shutil.copy2(path, target)
 
 
 class Snapshot:
@@ -36,18 +44,19 @@ class Snapshot:
         self.layers: dict[str, Path] = {}
 
     def save(self) -> None:
-        """Save all servers as of one moment. They are frozen only while the last changes are copied."""
+        """Save all servers as of one moment. They are frozen only briefly. No deploy may be running."""
         self.layers = {}
         layers = self._layers(self.lab)
         self.directory.mkdir(mode=0o700, exist_ok=True)
 
-        def copy(server: Server, *harmless: int) -> None:
-            self._must(*RSYNC, f"{layers[server.name]}/", f"{self.directory / server.name}/", harmless=harmless)
+        def ends(server: Server) -> tuple[str, str]:
+            return f"{layers[server.name]}/", f"{self.directory / server.name}/"
 
-        self._on_all(lambda server: copy(server, FILES_VANISHED))
+        self._on_all(lambda server: self._must(*RSYNC, *ends(server), harmless=(FILES_VANISHED,)))
+        # The freeze should be shorter than the failure tolerance. Most files are packaged, and those do not change.
         with self._frozen():
-            self._on_all(copy)
-        shutil.copy2(self.lab.directory / SECRETS, self.directory)
+            self._on_all(lambda server: self._must(*URGENT, *RSYNC, *PACKAGED, *ends(server)))
+        _copy_controller_files(self.lab.directory, self.directory)
         self.layers = layers
 
     def fits(self, lab: Lab) -> bool:
@@ -61,7 +70,7 @@ class Snapshot:
         # With their BMCs, through which a fence agent could power a server on again.
         self._on_all(Server.unplug)
         self._on_all(self._put_back)
-        shutil.copy2(self.directory / SECRETS, self.lab.directory)
+        _copy_controller_files(self.directory, self.lab.directory)
         self._on_all(Server.bmc_start)
         for server in self.lab:
             for network in server.cuts():
