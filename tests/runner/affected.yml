@@ -76,7 +76,7 @@
   run: ["watchdog*"]
 - paths: [plugins/module_utils/postgres/*, plugins/modules/postgres_*]
   run: [journey-minimal, journey-vote, rebuild/, failover/test_stale_primary.py, switchover/test_streaming.py]
-- paths: ["*rebuild*", plugins/modules/pg_basebackup.py, plugins/modules/pg_conninfo.py, plugins/modules/pg_standby.py]
+- paths: ["*rebuild*", plugins/modules/pg_basebackup.py, plugins/modules/pg_conninfo.py, plugins/modules/pg_standby*]
   run: [rebuild/, unattended/test_rejoin.py]
 - paths: [plugins/module_utils/node/*, roles/common_node/*, "*rejoin*", "*maintenance*"]
   run: [journey-minimal, unattended/test_alerts.py, unattended/test_health.py, unattended/test_rejoin.py]
