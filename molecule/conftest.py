@@ -25,7 +25,6 @@ FAULT_LOGS: list[FaultLog] = []
 def pytest_configure(config: pytest.Config) -> None:
     """Register the markers and the selection of tests."""
     config.pluginmanager.register(plugin)
-    config.addinivalue_line("markers", "core: has no effect; fault_cases.each sets it")
 
 
 @pytest.fixture(scope="session")

@@ -46,7 +46,6 @@ class Fault:
     :ivar steady: whether PostgreSQL on the primary must keep running undisturbed.
     :ivar suspends: whether the primary resumes afterwards, unless it was fenced.
     :ivar short: whether it runs with PGHA_FAULTS=short.
-    :ivar core: the parts in whose core or extra tier it runs.
     """
 
     name: str
@@ -57,7 +56,6 @@ class Fault:
     steady: bool = False
     suspends: bool = False
     short: bool = False
-    core: tuple[str, ...] = ()
 
 
 def each(faults: Iterable[Fault]) -> pytest.MarkDecorator:
@@ -66,7 +64,7 @@ def each(faults: Iterable[Fault]) -> pytest.MarkDecorator:
         pytest.param(
             fault,
             id=fault.name.replace(" ", "-"),
-            marks=[pytest.mark.core(*fault.core), *([] if fault.short else [full_only])],
+            marks=[] if fault.short else [full_only],
         )
         for fault in faults
     ]

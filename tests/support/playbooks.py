@@ -27,8 +27,6 @@ RECAP = re.compile(r"^(?P<host>\S+)\s+: ok=\d+\s+changed=(?P<changed>\d+)\s+unre
 DECISION = re.compile(r"msg:\s+(?:- )?['\"]?(?P<decision>keep|prepare|rewind|finish|clone): ")
 FOLDED = re.compile(r"^ {4}(?:- |\w+: )[^|\n].*(?:\n {8}\S.*)+", re.MULTILINE)
 PLAY_SECONDS = 900.0
-SUCCEEDED: list[str] = []
-"""The playbooks that succeeded outside check mode, for the runner's check that the core tier covers all of them."""
 PID_NAMESPACE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
 """Killing this process kills all its descendants, including Ansible's workers, which have their own sessions."""
 
@@ -121,8 +119,6 @@ class Playbooks:
             timeout=patient(PLAY_SECONDS),
             check=False,
         )
-        if done.returncode == 0 and "--check" not in options:
-            SUCCEEDED.append(playbook)
         return PlaybookResult(done.returncode, unfolded(done.stdout), time.monotonic() - began)
 
     def must(self, playbook: str, *options: str, **variables: Any) -> PlaybookResult:
