@@ -13,11 +13,11 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
 from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.application import application_on, deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.application import application_on, must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import Example, on_a_lab
 from ansible_collections.pgha.cluster.tests.support.fault_run import Measurement
 
-STEPS = (steps.switchover, steps.crash, steps.power_cut)
+STEPS = (steps.must_switch_over, steps.must_survive_crash, steps.must_survive_power_cut)
 COLUMNS = (
     ("Outage: switchover", "switchover", "write_outage"),
     ("crash", "crash", "write_outage"),
@@ -30,13 +30,13 @@ COLUMNS = (
 def measure(stack: str, release: str, runs: int) -> tuple[float, list[Measurement]]:
     """Return the MB of WAL per second that the load wrote, and the measurement of each fault."""
     with on_a_lab(Example(stack, "busy", "10.165", release)) as cluster, application_on(cluster) as application:
-        deploy_and_start(application)
+        must_deploy_and_start(application)
         application.wait_busy()
         rate = application.wal_rate()
         for step in STEPS * runs:
             step(application)
             print(stack, application.faults.table()[-1], flush=True)
-        application.verify()
+        application.must_be_intact()
     return rate, application.faults.measured
 
 

@@ -4,27 +4,27 @@
 """example_drbd with a busy application: a switchover, a crash and a power cut."""
 
 from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import Example
 
 EXAMPLE = Example("drbd", "jdrbd", "10.153")
 
 
 def test_deploy(application):
-    deploy_and_start(application)
+    must_deploy_and_start(application)
 
 
 def test_switchover(application):
-    steps.switchover(application)
+    steps.must_switch_over(application)
 
 
 def test_crash(application):
-    steps.crash(application)
+    steps.must_survive_crash(application)
 
 
 def test_power_cut(application):
-    steps.power_cut(application)
+    steps.must_survive_power_cut(application)
 
 
 def test_nothing_is_lost_or_damaged(application):
-    application.verify()
+    application.must_be_intact()

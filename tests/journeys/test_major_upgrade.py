@@ -6,7 +6,7 @@
 import re
 
 from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
 
 EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,))
@@ -19,7 +19,7 @@ def test_deploy(cluster, application):
     for server in cluster.servers():
         server.must(OLD_PACKAGES, timeout=300)
     cluster.declare("version", {"postgresql_version": 15})
-    deploy_and_start(application)
+    must_deploy_and_start(application)
 
 
 def test_upgrade(cluster, application):
@@ -36,12 +36,12 @@ def test_upgrade(cluster, application):
 
 
 def test_crash(application):
-    steps.crash(application)
+    steps.must_survive_crash(application)
 
 
 def test_verify_backup(application):
-    steps.without_interruption(application, "verify_backup")
+    steps.must_not_interrupt(application, "verify_backup")
 
 
 def test_nothing_is_lost_or_damaged(application):
-    application.verify()
+    application.must_be_intact()

@@ -71,7 +71,7 @@ def test_the_readme_installs_and_deploys(cluster, application, home):
     output = type_into_a_shell(recipe, PROJECT, environment, password=VAULT_PASSWORD, seconds=1200)
     (cluster.work / "recipe.log").write_text(output)
     assert cluster.password not in (home / "inventory/group_vars/all.yml").read_text() + output
-    application.require_status_ok()
+    application.must_have_status_ok()
 
 
 def test_the_application_moves_in(cluster, application, home):
@@ -95,12 +95,12 @@ def test_drill(cluster, application):
 
 
 def test_switchover(application):
-    steps.switchover(application)
+    steps.must_switch_over(application)
 
 
 def test_crash_and_rejoin(application):
-    steps.crash(application)
+    steps.must_survive_crash(application)
 
 
 def test_nothing_is_lost_or_damaged(application):
-    application.verify()
+    application.must_be_intact()

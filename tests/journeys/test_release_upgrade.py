@@ -5,9 +5,10 @@
 
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
-from ansible_collections.pgha.cluster.tests.support import releases, steps
-from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support import faults, releases, steps
+from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.playbooks import Playbooks
 
 
@@ -24,7 +25,7 @@ def instances(application):
 
 def test_the_release_deploys_and_takes_a_backup(cluster, application, example):
     cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, cluster.playbooks.variables)
-    deploy_and_start(application)
+    must_deploy_and_start(application)
     # At this verbosity Ansible prints the file of each task.
     assert f"task path: {example.tree}/.collections/" in cluster.playbooks.must("backup", "-vv").output
 
@@ -32,7 +33,7 @@ def test_the_release_deploys_and_takes_a_backup(cluster, application, example):
 def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(cluster, application):
     before, promised = instances(application), shape_of(cluster.status())
     cluster.playbooks = Playbooks(cluster.inventory, cluster.playbooks.variables)
-    steps.without_interruption(application, "deploy")
+    steps.must_not_interrupt(application, "deploy")
     assert instances(application) == before
     assert not breaks(promised, shape_of(cluster.status()))
 
@@ -43,17 +44,30 @@ def test_another_deploy_changes_nothing(cluster):
 
 
 def test_the_backup_of_the_release_is_restorable(application):
-    steps.without_interruption(application, "verify_backup")
+    steps.must_not_interrupt(application, "verify_backup")
 
 
 def test_crash(application):
-    steps.crash(application)
+    steps.must_survive_crash(application)
 
 
 @pytest.mark.parametrize("entry", steps.ENTRIES)
 def test_every_port_leads_to_the_new_roles(application, entry):
-    steps.ask_with_driver(application, "psycopg", entry)
+    steps.must_serve_driver(application, "psycopg", entry)
+
+
+def test_a_standby_that_outlasts_its_slot_takes_the_wal_from_the_repository(application):
+    """With the default limit, this load would need half an hour to invalidate the slot."""
+    application.ask("ALTER SYSTEM SET max_slot_wal_keep_size = '64MB'; ALTER SYSTEM SET wal_keep_size = 0;")
+    application.ask("SELECT pg_reload_conf()")
+    with application.step("long outage of the standby") as run, faults.power_cut(run.standby):
+        run.writes_return(steps.OUTAGE_SECONDS)
+        slot = "CHECKPOINT; SELECT wal_status FROM pg_replication_slots"
+        wait_until(lambda: application.wait_busy() or application.ask(slot, run.primary) == "lost", 300, "a lost slot")
+    assert "fetched" in run.standby.must("journalctl --no-pager -u pgha-catch-up")
+    application.ask("ALTER SYSTEM RESET max_slot_wal_keep_size; ALTER SYSTEM RESET wal_keep_size;")
+    application.ask("SELECT pg_reload_conf()")
 
 
 def test_nothing_is_lost_or_damaged(application):
-    application.verify()
+    application.must_be_intact()

@@ -4,7 +4,7 @@
 """example_pacemaker with a third node, on Debian 13, with a busy application."""
 
 from ansible_collections.pgha.cluster.tests.support import faults, steps
-from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import Example
 
 THIRD_NODE = """
@@ -23,24 +23,24 @@ EXAMPLE = Example("pacemaker", "jthree", "10.155", "trixie", (THIRD_NODE,))
 
 
 def test_deploy(application):
-    deploy_and_start(application)
+    must_deploy_and_start(application)
 
 
 def test_switchover(application):
-    steps.switchover(application)
+    steps.must_switch_over(application)
 
 
 def test_crash(application):
-    steps.crash(application)
+    steps.must_survive_crash(application)
 
 
 def test_power_cut(application):
-    steps.power_cut(application)
+    steps.must_survive_power_cut(application)
 
 
 def test_power_cut_of_a_standby(application):
-    steps.lose_standby(application, "power cut of a standby", faults.power_cut)
+    steps.must_survive_standby_loss(application, "power cut of a standby", faults.power_cut)
 
 
 def test_nothing_is_lost_or_damaged(application):
-    application.verify()
+    application.must_be_intact()

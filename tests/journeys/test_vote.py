@@ -8,37 +8,37 @@ import time
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
 from ansible_collections.pgha.cluster.tests.support import drivers, steps
-from ansible_collections.pgha.cluster.tests.support.application import deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, PROXIES, Example
 
 EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS))
 
 
 def test_deploy(application):
-    deploy_and_start(application)
+    must_deploy_and_start(application)
 
 
 @pytest.mark.parametrize("entry", steps.ENTRIES)
 @pytest.mark.parametrize("driver", drivers.DRIVERS)
 def test_a_driver_gets_its_own_results(application, driver, entry):
-    steps.ask_with_driver(application, driver, entry)
+    steps.must_serve_driver(application, driver, entry)
 
 
 def test_power_cut(application):
-    steps.power_cut(application)
+    steps.must_survive_power_cut(application)
 
 
 @pytest.mark.parametrize("entry", steps.ENTRIES)
 def test_every_port_leads_to_the_new_roles(application, entry):
-    steps.ask_with_driver(application, "psycopg", entry)
+    steps.must_serve_driver(application, "psycopg", entry)
 
 
 def test_backup(application):
-    steps.without_interruption(application, "backup", pgha_backup_type="full")
+    steps.must_not_interrupt(application, "backup", pgha_backup_type="full")
 
 
 def test_verify_backup(application):
-    steps.without_interruption(application, "verify_backup")
+    steps.must_not_interrupt(application, "verify_backup")
 
 
 def test_restore_to_the_time_before_a_mistake(cluster, application):
@@ -68,4 +68,4 @@ def test_restore_to_the_time_before_a_mistake(cluster, application):
 
 
 def test_nothing_is_lost_or_damaged(application):
-    application.verify()
+    application.must_be_intact()

@@ -13,7 +13,7 @@ import secrets
 import signal
 import time
 
-from ..support.application import application_on, deploy_and_start
+from ..support.application import application_on, must_deploy_and_start
 from ..support.examples import Example, on_a_lab
 from .events import EVENTS, sequence
 
@@ -25,13 +25,13 @@ def soak(stack: str, release: str, minutes: float, seed: int) -> int:
     example = Example(stack, f"s{stack}", f"10.{160 + STACKS.index(stack)}", release)
     with on_a_lab(example) as cluster, application_on(cluster) as application:
         print(f"Deploying. The inventory and the logs are in {cluster.work}", flush=True)
-        deploy_and_start(application)
+        must_deploy_and_start(application)
         print(application.faults.table()[0], flush=True)
         end, events = time.monotonic() + minutes * 60, sequence(seed)
         while time.monotonic() < end:
             EVENTS[next(events)](application)
             print(application.faults.table()[-1], flush=True)
-        application.verify()
+        application.must_be_intact()
     return len(application.faults.measured)
 
 

@@ -25,12 +25,12 @@ def stall(application: Application) -> None:
 
 def freeze(application: Application) -> None:
     """Freeze the primary. Without fencing it resumes, and is writable until its lease is found to have expired."""
-    steps.lose_primary(application, "freeze", faults.frozen, resumes=application.cluster.stack.lease_seconds > 0)
+    steps.must_fail_over(application, "freeze", faults.frozen, resumes=application.cluster.stack.lease_seconds > 0)
 
 
 def crash_standby(application: Application) -> None:
     """Kill the standby's postmaster."""
-    steps.lose_standby(application, "crash of the standby", partial(faults.killed, program="postgres"))
+    steps.must_survive_standby_loss(application, "crash of the standby", partial(faults.killed, program="postgres"))
 
 
 def lose_witness(application: Application) -> None:
@@ -49,24 +49,28 @@ def clone(application: Application) -> None:
     """Rebuild the standby from scratch."""
     cluster = application.cluster
     target = cluster.other(cluster.primary()).name
-    steps.without_interruption(application, "rebuild_standby", pgha_target=target, pgha_rebuild="clone")
+    steps.must_not_interrupt(application, "rebuild_standby", pgha_target=target, pgha_rebuild="clone")
 
 
 EVENTS: Mapping[str, Callable[[Application], object]] = {
-    "switchover": steps.switchover,
-    "crash": steps.crash,
-    "power cut": steps.power_cut,
+    "switchover": steps.must_switch_over,
+    "crash": steps.must_survive_crash,
+    "power cut": steps.must_survive_power_cut,
     "freeze": freeze,
-    "cable cut": partial(steps.lose_primary, name="cable cut", fault=faults.cables_cut),
-    "shutdown": partial(steps.lose_primary, name="shutdown", fault=faults.shut_down),
+    "cable cut": partial(steps.must_fail_over, name="cable cut", fault=faults.cables_cut),
+    "shutdown": partial(steps.must_fail_over, name="shutdown", fault=faults.shut_down),
     "stall": stall,
     "crash of the standby": crash_standby,
-    "power cut of the standby": partial(steps.lose_standby, name="power cut of the standby", fault=faults.power_cut),
-    "freeze of the standby": partial(steps.lose_standby, name="freeze of the standby", fault=faults.frozen),
+    "power cut of the standby": partial(
+        steps.must_survive_standby_loss, name="power cut of the standby", fault=faults.power_cut
+    ),
+    "freeze of the standby": partial(
+        steps.must_survive_standby_loss, name="freeze of the standby", fault=faults.frozen
+    ),
     "power cut of the witness": lose_witness,
     "rolling restart": rolling_restart,
     "clone": clone,
-    "deploy": partial(steps.without_interruption, playbook="deploy"),
+    "deploy": partial(steps.must_not_interrupt, playbook="deploy"),
 }
 
 

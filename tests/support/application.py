@@ -142,7 +142,7 @@ class Application:
             run.mark_fault()
             yield run
 
-    def require_status_ok(self) -> None:
+    def must_have_status_ok(self) -> None:
         """Fail unless the status playbook reports a healthy and redundant cluster."""
         status = self.cluster.status()
         assert (status["state"], status["redundant"]) == ("ok", True), (status["findings"], status["next"])
@@ -162,11 +162,11 @@ class Application:
             assert self.ask(query, server) == "t", f"not true on {server.name}: {name}"
         return self.ask(CONTENTS, server)
 
-    def verify(self) -> None:
+    def must_be_intact(self) -> None:
         """End its use: the status is OK under load, no commit is lost, and the data is sound and equal on all nodes."""
         self.cluster.recover()
         self.wait_busy()
-        self.require_status_ok()
+        self.must_have_status_ok()
         self.stop()
         self.faults.must_have_kept(self.cluster.written())
         sessions = f"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = '{SHOP}'"
@@ -195,9 +195,9 @@ def application_on(cluster: ExampleCluster) -> Iterator[Application]:
         application.stop()
 
 
-def deploy_and_start(application: Application) -> None:
+def must_deploy_and_start(application: Application) -> None:
     """Deploy the cluster with what the application needs, require the status OK, and start the application."""
     application.cluster.declare("application", application.variables)
     application.cluster.playbooks.must("deploy")
-    application.require_status_ok()
+    application.must_have_status_ok()
     application.start()

@@ -29,14 +29,14 @@ PgBouncer is missing: before 1.21 it does not track prepared statements in trans
 Fault = Callable[[Server], contextlib.AbstractContextManager[None]]
 
 
-def switchover(application: Application) -> None:
+def must_switch_over(application: Application) -> None:
     """Switch over."""
     with application.step("switchover") as run:
         run.cluster.playbooks.must("switchover")
         assert run.cluster.primary().name != run.primary.name
 
 
-def crash(application: Application) -> None:
+def must_survive_crash(application: Application) -> None:
     """Kill the primary's postmaster. Patroni and drbd restart it in place; the other stacks fail over."""
     with application.step("crash") as run:
         before = application.ask(STARTED, run.primary)
@@ -46,7 +46,7 @@ def crash(application: Application) -> None:
         wait_until(lambda: run.cluster.sql(run.primary, STARTED) != before, OUTAGE_SECONDS, "the old instance is gone")
 
 
-def lose_primary(application: Application, name: str, fault: Fault, *, resumes: bool = False) -> None:
+def must_fail_over(application: Application, name: str, fault: Fault, *, resumes: bool = False) -> None:
     """Keep a fault up on the primary until another node has taken over.
 
     :param resumes: it is not fenced, and continues where it was when the fault ends.
@@ -62,12 +62,12 @@ def lose_primary(application: Application, name: str, fault: Fault, *, resumes: 
             run.writes_return(OUTAGE_SECONDS)
 
 
-def power_cut(application: Application) -> None:
+def must_survive_power_cut(application: Application) -> None:
     """Cut the primary's power."""
-    lose_primary(application, "power cut", faults.power_cut)
+    must_fail_over(application, "power cut", faults.power_cut)
 
 
-def lose_standby(application: Application, name: str, fault: Fault) -> None:
+def must_survive_standby_loss(application: Application, name: str, fault: Fault) -> None:
     """Keep a fault up on a standby until the load has gone on without it."""
     with application.step(name) as run:
         with fault(run.standby):
@@ -76,7 +76,7 @@ def lose_standby(application: Application, name: str, fault: Fault) -> None:
         run.must_stay(1)
 
 
-def without_interruption(application: Application, playbook: str, **variables: object) -> str:
+def must_not_interrupt(application: Application, playbook: str, **variables: object) -> str:
     """Run a playbook that must neither restart nor move the primary; return its output."""
     with application.step(playbook) as run:
         result = run.cluster.playbooks.must(playbook, **variables)
@@ -84,7 +84,7 @@ def without_interruption(application: Application, playbook: str, **variables: o
     return result.output
 
 
-def ask_with_driver(application: Application, driver: str, entry: str) -> None:
+def must_serve_driver(application: Application, driver: str, entry: str) -> None:
     """Use one of the ENTRIES of a cluster with a proxy host, and require the right answers."""
     cluster = application.cluster
     port, writable = ENTRIES[entry]

@@ -1,12 +1,12 @@
 -- SPDX-License-Identifier: GPL-3.0-or-later
 -- What the application has beside pgbench's tables. Its owner runs this.
 
--- 1 MB of text, from which the load cuts documents. Nothing is compressed, so that WAL costs little CPU time.
-CREATE TABLE noise (body text NOT NULL);
+-- 1 MB, from which the load cuts documents. Nothing is compressed, so that WAL costs little CPU time.
+CREATE TABLE noise (body bytea NOT NULL);
 ALTER TABLE noise ALTER body SET STORAGE EXTERNAL;
-INSERT INTO noise SELECT string_agg(md5(n::text), '') FROM generate_series(1, 32768) AS n;
+INSERT INTO noise SELECT string_agg(sha256(n::text::bytea), '') FROM generate_series(1, 32768) AS n;
 
-CREATE TABLE documents (id int PRIMARY KEY, revision bigint NOT NULL, body text NOT NULL) TABLESPACE documents;
+CREATE TABLE documents (id int PRIMARY KEY, revision bigint NOT NULL, body bytea NOT NULL) TABLESPACE documents;
 ALTER TABLE documents ALTER body SET STORAGE EXTERNAL;
 CREATE SEQUENCE revisions CACHE 10;
 INSERT INTO documents SELECT n, nextval('revisions'), substr(body, n * 1000, 65536) FROM noise, generate_series(1, 500) AS n;
