@@ -52,6 +52,11 @@ def test_an_ordinary_lab_has_no_problem() -> None:
     assert lab_problems(LAB) == []
 
 
+def test_without_a_management_network_the_bmcs_are_in_the_public_one() -> None:
+    servers = [{"name": "db1", "addresses": {"public": "10.78.0.11"}, "bmc_address": "10.78.0.111"}]
+    assert lab_problems(some_lab(networks={"public": "10.78.0.0/24"}, servers=servers)) == []
+
+
 @pytest.mark.parametrize("name", ["", "Demo", "1lab", "my-lab", "abcdefghijkl", "a/b", "..", "demo\n"])
 def test_a_name_that_would_break_an_interface_or_a_path(name: str) -> None:
     assert any("lab_name" in problem for problem in lab_problems(some_lab(name)))
