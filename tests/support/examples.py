@@ -188,6 +188,8 @@ class ExampleCluster(Cluster):
         """Return the writer, reader and observers, in the application's database."""
         traffic = super().traffic(name)
         traffic.place = replace(traffic.place, database=SHOP, user=SHOP)
+        # The application provides the load, and a step may last as long as a playbook.
+        traffic.interval, traffic.seconds = 0.05, 3600
         return traffic
 
     def rows(self, traffic: Traffic) -> list[int]:

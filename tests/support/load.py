@@ -14,13 +14,16 @@ from pathlib import Path
 
 SCRIPTS = Path(__file__).with_name("shop")
 MIX = (
-    "--builtin=tpcb-like@200",
-    f"--file={SCRIPTS / 'order.sql'}@100",
-    f"--file={SCRIPTS / 'document.sql'}@200",
+    "--builtin=tpcb-like@60",
+    f"--file={SCRIPTS / 'order.sql'}@40",
+    f"--file={SCRIPTS / 'document.sql'}@150",
     f"--file={SCRIPTS / 'vacuum.sql'}@1",
 )
-RATE = 100
-"""Transactions a second. Two in five rewrite a document of 64 kB, so this writes about 4 MB of WAL a second."""
+RATE = 25
+"""Transactions a second. Three in five rewrite a document of 200 kB, which makes over 3 MB of WAL a second.
+
+Many small transactions would write the same with several times the CPU time, which two labs on two cores do not have.
+"""
 CLIENTS = 4
 SESSION_SECONDS = 10
 HUNG_SECONDS = 5

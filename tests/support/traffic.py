@@ -79,13 +79,18 @@ class Endpoints:
 
 @dataclass
 class Traffic:
-    """The running clients and observers."""
+    """The running clients and observers.
+
+    :ivar interval: the seconds between two commits of the writer, and between two queries of the reader, if not their
+        own defaults.
+    """
 
     place: Endpoints
     directory: Path
     name: str
     seconds: float = 1200.0
     answer_seconds: float = 1.0
+    interval: float | None = None
     processes: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
@@ -116,10 +121,11 @@ class Traffic:
         place, port = self.place, str(self.place.port)
         every_node = ",".join(addresses["public"] for addresses in place.servers.values())
         address, entry = place.entry or (place.write or every_node, place.port)
+        pace = ["--interval", str(self.interval)] if self.interval else []
         words = ["--address", address, "--port", str(entry), "--answer-seconds", str(self.answer_seconds)]
-        self._start("writer", "writer", [*words, "--name", self.name], "--ledger")
+        self._start("writer", "writer", [*words, *pace, "--name", self.name], "--ledger")
         if place.read:
-            self._start("reader", "reader", ["--address", place.read, "--port", port])
+            self._start("reader", "reader", ["--address", place.read, "--port", port, *pace])
         for server, addresses in place.servers.items():
             words = [word for address in addresses.values() for word in ("--address", address)]
             self._start("observer", f"observer-{server}", ["--server", server, "--port", port, *words])

@@ -9,7 +9,7 @@ INSERT INTO noise SELECT string_agg(sha256(n::text::bytea), '') FROM generate_se
 CREATE TABLE documents (id int PRIMARY KEY, revision bigint NOT NULL, body bytea NOT NULL) TABLESPACE documents;
 ALTER TABLE documents ALTER body SET STORAGE EXTERNAL;
 CREATE SEQUENCE revisions CACHE 10;
-INSERT INTO documents SELECT n, nextval('revisions'), substr(body, n * 1000, 65536) FROM noise, generate_series(1, 500) AS n;
+INSERT INTO documents SELECT n, nextval('revisions'), substr(body, n * 1000, 204800) FROM noise, generate_series(1, 150) AS n;
 
 CREATE TABLE orders (
     id bigint GENERATED ALWAYS AS IDENTITY,
