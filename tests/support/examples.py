@@ -159,7 +159,7 @@ class ExampleCluster(Cluster):
                 hosts[host] |= MACHINE
         hardware = self.work / "lab.yml"
         hardware.write_text(yaml.safe_dump({"all": {"hosts": hosts}}), encoding="utf-8")
-        variables = {"lab_name": self.name, "lab_release": self.release, "lab_state": state, "lab_shares": 65536}
+        variables = {"lab_name": self.name, "lab_release": self.release, "lab_state": state}
         # apt and the image cache take one user at a time.
         with LOCK.open("w", encoding="utf-8") as lock:
             if state == "present":
