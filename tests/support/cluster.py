@@ -63,7 +63,10 @@ class Cluster:
     :ivar watched: other lab nodes that are also observed.
     :ivar preamble: SQL that runs before each direct query, for settings that not every PostgreSQL version knows.
     :ivar after_restore: called when a restore has discarded the rows that were written since the save.
+    :cvar client_database: the database of the writer and the observers.
     """
+
+    client_database = DATABASE
 
     def __init__(self, name: str, prefix: str, release: str, work: Path, *, stack: Stack = STACKS["pacemaker"]) -> None:
         self.stack = stack
@@ -371,12 +374,14 @@ class Cluster:
 
     def rows(self, traffic: Traffic) -> list[int]:
         """Return the rows of a writer that the primary has."""
-        text = self.must_sql(self.primary(), f"SELECT number FROM written WHERE writer = '{traffic.name}'", DATABASE)
+        query = f"SELECT number FROM written WHERE writer = '{traffic.name}'"
+        text = self.must_sql(self.primary(), query, self.client_database)
         return [int(line) for line in text.splitlines()]
 
     def written(self) -> dict[str, int]:
         """Return the number of rows on the primary for each writer so far."""
-        text = self.must_sql(self.primary(), "SELECT writer, count(*) FROM written GROUP BY writer", DATABASE)
+        query = "SELECT writer, count(*) FROM written GROUP BY writer"
+        text = self.must_sql(self.primary(), query, self.client_database)
         return {writer: int(count) for writer, _bar, count in (line.rpartition("|") for line in text.splitlines())}
 
     def finding_codes(self) -> set[str]:

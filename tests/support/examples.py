@@ -100,6 +100,8 @@ class ExampleCluster(Cluster):
     :ivar vips: the kinds of VIP that it has.
     """
 
+    client_database = SHOP
+
     def __init__(self, example: Example, work: Path) -> None:
         self.example = example
         self.inventory = work / "inventory"
@@ -191,16 +193,6 @@ class ExampleCluster(Cluster):
         # The application provides the load, and a step may last as long as a playbook.
         traffic.interval, traffic.seconds = 0.05, 3600
         return traffic
-
-    def rows(self, traffic: Traffic) -> list[int]:
-        """Return the rows of a writer that the primary has."""
-        text = self.must_sql(self.primary(), f"SELECT number FROM written WHERE writer = '{traffic.name}'", SHOP)
-        return [int(line) for line in text.splitlines()]
-
-    def written(self) -> dict[str, int]:
-        """Return the number of rows on the primary for each writer so far."""
-        text = self.must_sql(self.primary(), "SELECT writer, count(*) FROM written GROUP BY writer", SHOP)
-        return {writer: int(count) for writer, _bar, count in (line.rpartition("|") for line in text.splitlines())}
 
 
 def _keep_logs(cluster: ExampleCluster) -> None:

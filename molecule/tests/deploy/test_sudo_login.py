@@ -7,20 +7,13 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.users import SUDO_USER, add_sudo_user
 
 pytestmark = [pytest.mark.prepares_deploy, pytest.mark.scenarios("vote"), pytest.mark.before_deploy(order=7)]
-
-MAKE = """set -e
-export DEBIAN_FRONTEND=noninteractive
-command -v sudo || { apt-get -qq update; apt-get -qq install --no-install-recommends sudo; }
-useradd --create-home --shell /bin/bash dba
-install -d -m 700 -o dba ~dba/.ssh
-install -m 600 -o dba /root/.ssh/authorized_keys ~dba/.ssh/
-echo 'dba ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/dba"""
 
 
 def test_the_login_user_can_become_root(cluster: Cluster) -> None:
     """The scenario's deploy logs in as this user."""
     for server in cluster.lab:
-        server.must(MAKE, timeout=120)
-        assert server.must("runuser -u dba -- sudo -n id -u") == "0"
+        add_sudo_user(server)
+        assert server.must(f"runuser -u {SUDO_USER} -- sudo -n id -u") == "0"
