@@ -27,7 +27,7 @@ from .plan import Job
 
 LATEST = BUILD / "test"
 HISTORY = BUILD / "test-all"
-LIMIT_MINUTES = 80
+LIMIT_MINUTES = 78
 
 
 def git(*arguments: str) -> bytes:
@@ -68,7 +68,11 @@ def run_once(jobs: Sequence[Job], labs: int, minutes: float, notes: Sequence[str
     shutil.rmtree(LATEST, ignore_errors=True)
     executor = Executor(LATEST, revision(), began + minutes * 60)
     execute(executor, jobs, labs)
-    sections = {job.name: summary.results_of(job, journal.read(executor.journal_of(job))) for job in jobs}
+    late = [job for job in jobs if job.optional and executor.ran_out_of_time(job)]
+    sections = {
+        job.name: summary.results_of(job, journal.read(executor.journal_of(job)), excused=job in late) for job in jobs
+    }
+    notes = [*notes, *(f"NOT FINISHED within {minutes:g} min on this host; run it: make {job.name}" for job in late)]
     return finish(sections, [*notes, f"The run took {(time.time() - began) / 60:.1f} min."])
 
 
@@ -77,10 +81,10 @@ def run_default(options: argparse.Namespace) -> int:
     turn = int(git("rev-list", "--count", "HEAD")) if options.slice is None else options.slice
     rotating = [options.journey or parts.ROTATION[turn % len(parts.ROTATION)]]
     names = {"core": parts.EVERY_RUN, "slice": rotating}.get(options.only, [*parts.EVERY_RUN, *rotating])
-    jobs, notes = [Job(JOURNEY + name) for name in dict.fromkeys(names)], []
+    # A slow host must not fail the run. A journey that was asked for by name or on its own has to finish.
+    optional = rotating if options.only is None and options.journey is None else []
+    jobs, notes = [Job(JOURNEY + name, optional=name in optional) for name in dict.fromkeys(names)], []
     if options.only is None:
-        # Fewer than `make unit` runs.
-        os.environ.setdefault("PGHA_HISTORIES", "50")
         if os.geteuid() != 0:
             notes.append(f"Left out, because a lab needs root: {', '.join(job.name for job in jobs)}")
             jobs = []

@@ -66,6 +66,11 @@ class Executor:
     def _must_stop(self) -> bool:
         return self.interrupted.is_set() or time.time() > self.limit
 
+    def ran_out_of_time(self, job: Job) -> bool:
+        """Return whether the time limit has terminated a job or kept it from starting."""
+        entry = journal.read(self.journal_of(job)).get(JOB)
+        return not self.interrupted.is_set() and (entry is None or entry.outcome == "started")
+
     def _call(self, job: Job, argv: Sequence[str], environment: Mapping[str, str]) -> bool:
         """Run the command of a job and record its result; return whether it passed."""
         began, earlier = time.monotonic(), set(journal.read(self.journal_of(job)).values())

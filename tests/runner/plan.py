@@ -27,11 +27,15 @@ ONLY_CHECKED = re.compile(r"\.(md|rst)$|^(changelogs|docs|tools|tests)/|^plugins
 
 @dataclass(frozen=True)
 class Job:
-    """One child process: the checks, a journey, or Molecule with some tests of a part."""
+    """One child process: the checks, a journey, or Molecule with some tests of a part.
+
+    :ivar optional: it starts last, and what the time limit leaves undone is skipped, not failed.
+    """
 
     name: str
     part: Part | None = None
     tests: Sequence[ServerTest] = ()
+    optional: bool = False
 
     @property
     def alone(self) -> bool:
@@ -68,7 +72,7 @@ def narrowed(job: Job, ids: Iterable[str]) -> Job:
 
 def in_order(jobs: Iterable[Job]) -> list[Job]:
     """Return the jobs in their order of starting. The longest go first, so that the lanes end together."""
-    return sorted(jobs, key=lambda job: (job.part is not parts.LAB, job.alone, -sum(job.seconds())))
+    return sorted(jobs, key=lambda job: (job.part is not parts.LAB, job.alone, job.optional, -sum(job.seconds())))
 
 
 def wall_seconds(jobs: Iterable[Job], labs: int) -> float:

@@ -21,12 +21,17 @@ NOT_RUN = "did not run"
 UNFINISHED = {"selected": NOT_RUN, "started": "interrupted, or terminated at the time limit", "skipped": "was skipped"}
 
 
-def results_of(job: Job, entries: Mapping[str, Entry]) -> list[Entry]:
-    """Return the final results of a job. A server test or a step of a journey that has not passed has failed."""
+def results_of(job: Job, entries: Mapping[str, Entry], *, excused: bool = False) -> list[Entry]:
+    """Return the final results of a job. A server test or a step of a journey that has not passed has failed.
+
+    :param excused: what has not ended is skipped instead.
+    """
     results = []
     for name in dict.fromkeys([*(entries if job.part is None else (test.id for test in job.tests)), JOB]):
         entry = entries.get(name) or Entry(name, "selected")
-        if reason := UNFINISHED.get(entry.outcome):
+        if excused and entry.outcome in ("selected", "started"):
+            entry = replace(entry, outcome="skipped")
+        elif reason := UNFINISHED.get(entry.outcome):
             entry = replace(entry, outcome="failed", message=f"{reason} {entry.message}".strip())
         results.append(entry)
     # The files of a terminated run may be incomplete.

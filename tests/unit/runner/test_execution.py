@@ -50,7 +50,6 @@ def _programs(tmp_path, monkeypatch):
     monkeypatch.setattr(signal, "signal", lambda _number, _handler: None)
     monkeypatch.setenv("PYTHONPATH", str(PROJECT / ".collections"))
     monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
-    monkeypatch.setenv("PGHA_HISTORIES", "1")
     (tmp_path / "tests" / "journeys").mkdir(parents=True)
     for name in (*parts.EVERY_RUN, *parts.ROTATION):
         write_journey(tmp_path, name, "def test_step(): pass")
@@ -113,6 +112,16 @@ def test_a_step_that_has_not_passed_fails_the_run(tmp_path, text, last) -> None:
     write_journey(tmp_path, "drbd", text)
     assert runner.main(["default", "--only", "slice", "--journey", "drbd"]) == 1
     assert last_line(tmp_path) == last
+
+
+@pytest.mark.usefixtures("programs")
+@pytest.mark.parametrize(("options", "status"), [([], 0), (["--journey=patroni"], 1)])
+def test_only_the_journey_in_rotation_may_run_out_of_time(tmp_path, monkeypatch, options, status) -> None:
+    write_journey(tmp_path, "patroni", HANGS)
+    monkeypatch.setattr(plan, "durations", dict)
+    monkeypatch.setattr(Executor, "_must_stop", lambda _executor: (tmp_path / "lab").exists())
+    assert runner.main(["default", "--labs=1", *options]) == status
+    assert ("NOT FINISHED" in (tmp_path / "summary.txt").read_text()) == (status == 0)
 
 
 @pytest.mark.usefixtures("programs")
