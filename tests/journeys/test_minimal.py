@@ -11,7 +11,6 @@ import json
 import re
 import secrets
 import shlex
-import shutil
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support import steps
@@ -53,9 +52,7 @@ class UsersPlaybooks(InstalledPlaybooks):
 @pytest.fixture(scope="module")
 def home(tmp_path_factory):
     # Not below the checkout: the path of an SSH control socket is limited to 108 bytes.
-    path = tmp_path_factory.mktemp("home")
-    yield path
-    shutil.rmtree(path)
+    return tmp_path_factory.mktemp("home")
 
 
 def test_the_readme_installs_and_deploys(cluster, application, home):
