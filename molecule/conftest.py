@@ -56,7 +56,7 @@ def fault_log(cluster: Cluster, work: Path) -> FaultLog:
     """The log of all faults injected in this session."""
     log = FaultLog(work / "faults.json")
     FAULT_LOGS.append(log)
-    cluster.after_restore.append(lambda: log.kept.clear())  # noqa: PLW0108 - each run replaces the dictionary.
+    cluster.after_restore.append(log.forget_rows)
     return log
 
 

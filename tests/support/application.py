@@ -137,7 +137,8 @@ class Application:
 
         Afterwards the cluster must become redundant by itself, and every safety guarantee must have held.
         """
-        with self.faults.run(self.cluster, name) as run:
+        with contextlib.ExitStack() as stack:
+            run = stack.enter_context(self.faults.run(self.cluster, name))
             self.wait_busy()
             run.mark_fault()
             yield run

@@ -150,6 +150,10 @@ class FaultLog:
         self.path.parent.mkdir(parents=True, exist_ok=True)
         self.path.write_text(json.dumps([asdict(one) for one in self.measured], indent=1) + "\n", encoding="utf-8")
 
+    def forget_rows(self) -> None:
+        """Stop expecting the rows of earlier runs, which a restore has discarded."""
+        self.kept = {}
+
     def must_have_kept(self, rows: dict[str, int]) -> None:
         """Fail if the primary lacks rows of an earlier run, as it would after a faulty rebuild."""
         gone = {
