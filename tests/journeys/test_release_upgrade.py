@@ -63,7 +63,9 @@ def test_a_standby_that_outlasts_its_slot_takes_the_wal_from_the_repository(appl
     with application.step("long outage of the standby") as run, faults.power_cut(run.standby):
         run.writes_return(steps.OUTAGE_SECONDS)
         slot = "CHECKPOINT; SELECT wal_status FROM pg_replication_slots"
-        wait_until(lambda: application.wait_busy() or application.ask(slot, run.primary) == "lost", 300, "a lost slot")
+        # Fencing powers it on again. Now that the primary runs without it, its BMC is no longer needed.
+        with faults.power_cut_with_bmc(run.standby):
+            wait_until(lambda: application.ask(slot, run.primary) == "lost", 300, "the slot is invalidated")
     assert "fetched" in run.standby.must("journalctl --no-pager -u pgha-catch-up")
     application.ask("ALTER SYSTEM RESET max_slot_wal_keep_size; ALTER SYSTEM RESET wal_keep_size;")
     application.ask("SELECT pg_reload_conf()")
