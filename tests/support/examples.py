@@ -97,13 +97,12 @@ class ExampleCluster(Cluster):
     """The cluster of an example inventory. No test repairs it: after a fault it must heal by itself.
 
     :ivar inventory: the edited copy of the example.
-    :ivar vips: the kinds of VIP that it has.
+    :ivar vips: its VIPs by kind.
     """
 
     client_database = SHOP
 
     def __init__(self, example: Example, work: Path) -> None:
-        self.example = example
         self.inventory = work / "inventory"
         source = example.tree / "inventories" / f"example_{example.inventory}"
         shutil.copytree(source, self.inventory)

@@ -76,12 +76,11 @@ def must_survive_standby_loss(application: Application, name: str, fault: Fault)
         run.must_stay(1)
 
 
-def must_not_interrupt(application: Application, playbook: str, **variables: object) -> str:
-    """Run a playbook that must neither restart nor move the primary; return its output."""
+def must_not_interrupt(application: Application, playbook: str, **variables: object) -> None:
+    """Run a playbook that must neither restart nor move the primary."""
     with application.step(playbook) as run:
-        result = run.cluster.playbooks.must(playbook, **variables)
+        run.cluster.playbooks.must(playbook, **variables)
         run.must_stay(1)
-    return result.output
 
 
 def must_serve_driver(application: Application, driver: str, entry: str) -> None:

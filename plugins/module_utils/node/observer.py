@@ -222,6 +222,7 @@ class Observer:
             self._stalled_since = now
             try:
                 self._runner(["systemctl", "start", "--no-block", CATCH_UP_UNIT], timeout=self._config.tolerance)
+                self._complain("catch-up", None)
             except (PghaError, OSError) as error:
                 self._complain("catch-up", error)
 
