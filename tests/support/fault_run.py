@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import re
 import time
 from collections.abc import Iterator
@@ -167,6 +168,7 @@ class FaultLog:
         lines = [f"{'fault':34} {'primary':>8} {'writes':>8} {'reads':>8} {'healthy':>8} {'commits':>8}  commands"]
         for one in self.measured:
             moved, commands = f"{one.primary}>{one.primary_after}", ", ".join(one.commands) or "-"
-            times = "".join(f" {value:7.1f}s" for value in (one.write_outage, one.read_outage, one.healthy_after))
+            seconds = (one.write_outage, one.read_outage, one.healthy_after)
+            times = "".join(f" {'-':>8}" if math.isnan(value) else f" {value:7.1f}s" for value in seconds)
             lines.append(f"{one.fault:34} {moved:>8}{times} {one.commits:8}  {commands}")
         return lines

@@ -8,6 +8,7 @@ Each writes its own file. The files are read while they grow, and checked with `
 
 from __future__ import annotations
 
+import math
 import os
 import subprocess
 import sys
@@ -206,9 +207,10 @@ class Traffic:
         wait_until(lambda: self.acknowledged_since(moment) >= 50, deadline, what)
 
     def outages(self, begin: float) -> tuple[float, float]:
-        """Return the longest write outage and read outage since the fault at ``begin``."""
+        """Return the longest write outage and read outage since the fault at ``begin``; NaN without a read VIP."""
         now = time.monotonic()
-        return history.write_outage(self.ledger(), begin, now), history.read_outage(self.readings(), begin, now)
+        reads = history.read_outage(self.readings(), begin, now) if self.place.read else math.nan
+        return history.write_outage(self.ledger(), begin, now), reads
 
     def check_guarantees(
         self, rows: Sequence[int], shared: Collection[str] = (), *, asynchronous: bool = False, resumed: bool = False
