@@ -28,6 +28,23 @@
   when: __lab_claim.lab.servers | selectattr('kind', 'eq', 'machine') | length > 0
   register: __lab_guest
 
+# User Mode Linux may need one mapping of the host for each page of a guest process. Beyond the limit that process gets a
+# segmentation fault, which with Debian 12's default happens to a PostgreSQL backend of 256 MB.
+- name: Allow the machines enough memory mappings
+  when: __lab_guest is not skipped
+  block:
+    - name: Read vm.max_map_count
+      ansible.builtin.slurp:
+        src: /proc/sys/vm/max_map_count
+      register: __lab_mappings
+
+    - name: Raise it until the next boot
+      ansible.builtin.command:
+        argv: [tee, /proc/sys/vm/max_map_count]
+        stdin: "{{ __lab_needed_mappings }}"
+      changed_when: true
+      when: __lab_mappings.content | b64decode | int < __lab_needed_mappings | int
+
 # Without podman's DNS, so that lab servers resolve names as real ones do.
 - name: Create the networks
   containers.podman.podman_network:

@@ -17,4 +17,6 @@ __lab_packages:
 __lab_machine_base:
   - e2fsprogs
   - udev
+# Two for each page of 4 kB, because a guest may map a page more than once.
+__lab_needed_mappings: "{{ __lab_claim.lab.servers | selectattr('kind', 'eq', 'machine') | map(attribute='memory') | max * 512 }}"
 __lab_directory: "{{ lab_root }}/{{ lab_name }}"
