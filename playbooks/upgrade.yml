@@ -4,7 +4,7 @@
 # seconds, whatever the size of the data. A failure before the new version first starts rolls back. After an interruption, run it again.
 # It installs the new packages before it asks for the cluster's name. With --check it installs nothing and only shows the plan.
 #
-#   ansible-playbook -i <inventory> playbooks/upgrade.yml [-e pgha_confirm=<cluster>] [-e pgha_accept=slot_left_behind,collation_mismatch]
+#   ansible-playbook -i <inventory> playbooks/upgrade.yml [-e pgha_confirm=<cluster>] [-e pgha_accept=slot_left_behind,collation_mismatch,subscription_reset]
 - name: Validate the inventory
   ansible.builtin.import_playbook: refuse.yml
 

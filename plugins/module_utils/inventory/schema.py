@@ -614,6 +614,7 @@ _RUN = {
             "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
             "data_loss": "In `async` mode, a drill may crash the primary, which can lose your own latest commits.",
             "collation_mismatch": "An upgrade proceeds although text indexes were built with other collation rules.",
+            "subscription_reset": "After an upgrade from before 17, subscriptions must copy their tables again.",
         },
         playbooks=("deploy", "switchover", "rolling_restart", "drill", "upgrade"),
     ),

@@ -19,7 +19,11 @@ from ..upgrade.steps import PASSIVE, PRIMARY, STANDBY, SWITCHED, Node
 
 Nodes = Mapping[str, NodeFacts]
 OLDEST_TARGET = 16
-KEEPS_LOGICAL_SLOTS = 17
+KEEPS_LOGICAL_SLOTS = KEEPS_SUBSCRIPTIONS = 17
+RESUBSCRIBE = (
+    "TRUNCATE the subscribed tables, then run ALTER SUBSCRIPTION ... ENABLE and ALTER SUBSCRIPTION ... REFRESH "
+    "PUBLICATION, which copies them again"
+)
 
 
 @dataclass(frozen=True)
@@ -54,6 +58,11 @@ def _interrupted(nodes: Nodes) -> UpgradePlan:
     return UpgradePlan("roll_back", ["The interrupted upgrade is rolled back."])
 
 
+def _reset_subscriptions(primary: NodeFacts, old: Places) -> str:
+    """Return the subscriptions that lose their list of tables and their position."""
+    return ", ".join(primary.subscriptions) if old.version < KEEPS_SUBSCRIPTIONS else ""
+
+
 def _obstacles(
     nodes: Nodes, primary: str, old: Places, *, streaming: bool, accepted: Collection[str]
 ) -> Iterator[PghaError]:
@@ -77,6 +86,12 @@ def _obstacles(
     if lost and "slot_left_behind" not in accepted:
         accept = "drop them, or accept it: -e pgha_accept=slot_left_behind"
         yield _refused(f"pg_upgrade does not keep the replication slots {', '.join(lost)}", accept)
+    if (reset := _reset_subscriptions(own, old)) and "subscription_reset" not in accepted:
+        yield _refused(
+            f"pg_upgrade disables the subscriptions {reset} and empties their lists of tables, so they would discard "
+            "every change once they are enabled",
+            f"add -e pgha_accept=subscription_reset. After the upgrade, {RESUBSCRIBE}",
+        )
 
 
 def plan(nodes: Nodes, *, streaming: bool, accepted: Collection[str]) -> UpgradePlan:
@@ -110,4 +125,6 @@ def plan(nodes: Nodes, *, streaming: bool, accepted: Collection[str]) -> Upgrade
         f"After that, only a backup leads back to {old.version}."
         + ("" if own.backups else " pgha_backup is NOT set up."),
     ]
+    if reset := _reset_subscriptions(own, old):
+        lines.append(f"The subscriptions {reset} stay disabled. For each, {RESUBSCRIBE}.")
     return UpgradePlan("upgrade", lines, orders, own.extensions)

@@ -29,6 +29,10 @@ WHERE collversion IS NOT NULL
   AND oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass
               UNION SELECT attcollation FROM pg_attribute)
 """
+SUBSCRIPTIONS = """
+SELECT quote_ident(subname) || ' in the database ' || quote_ident(datname)
+FROM pg_subscription JOIN pg_database ON pg_database.oid = subdbid ORDER BY 1
+"""
 OUTDATED = "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version ORDER BY name"
 
 
@@ -45,11 +49,16 @@ def everywhere(places: Places, statement: str) -> Iterator[tuple[Any, ...]]:
 
 
 def survey(places: Places) -> dict[str, Any]:
-    """Return the extensions and the slots of a primary."""
+    """Return the extensions, slots and subscriptions of a primary."""
     extensions = {name for _database, name in everywhere(places, "SELECT extname FROM pg_extension")}
     slots = ask(places, "SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary")
     streaming = ask(places, "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'")
-    return {"extensions": sorted(extensions), "slots": dict(slots), "streaming": [name for (name,) in streaming]}
+    return {
+        "extensions": sorted(extensions),
+        "slots": dict(slots),
+        "streaming": [name for (name,) in streaming],
+        "subscriptions": [name for (name,) in ask(places, SUBSCRIPTIONS)],
+    }
 
 
 def changed_collations(used: list[tuple[Any, ...]], libc: str, icu: str) -> list[str]:

@@ -38,6 +38,7 @@ class NodeFacts:
     slots: Mapping[str, str] = field(default_factory=dict)
     streaming: Sequence[str] = ()
     extensions: Sequence[str] = ()
+    subscriptions: Sequence[str] = ()
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> NodeFacts:

@@ -29,6 +29,11 @@ from .places import Places, Upgrade
 
 UPGRADE_SECONDS = 86400
 ARCHIVER_SECONDS = 5.0
+NO_WORKERS = "-c max_worker_processes=0 -c max_logical_replication_workers=0"
+"""The standbys get nothing that a subscription or a scheduler writes while pg_upgrade runs a server (S9).
+
+They are options, because ALTER SYSTEM would override a file.
+"""
 
 
 def control_of(places: Places) -> Control:
@@ -72,7 +77,7 @@ def _pg_upgrade(upgrade: Upgrade, *words: str) -> None:
             settings = private_instance.settings(own, {"shared_buffers": "128MB", "huge_pages": "off"}, data)
             file = Path(settings.pop("config_file"))
             file.write_text(auto_conf.assigned(file.read_text(encoding="utf-8"), settings), encoding="utf-8")
-            argv += [option, f"-c config_file={file}"]
+            argv += [option, f"-c config_file={file} {NO_WORKERS}"]
         # It writes scripts to its working directory.
         os.chdir(for_new)
         try:

@@ -69,3 +69,13 @@ def test_slots_are_kept_or_their_loss_is_accepted():
 def test_an_interrupted_upgrade_goes_on_once_any_node_has_switched():
     assert decide(journal("primary", "begun"), journal("standby", "begun")).action == "roll_back"
     assert decide(journal("primary", "begun"), journal("standby", "switched")).action == "complete"
+
+
+def test_subscriptions_that_would_discard_changes_need_acceptance():
+    subscriber = {"subscriptions": ["feed in the database shop"]}
+    with pytest.raises(PghaError, match="feed in the database shop") as refused:
+        decide(subscriber)
+    assert "REFRESH PUBLICATION" in refused.value.next_step
+    assert "REFRESH PUBLICATION" in decide(subscriber, accepted=["subscription_reset"]).lines[-1]
+    kept = {"places": places(17), "new": places(18)}
+    assert "subscription" not in " ".join(decide({**subscriber, **kept}, kept).lines)

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The real pg_upgrade on a subscriber. It accepts the installed version as both the old and the new one."""
+
+from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import catalogs, link
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+
+TABLE, ROWS = "CREATE TABLE feed (id int PRIMARY KEY)", "SELECT count(*) FROM feed"
+
+
+def test_no_worker_writes_during_an_upgrade_and_the_advice_restores_the_subscription():
+    with local_postgres("wal_level = logical") as publisher, local_postgres() as old:
+        publisher.sql(TABLE, "CREATE PUBLICATION feed FOR TABLE feed", "INSERT INTO feed VALUES (0)")
+        source = f"host={publisher.directory} port={publisher.port}"
+        old.sql(TABLE, f"CREATE SUBSCRIPTION feed CONNECTION '{source}' PUBLICATION feed")
+        wait_until(lambda: old.sql("SELECT srsubstate FROM pg_subscription_rel") == "r", 60, "the table is copied")
+        assert old.sql(catalogs.SUBSCRIPTIONS) == "feed in the database postgres"
+        old.sql("ALTER SYSTEM SET max_worker_processes = 8", "ALTER SYSTEM SET max_logical_replication_workers = 4")
+        table = old.data / old.sql("SELECT pg_relation_filepath('feed')")
+        old.stop()
+        on_the_standbys = table.read_bytes()
+        publisher.sql("INSERT INTO feed SELECT generate_series(1, 99)")
+
+        (old.directory / "conf.d").mkdir()
+        common = {"bin_directory": str(old.bin), "config_directory": str(old.directory), "port": old.port}
+        upgrade = Upgrade(
+            *(Places(old.version, "main", str(old.directory / name), **common) for name in (old.name, "new"))
+        )
+        as_owner(link._initdb, upgrade)
+        as_owner(link._pg_upgrade, upgrade)
+        assert table.read_bytes() == on_the_standbys
+
+        new = old.beside(upgrade.staging.name)
+        new.start()
+        new.sql("TRUNCATE feed", "ALTER SUBSCRIPTION feed ENABLE", "ALTER SUBSCRIPTION feed REFRESH PUBLICATION")
+        publisher.sql("INSERT INTO feed VALUES (100)")
+        wait_until(lambda: new.sql(ROWS) == "101", 60, "the subscriber has every row")
