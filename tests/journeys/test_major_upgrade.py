@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_vote with backups goes from PostgreSQL 15 to 17 under the application's load, as the manual describes."""
 
-import re
-
 from ansible_collections.pgha.cluster.tests.support import steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
@@ -28,11 +26,9 @@ def test_upgrade(cluster, application):
         output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
         run.primary_is(run.primary)
     assert application.ask("SHOW server_version_num").startswith("17")
-    # The manual's last step.
-    old_data = {path for paths in re.findall(r"Delete((?: /[\w/.-]+)+)", output) for path in paths.split()}
-    assert any(path.startswith(application.tablespace) for path in old_data), output[-3000:]
+    assert "Delete /var/lib/postgresql/15/main.pgha-v15" in output
     for server in cluster.servers():
-        server.must(f"rm -rf {' '.join(old_data)}")
+        assert [name[:6] for name in server.must(f"ls {application.tablespace}").split()] == ["PG_17_"]
 
 
 def test_crash(application):

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..postgres import pgdata, wal_directory
+from ..postgres import pgdata, tablespace_isolation, wal_directory
 from ..postgres.clone import TABLESPACE_COPY, links, remove_leftovers, utc_stamp
 from .catalog import BackupSet
 from .config import BackupConfig
@@ -40,6 +40,7 @@ def refuse_obstacles(config: BackupConfig, tool: PgBackRest, backup: BackupSet) 
 def staged(config: BackupConfig, tool: PgBackRest, backup: BackupSet, progress: Progress) -> Iterator[Scratch]:
     """Yield an empty ``<data>.pgha-clone``. It is removed after a failure, and otherwise is ready to be sealed."""
     data, wal = config.data, wal_directory_of(config)
+    tablespace_isolation.undo(data)
     directories = {str(one): str(one) for one in tablespaces_of(config, tool, backup)}
     remove_leftovers(data, directories, utc_stamp(), wal)
     private = {live: live / TABLESPACE_COPY for live in refuse_obstacles(config, tool, backup)}

@@ -25,8 +25,11 @@ from . import wal_directory
 from .clone import TABLESPACE_COPY, links, write_json
 from .pgdata import beside, in_service, in_use, is_placeholder, record
 
+KEPT = "pgsql_tmp.pgha-kept"
+"""Holds the files of a moved-aside tablespace. This prefix is the only way to keep pg_rewind from copying them."""
 
-def _relink(link: Path, target: Path) -> None:
+
+def relink(link: Path, target: Path) -> None:
     """Replace a link atomically."""
     fresh = link.with_name(f"{link.name}.pgha")
     fresh.unlink(missing_ok=True)
@@ -42,21 +45,23 @@ def _place_tablespace(link: Path, copy: Path, aside_name: str) -> None:
         # Replace only what the clone contains: another major version may use the same directory.
         present = directory / part.name
         if present.exists():
-            aside = directory / aside_name
+            aside = directory / aside_name / KEPT
+            aside.parent.mkdir(mode=0o700, exist_ok=True)
             aside.mkdir(mode=0o700, exist_ok=True)
             present.rename(aside / part.name)
         part.rename(present)
     if copy.exists():
         copy.rmdir()
     sync(directory)
-    _relink(link, directory)
+    relink(link, directory)
 
 
 def _relink_old_tablespaces(old: Path, aside_name: str) -> None:
     """Point the links of the moved-aside data directory at its moved-aside tablespaces."""
     for link, target in links(old).items():
-        if target.name != aside_name and (target / aside_name).is_dir():
-            _relink(link, target / aside_name)
+        if (aside := target / aside_name).is_dir():
+            # A swap that 0.2.0 has begun has no KEPT.
+            relink(link, aside / KEPT if (aside / KEPT).is_dir() else aside)
 
 
 def _exchange(one: Path, other: Path) -> None:
@@ -120,7 +125,7 @@ def _place_wal(data_directory: Path, old: Path, journal: dict[str, Any]) -> None
     wal_directory.move_in(directory)
     sync(directory)
     if (data_directory / "pg_wal").is_symlink():
-        _relink(data_directory / "pg_wal", directory)
+        relink(data_directory / "pg_wal", directory)
 
 
 def put_in_place(data_directory: Path) -> str:
@@ -183,7 +188,8 @@ def drop_older(data_directory: Path, keep: int, spared: Collection[str] = ()) ->
         own = directory.name.removeprefix(f"{data_directory.name}.")
         for target in links(directory).values():
             # A tablespace that was not moved aside with it is still live.
-            if target.name == own and target.exists():
-                shutil.rmtree(target)
+            aside = target.parent if target.name == KEPT else target
+            if aside.name == own and aside.exists():
+                shutil.rmtree(aside)
         shutil.rmtree(directory)
     return [str(directory) for directory in dropped]

@@ -28,7 +28,7 @@ from typing import Any, TextIO
 from ..common.errors import PghaError
 from ..common.files import sync
 from ..common.runner import Completed, Runner, run
-from . import gateway, parse, pgdata, wal_supply
+from . import gateway, parse, pgdata, tablespace_isolation, wal_supply
 from .clone import conninfo, run_copy, write_json
 from .model import Control, History, Lsn, Position, State
 from .pgdata_swap import mark_standby
@@ -259,7 +259,8 @@ class Rewinder:
             complete = gateway.flushed(dict(self.login))
             # The data is intact up to here. Writing the journal earlier would force a needless clone after a failure.
             write_json(journal, {"inode": self.data.stat().st_ino, "stamp": stamp})
-            run_copy(self._argv(), self.login.get("password"), self.timeout, progress)
+            with tablespace_isolation.isolated(self.data):
+                run_copy(self._argv(), self.login.get("password"), self.timeout, progress)
         progress.seek(0)
         cost = _cost(progress.read())
         if cost is None:

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ..common.errors import PghaError
-from . import auto_conf, gateway, pgdata, wal_directory, wal_supply
+from . import auto_conf, gateway, pgdata, tablespace_isolation, wal_directory, wal_supply
 from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers, utc_stamp
 from .model import Control, Position, State
 from .pgdata_swap import drop_older, mark_standby, put_in_place
@@ -291,6 +291,7 @@ class Job:
         """Apply and plan again until nothing is left to do."""
         began = time.monotonic()
         with locked(self.data) as progress:
+            tablespace_isolation.undo(self.data)
             # Plan again under the lock: another run may have finished in the meantime.
             step, source, target = self.plan(force=self.given["force"])
             result, pending, done = self.result(step, source), step, set[Decision]()

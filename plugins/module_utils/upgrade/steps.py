@@ -142,7 +142,7 @@ class Node:
         self.bundle.unlink(missing_ok=True)
         if old.config.exists():
             shutil.move(old.config, f"/etc/pgha/postgresql-{old.instance}.old")
-        left = [] if self.role == PASSIVE else switch.leftovers(self.upgrade)
-        return [f"The old data is no longer usable, and keeps dropped tables on disk. Delete {' '.join(left)}"] * bool(
-            left
-        )
+        if self.role == PASSIVE or not self.upgrade.retired.exists():
+            return []
+        as_owner(switch.clear_live_directories, self.upgrade)
+        return [f"The old data is no longer usable, and keeps dropped tables on disk. Delete {self.upgrade.retired}"]

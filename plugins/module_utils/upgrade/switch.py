@@ -86,10 +86,16 @@ def switch_placeholder(upgrade: Upgrade) -> None:
         write_atomically(upgrade.new.data / "PG_VERSION", f"{upgrade.new.version}\n", 0o600)
 
 
-def leftovers(upgrade: Upgrade) -> list[str]:
-    """Return what remains of the old data."""
-    found = [upgrade.retired]
-    found += [one for target in links(upgrade.retired).values() for one in target.glob(f"PG_{upgrade.old.version}_*")]
-    if directory := wal_directory.present(upgrade.retired):
-        found.append(_old_wal(upgrade, directory))
-    return [str(one) for one in found if one.exists()]
+def clear_live_directories(upgrade: Upgrade) -> None:
+    """Take the old version's files out of the tablespaces and the WAL directory, where pg_rewind would copy them.
+
+    Those in a tablespace are links to the live tables, and catalogs that no longer describe them.
+    """
+    for target in links(upgrade.retired).values():
+        for directory in target.glob(f"PG_{upgrade.old.version}_*"):
+            shutil.rmtree(directory)
+    if (wal := wal_directory.present(upgrade.retired)) and (old_wal := _old_wal(upgrade, wal)).exists():
+        # It may hold segments that were never archived.
+        shutil.copytree(old_wal, upgrade.retired / "pg_wal.old", dirs_exist_ok=True)
+        os.sync()
+        shutil.rmtree(old_wal)

@@ -230,7 +230,7 @@ def test_a_copy_that_outlived_its_module_blocks_a_second_one(data: Path) -> None
         (pgdata_swap, "_exchange"),
         (pgdata_swap, "_set_aside"),
         (pgdata_swap, "_place_tablespace"),
-        (pgdata_swap, "_relink"),
+        (pgdata_swap, "relink"),
         (pgdata_swap, "_relink_old_tablespaces"),
         (pgdata_swap, "write_json"),
     ],

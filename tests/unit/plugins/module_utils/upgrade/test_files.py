@@ -88,7 +88,23 @@ def test_the_switch_keeps_the_wal_directory_and_disables_the_old_data(tmp_path):
     ]
     assert "/etc/17/main/ca" in (own.new.data / "postgresql.auto.conf").read_text()
     assert not (own.retired / "global/pg_control").exists()
-    assert switch.leftovers(own) == [f"{tmp_path}/{one}" for one in ("15/main.pgha-v15", "far/PG_15_1", "wal/pgha-v15")]
+
+
+def test_no_file_of_the_old_version_stays_in_a_tablespace_or_the_wal_directory(tmp_path, monkeypatch):
+    monkeypatch.setattr(steps, "as_owner", lambda step, *words: step(*words))
+    own = node(tmp_path, {})
+    write(tmp_path, {"wal/000000030000000000000009": "old", "far/PG_17_2/5/1259": "catalog"})
+    (tmp_path / "far/PG_17_2/5/200").hardlink_to(tmp_path / "far/PG_15_1/5/200")
+    (own.old.data / "pg_wal").symlink_to(tmp_path / "wal")
+    write(own.staging, {"pg_wal/00000001000000000000000B": "new"})
+    switch.switch_data(own)
+    for _run in range(2):
+        (line,) = steps.Node(own, "standby", True, [], []).finish()
+    assert line.endswith(f"Delete {own.retired}")
+    assert [path.name for path in (tmp_path / "far").iterdir()] == ["PG_17_2"]
+    assert (tmp_path / "far/PG_17_2/5/200").read_text() == f"table of {tmp_path.name}"
+    assert [path.name for path in (tmp_path / "wal").iterdir()] == ["00000001000000000000000B"]
+    assert (own.retired / "pg_wal.old/000000030000000000000009").read_text() == "old"
 
 
 def test_only_whole_paths_and_names_are_replaced():
