@@ -34,7 +34,8 @@ def test_a_caller_cannot_modify_a_default() -> None:
 
 
 def test_the_risks_are_those_that_the_operations_accept() -> None:
-    assert set(VARIABLES["accept"].choices) == ACCEPTABLE | {"restart", "collation_mismatch", DATA_LOSS}
+    own = {"restart", "collation_mismatch", "subscription_reset", DATA_LOSS}
+    assert set(VARIABLES["accept"].choices) == ACCEPTABLE | own
 
 
 def test_the_keys_of_a_pooler_are_those_of_the_module() -> None:
