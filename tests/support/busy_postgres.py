@@ -86,6 +86,11 @@ def arguments(node: LocalPostgres, primary: LocalPostgres, **more: Any) -> dict[
     return {**defaults, **own, **primary.login, **rewind, **more}
 
 
+def work(given: dict[str, Any]) -> dict[str, Any]:
+    """Do what pg_standby does with these arguments."""
+    return standby.work(given, check_mode=False, log=print)
+
+
 def follow(node: LocalPostgres, primary: LocalPostgres) -> None:
     """Start a node as a standby, without waiting until it is consistent."""
     (node.data / "postgresql.auto.conf").write_text("")

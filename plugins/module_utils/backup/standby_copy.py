@@ -35,7 +35,7 @@ def _seed(scratch: Scratch, data: Path) -> None:
     """Copy the relations of the old data. pgBackRest compares each with its checksum in the backup."""
     pairs = {scratch.place: [data / "PG_VERSION", data / "base"]}
     for target in links(data).values():
-        pairs[scratch.private[target.resolve()]] = list(target.glob(f"PG_{pgdata.data_version(data)}_*"))
+        pairs[scratch.private[target.resolve()]] = pgdata.version_directories(target, pgdata.data_version(data))
     for place, sources in pairs.items():
         place.mkdir(mode=0o700, exist_ok=True)
         if sources:

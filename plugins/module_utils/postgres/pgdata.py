@@ -135,6 +135,11 @@ def data_version(data_directory: Path) -> int | None:
         return None
 
 
+def version_directories(tablespace: Path, version: int | None) -> list[Path]:
+    """Return the directories of one major version in a tablespace's directory."""
+    return list(tablespace.glob(f"PG_{version}_*"))
+
+
 def control(data_directory: Path, bin_directory: Path, runner: Runner = run) -> Control | None:
     """Read the control data; None if there is no database, PostgreSQL is not installed, or pg_controldata fails."""
     tool = bin_directory / "pg_controldata"

@@ -20,7 +20,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.files import sync
 from .clone import links
-from .pgdata import data_version
+from .pgdata import data_version, version_directories
 from .pgdata_swap import relink
 
 PRIVATE = "pgha-rewind"
@@ -29,7 +29,7 @@ PRIVATE = "pgha-rewind"
 def _move_live_data(data: Path, source: Path, destination: Path) -> None:
     if (version := data_version(data)) is None:
         raise PghaError(f"{data}/PG_VERSION cannot be read, so the live data in {source} is not known.")
-    for directory in source.glob(f"PG_{version}_*"):
+    for directory in version_directories(source, version):
         directory.rename(destination / directory.name)
     sync(destination)
     sync(source)

@@ -45,7 +45,8 @@ def control_of(places: Places) -> Control:
 
 def new_tablespaces(upgrade: Upgrade) -> list[Path]:
     """Return the directories of the new version in the tablespaces."""
-    return [one for target in links(upgrade.old.data).values() for one in target.glob(f"PG_{upgrade.new.version}_*")]
+    tablespaces = links(upgrade.old.data).values()
+    return [one for target in tablespaces for one in pgdata.version_directories(target, upgrade.new.version)]
 
 
 def _initdb(upgrade: Upgrade) -> None:

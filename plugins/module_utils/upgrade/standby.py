@@ -25,6 +25,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..postgres.clone import links
+from ..postgres.pgdata import version_directories
 from ..postgres.pgdata_swap import mark_standby
 from . import catalogs
 from .link import control_of, stop
@@ -36,7 +37,7 @@ REPLAY_SECONDS = 30.0
 
 def _walk(data: Path, version: int) -> Iterator[Path]:
     """Yield all directories and files of one version, including those in its tablespaces, parents first."""
-    tops = [data, *(one for link in links(data) for one in link.glob(f"PG_{version}_*"))]
+    tops = [data, *(one for link in links(data) for one in version_directories(link, version))]
     for top in tops:
         for directory, _below, files in os.walk(top):
             yield Path(directory)

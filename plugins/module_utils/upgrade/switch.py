@@ -92,7 +92,7 @@ def clear_live_directories(upgrade: Upgrade) -> None:
     Those in a tablespace are links to the live tables, and catalogs that no longer describe them.
     """
     for target in links(upgrade.retired).values():
-        for directory in target.glob(f"PG_{upgrade.old.version}_*"):
+        for directory in pgdata.version_directories(target, upgrade.old.version):
             shutil.rmtree(directory)
     if (wal := wal_directory.present(upgrade.retired)) and (old_wal := _old_wal(upgrade, wal)).exists():
         # It may hold segments that were never archived.

@@ -15,10 +15,6 @@ from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 
 
-def work(given):
-    return standby.work(given, check_mode=False, log=print)
-
-
 def test_a_rewind_leaves_the_newest_wal_to_streaming():
     with busy.small_segments("wal_recycle = off") as old:
         new = old.standby()
@@ -27,7 +23,7 @@ def test_a_rewind_leaves_the_newest_wal_to_streaming():
             old.kill()
         busy.promote(new, "pgha_primary")
         with busy.load(new):
-            result = as_owner(work, busy.arguments(old, new))
+            result = as_owner(busy.work, busy.arguments(old, new))
             assert (result["decision"], result.get("rewind_failed")) == ("rewind", None)
             busy.stream(old, new)
         busy.assert_equal(new, old)
@@ -59,7 +55,7 @@ def test_an_old_primary_that_has_removed_the_last_common_checkpoint_fetches_it(s
         old.sql("INSERT INTO ledger DEFAULT VALUES")
         old.stop()
         with busy.load(new):
-            result = as_owner(work, busy.arguments(old, new))
+            result = as_owner(busy.work, busy.arguments(old, new))
             busy.stream(old, new)
         busy.assert_equal(new, old)
         assert result["decision"] == ("rewind" if slot else "clone"), result
@@ -75,7 +71,7 @@ def test_a_rewind_keeps_the_wal_from_the_redo_position_that_the_primary_has_remo
         busy.promote(new)
         new.sql("CHECKPOINT", "SELECT pg_create_physical_replication_slot('pgha_primary', true)")
         with busy.load(new):
-            result = as_owner(work, busy.arguments(old, new))
+            result = as_owner(busy.work, busy.arguments(old, new))
             assert (result["decision"], result.get("rewind_failed")) == ("rewind", None)
             busy.stream(old, new)
         busy.assert_equal(new, old)
@@ -111,7 +107,7 @@ def test_a_rewound_node_needs_the_wal_from_the_end_of_its_own(monkeypatch):
             return position
 
         monkeypatch.setattr(gateway, "flushed", then_more)
-        assert as_owner(work, given)["decision"] == "rewind"
+        assert as_owner(busy.work, given)["decision"] == "rewind"
         new.sql("SELECT pg_replication_slot_advance('pgha_primary', pg_current_wal_lsn() - 2097152)", "CHECKPOINT")
         step = standby.Job(given, old.data, old.bin, print).plan(force=False)[0]
         assert "the primary no longer has the WAL" in step.reason

@@ -5,16 +5,12 @@ import contextlib
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata_swap, standby, tablespace_isolation
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata_swap, tablespace_isolation
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import links, write_json
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata import beside
 from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
 
 TOTAL = "SELECT sum(n) FROM far"
-
-
-def work(given):
-    return standby.work(given, check_mode=False, log=print)
 
 
 def tablespace(server):
@@ -27,7 +23,7 @@ def names(directory):
 
 def converge(node, primary, **more):
     mapping = {str(tablespace(primary)): str(tablespace(node))}
-    return as_owner(work, busy.arguments(node, primary, tablespace_mapping=mapping, **more))
+    return as_owner(busy.work, busy.arguments(node, primary, tablespace_mapping=mapping, **more))
 
 
 @pytest.fixture(name="pair")
