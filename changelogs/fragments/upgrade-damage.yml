@@ -8,7 +8,9 @@ bugfixes:
     rewind - after a major upgrade with a tablespace, a rewind could silently overwrite live tables with stale data. If 0.2.0 has upgraded
     such a cluster, delete the old version's ``PG_<version>_*`` in each tablespace on every node, and clone each standby that was rewound
     since. If such a node has been the primary since, check its data against a restored backup.
-  - rewind - it no longer deletes the moved-aside copy of a tablespace, or adds that of the primary.
+  - >-
+    rewind - it no longer deletes the moved-aside copy of a tablespace, or adds that of the primary. Patroni's own automatic rewind still
+    deletes such a copy.
   - >-
     upgrade - from before PostgreSQL 17, subscriptions lose their list of tables and discard changes once they are enabled. The upgrade is
     now refused without ``pgha_accept=subscription_reset``, and names the steps that restore them.
