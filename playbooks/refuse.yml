@@ -8,6 +8,9 @@
   gather_facts: false
   vars_files: [vars/cluster.yml]
   tasks:
+    - name: Check that the variables can be resolved
+      pgha.cluster.variables_check:
+
     - name: Check the inventory
       pgha.cluster.cluster_check:
         servers: "{{ pgha_servers }}"

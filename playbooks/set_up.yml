@@ -45,6 +45,16 @@
         name: "pgha.cluster.stack_{{ __pgha_stack }}"
         tasks_from: prepare
 
+    - name: Generate the locales
+      ansible.builtin.include_role:
+        name: pgha.cluster.application
+        tasks_from: locales
+      vars:
+        application_databases: "{{ __pgha_databases }}"
+      when:
+        - inventory_hostname in pgha_topology.database
+        - __pgha_databases | selectattr('locale', 'defined') | rejectattr('locale', 'in', ['C', 'POSIX', 'C.UTF-8']) | list | length > 0
+
 - name: Set up the witness
   hosts: pgha_vote
   any_errors_fatal: true

@@ -62,10 +62,11 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 others = [variables["hostvars"].raw_get(one) for one in names]
                 refuse_unknown({name for one in (variables, *servers, *others) for name in one})
                 refuse_different(variables, servers)
-                warnings = check_config_files(self._config_values(one) for one in servers)
+                per_node = [self._config_values(one) for one in servers]
+                warnings = check_config_files(per_node)
                 self._check_certificates((*servers, *others))
                 if arguments["values"] is None:
-                    arguments["values"] = self._cluster_values(variables)
+                    arguments["values"] = self._cluster_values(variables) | self._node_values(servers, per_node)
             else:
                 refuse_unknown(load_extra_vars(self._loader))
             # Convert to plain data, as a separate module process would return it.
@@ -105,11 +106,19 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             try:
                 values[name] = self._templar.template(written)
             except AnsibleUndefinedVariable:
-                # As for the filter normalise, a template that is undefined as a whole means the default. A missing
-                # vault must not turn into a cluster without its users, though.
+                # It may need a node's facts, and then fails on that node if it is wrong. These are read here too.
                 if not isinstance(written, str) or name in ("users", "databases", "backup"):
                     raise
         return values
+
+    def _node_values(self, servers: list[Mapping[str, Any]], per_node: list[dict[str, Any]]) -> dict[str, Any]:
+        """Return the first node's values that other variables have to agree with."""
+        if not servers:
+            return {}
+        return {
+            "postgresql_settings": per_node[0].get("pgha_postgresql_settings"),
+            "locale": str(servers[0].get("postgresql_locale", "")),
+        }
 
     def _config_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Return a node's values for configuration files. Values that need facts are left for the role to check."""

@@ -9,10 +9,11 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible.template import accept_args_markers
-from jinja2 import Environment, Undefined, pass_environment
+from jinja2 import Undefined, pass_context
+from jinja2.runtime import Context
 
-from ..module_utils.inventory import variables
-from ..module_utils.inventory.schema import VARIABLES
+from ..module_utils.inventory import readers, variables
+from ..module_utils.inventory.schema import PREFIX, VARIABLES
 from ..plugin_utils.filter_errors import filter_errors
 
 
@@ -22,15 +23,21 @@ def normalise(value: Any, name: str) -> Any:
         return variables.normalise(name, value)
 
 
-@pass_environment
-def normalise_or_default(environment: Environment, value: Any, name: str) -> Any:
-    """Like :func:`normalise`, but an undefined variable gets its default unless it is required."""
-    if isinstance(value, Undefined) and name in VARIABLES and not VARIABLES[name].required:
+@pass_context
+def normalise_or_default(context: Context, value: Any, name: str) -> Any:
+    """Like :func:`normalise`, but a variable that is not set gets its default unless it is required."""
+    if isinstance(value, Undefined):
+        # One that is set to a template which fails is undefined too. Ansible raises its error when the result is used.
+        if name not in VARIABLES or VARIABLES[name].required or PREFIX + name in context:
+            return value
         # Ansible's own filter distinguishes an undefined variable from a failed template or vault decryption.
-        default: Callable[..., Any] = environment.filters["default"]
-        value = default(value, None)
-    # Ansible raises the original error when an undefined result is used.
-    return value if isinstance(value, Undefined) else normalise(value, name)
+        default: Callable[..., Any] = context.environment.filters["default"]
+        if isinstance(value := default(value, None), Undefined):
+            return value
+    found = normalise(value, name)
+    if found and VARIABLES[name].read is readers.node:
+        return readers.as_in_inventory(found, context.get("groups", {}).get("pgha_database", ()))
+    return found
 
 
 class FilterModule:

@@ -18,6 +18,9 @@ from .readers import fields
 ALL_IN_SCHEMA = "ALL_IN_SCHEMA"
 """How community.postgresql names all objects of a type in a schema."""
 TYPES = ("database", "schema", "table", "sequence", "function")
+PUBLIC = "PUBLIC"
+COMPLETE = ("attributes", "member_of")
+DEFAULT_ATTRIBUTES = ("NOSUPERUSER", "NOCREATEROLE", "NOCREATEDB", "INHERIT", "LOGIN", "NOREPLICATION", "NOBYPASSRLS")
 
 
 def _name(value: Any) -> Any:
@@ -50,10 +53,16 @@ def _entries(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any],
     return [{**defaults, **fields(one, name=_name, state=spellings.keyword, **readers)} for one in written]
 
 
+def _locale(value: Any) -> Any:
+    """The C library ignores the case of the character set, but not that of the language and the territory."""
+    found = re.fullmatch(r"([A-Za-z]{2,3})[_-]([A-Za-z]{2})([.@].*)?", str(spellings.text(value)))
+    return f"{found[1].lower()}_{found[2].upper()}{found[3] or ''}" if found else spellings.text(value)
+
+
 def databases(value: Any) -> list[Any]:
     """Read the databases."""
     defaults = {"extensions": [], "state": "present"}
-    return _entries(value, defaults, owner=_name, extensions=_names, encoding=spellings.text, locale=spellings.text)
+    return _entries(value, defaults, owner=_name, extensions=_names, encoding=spellings.text, locale=_locale)
 
 
 def _type(value: Any) -> Any:
@@ -80,9 +89,24 @@ def _grants(value: Any) -> list[Any]:
     return [_grant(one) for one in spellings.sequence(value)]
 
 
+def _completed(attributes: list[Any]) -> list[Any]:
+    """Add the default of each attribute that is not named."""
+    named = {str(attribute).removeprefix("NO") for attribute in attributes}
+    return attributes + [default for default in DEFAULT_ATTRIBUTES if default.removeprefix("NO") not in named]
+
+
+def _user(entry: dict[str, Any]) -> dict[str, Any]:
+    """A list that is given is complete. One that is omitted leaves the role as it is."""
+    kept = [key for key in COMPLETE if key not in entry or key in entry.get("keep_unlisted", ())]
+    kept += [key for key in entry.get("keep_unlisted", ()) if key not in COMPLETE]
+    found = {"attributes": [], "member_of": [], **entry, "keep_unlisted": kept}
+    if str(found.get("name")).upper() == PUBLIC:
+        found["name"] = PUBLIC
+    return found if "attributes" in kept else found | {"attributes": _completed(found["attributes"])}
+
+
 def users(value: Any) -> list[Any]:
     """Read the roles. A password is taken exactly as written."""
-    defaults = {"attributes": [], "member_of": [], "privileges": [], "state": "present"}
-    return _entries(
-        value, defaults, attributes=_keywords, member_of=_names, connection_limit=_limit, privileges=_grants
-    )
+    readers = {"attributes": _keywords, "member_of": _names, "connection_limit": _limit, "privileges": _grants}
+    entries = _entries(value, {"privileges": [], "state": "present"}, **readers, keep_unlisted=spellings.words)
+    return list(map(_user, entries))

@@ -15,39 +15,43 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ..common.sizes import size_in_bytes
-from ..model.inventory import Problem
+from ..model.inventory import Problem, mapping
+from ..postgres import grants, locales
 from ..postgres.sizing import MIN_MEMORY
-from .application_readers import TYPES
+from .application_readers import COMPLETE, PUBLIC, TYPES
 from .schema import VARIABLES
 
 NAME = re.compile(r"\w[\w.@-]*")
 NAME_RULE = "up to 63 bytes of letters, digits and _ - . @"
 OWN_DATABASES = re.compile(r"postgres|template[01]|pgbouncer|pgha(_drill|_agent)?")
-OWN_ROLES = re.compile(r"postgres|public|none|pgbouncer|pg_.*|pgha[_-](replication|rewind|monitor|proxy|agent|drill)")
+OWN_ROLES = re.compile(r"postgres|none|pgbouncer|pg_.*|pgha[_-](replication|rewind|monitor|proxy|agent|drill)")
 _ATTRIBUTES = ("SUPERUSER", "CREATEROLE", "CREATEDB", "INHERIT", "LOGIN", "REPLICATION", "BYPASSRLS")
 ATTRIBUTES = (*_ATTRIBUTES, *(f"NO{one}" for one in _ATTRIBUTES))
-PRIVILEGES = {
-    "database": ("CONNECT", "CREATE", "TEMPORARY", "ALL"),
-    "schema": ("USAGE", "CREATE", "ALL"),
-    "table": ("SELECT", "INSERT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES", "TRIGGER", "ALL"),
-    "sequence": ("USAGE", "SELECT", "UPDATE", "ALL"),
-    "function": ("EXECUTE", "ALL"),
-}
+PRIVILEGES = {kind: (*names, "ALL") for kind, names in grants.PRIVILEGES.items()}
 GRANT_KEYS = ("database", "privileges", "type", "schema", "objects", "state")
 STATES = ("present", "absent")
+
+
+def _harmless(text: Any) -> str:
+    """Cut a name off where a mistyped entry may go on with a password."""
+    return re.sub(r"(?s)(?<=[:=]).+", "...", str(text))
+
+
+def _where(variable: str, entry: Mapping[str, Any]) -> str:
+    return f"pgha_{variable}[{_harmless(entry.get('name'))}]"
 
 
 def unknown_keys(where: str, entry: Mapping[str, Any], known: Collection[str]) -> Iterator[Problem]:
     """Report each key that would have no effect."""
     for key in entry:
         if key not in known:
-            yield Problem(f"{where}.{key}", f"is unknown; valid keys are {', '.join(known)}")
+            yield Problem(f"{where}.{_harmless(key)}", f"is unknown; valid keys are {', '.join(known)}")
 
 
 def _names(where: str, *names: Any) -> Iterator[Problem]:
     for name in names:
         if not isinstance(name, str) or not NAME.fullmatch(name) or len(name.encode()) > 63:
-            yield Problem(where, f"{name!r} is not a valid name; use {NAME_RULE}")
+            yield Problem(where, f"{_harmless(name)!r} is not a valid name; use {NAME_RULE}")
 
 
 def _among(where: str, words: list[Any], allowed: tuple[str, ...]) -> Iterator[Problem]:
@@ -63,7 +67,7 @@ def _dropped(entries: list[dict[str, Any]]) -> list[Any]:
 def _common(variable: str, entries: list[dict[str, Any]], own: re.Pattern[str]) -> Iterator[Problem]:
     names = [one.get("name") for one in entries]
     for number, (name, entry) in enumerate(zip(names, entries, strict=True)):
-        where = f"pgha_{variable}[{name or number}]"
+        where = f"pgha_{variable}[{_harmless(name or number)}]"
         yield from _names(f"{where}.name", name)
         yield from unknown_keys(where, entry, VARIABLES[variable].keys)
         yield from _among(f"{where}.state", [entry["state"]], STATES)
@@ -74,7 +78,7 @@ def _common(variable: str, entries: list[dict[str, Any]], own: re.Pattern[str]) 
 
 
 def _database(entry: Mapping[str, Any], dropped_users: list[Any]) -> Iterator[Problem]:
-    where = f"pgha_databases[{entry.get('name')}]"
+    where = _where("databases", entry)
     yield from _names(f"{where}.extensions", *entry["extensions"])
     for key in ("owner", "encoding", "locale"):
         if key in entry:
@@ -88,7 +92,9 @@ def _grant(where: str, grant: Any, dropped_databases: list[Any]) -> Iterator[Pro
         yield Problem(where, "each grant needs database and privileges, such as {database: shop, privileges: CONNECT}")
         return
     yield from unknown_keys(where, grant, GRANT_KEYS)
-    yield from _names(where, grant["database"], grant["schema"], *(grant["objects"] or [""]))
+    yield from _names(
+        where, grant["database"], grant["schema"], *(str(name).removesuffix(".*") for name in grant["objects"] or [""])
+    )
     yield from _among(f"{where}.state", [grant["state"]], STATES)
     yield from _among(f"{where}.type", [grant["type"]], TYPES)
     if grant["type"] in TYPES:
@@ -99,8 +105,18 @@ def _grant(where: str, grant: Any, dropped_databases: list[Any]) -> Iterator[Pro
         yield Problem(where, f"{grant['database']} is absent in pgha_databases")
 
 
+def _public(where: str, entry: Mapping[str, Any]) -> Iterator[Problem]:
+    if entry["state"] != "present" or any(entry.get(key) for key in (*COMPLETE, "password", "connection_limit")):
+        yield Problem(where, "stands for all roles, and can only have privileges")
+    if any(OWN_DATABASES.fullmatch(str(mapping(grant).get("database"))) for grant in entry["privileges"]):
+        yield Problem(f"{where}.privileges", "cannot be changed in a database that the cluster itself uses")
+
+
 def _user(entry: Mapping[str, Any], dropped_databases: list[Any]) -> Iterator[Problem]:
-    where = f"pgha_users[{entry.get('name')}]"
+    where = _where("users", entry)
+    yield from _among(f"{where}.keep_unlisted", entry["keep_unlisted"], COMPLETE)
+    if entry.get("name") == PUBLIC:
+        yield from _public(where, entry)
     yield from _among(f"{where}.attributes", entry["attributes"], ATTRIBUTES)
     yield from _names(f"{where}.member_of", *entry["member_of"])
     for grant in entry["privileges"] if entry["state"] == "present" else ():
@@ -127,8 +143,14 @@ def application_problems(values: Mapping[str, Any]) -> Iterator[Problem]:
     yield from _common("users", users, OWN_ROLES)
     for entry in databases:
         yield from _database(entry, _dropped(users))
+        locale = entry.get("locale") or values.get("locale") or locales.DEFAULT
+        if entry["state"] == "present" and ("encoding" in entry or "locale" in entry):
+            why = locales.mismatch(str(entry.get("encoding", "UTF8")), str(locale))
+            yield from [Problem(_where("databases", entry), why)] if why else ()
     for entry in users:
         yield from _user(entry, _dropped(databases))
+        for group in (name for name in entry["member_of"] if name in _dropped(users) and entry["state"] == "present"):
+            yield Problem(f"{_where('users', entry)}.member_of", f"{_harmless(group)} is absent in pgha_users")
     yield from _among("pgha_sizing", [values["sizing"]], VARIABLES["sizing"].allowed)
     if values["memory"] and (size_in_bytes(values["memory"]) or 0) < MIN_MEMORY:
         yield Problem("pgha_memory", f"{values['memory']!r} is not a size of at least 256MB, such as 8GB")

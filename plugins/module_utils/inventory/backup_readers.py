@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..common import sizes, spellings
-from . import readers
+from . import calendar_events, readers
 
 DEFAULTS: Mapping[str, Any] = {
     "port": 8432,
@@ -35,7 +35,7 @@ NEVER = "never"
 def _schedule(value: Any) -> Any:
     if spellings.boolean(value) is False or spellings.keyword(value) in (NEVER, "none", ""):
         return NEVER
-    return " ".join(value.split()) if isinstance(value, str) else value
+    return calendar_events.canonical(value) if isinstance(value, str) else value
 
 
 def _endpoint(value: Any) -> Any:

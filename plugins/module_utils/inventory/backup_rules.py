@@ -15,6 +15,7 @@ from typing import Any
 
 from ..common.sizes import size_in_bytes
 from ..model.inventory import Inventory, Problem, mapping
+from . import calendar_events
 from .backup_readers import NEVER
 from .node_service_rules import PORTS, TAKEN
 from .schema import VARIABLES
@@ -29,20 +30,6 @@ RANGES = {
     "max_verified_days": range(1, 1000),
 }
 MIN_QUEUE_BYTES = 64 * 2**20
-_DAY = "(mon(day)?|tue(sday)?|wed(nesday)?|thu(rsday)?|fri(day)?|sat(urday)?|sun(day)?)"
-
-
-def _values(number: str) -> str:
-    one = rf"(\*|{number}(\.\.{number})?)(/\d+)?"
-    return f"{one}(,{one})*"
-
-
-_HOURS, _MINUTES = _values(r"([01]?\d|2[0-3])"), _values(r"[0-5]?\d")
-_CALENDAR = re.compile(
-    rf"((hour|dai|week|month|quarter|year)ly |({_DAY}((,|\.\.|-){_DAY})* )?([\d*,./]+([-~][\d*,./]+){{1,2}} )?"
-    rf"({_HOURS}:{_MINUTES}(:{_MINUTES})? )?)(?<=. )(utc |\w+/[\w/+-]+ )?",
-    re.IGNORECASE | re.ASCII,
-)
 _PATH = re.compile(r"/|(/(?!\.\.?(/|$))[^/\x00-\x1f]+)+")
 _S3 = {
     "s3_bucket": (r"[A-Za-z0-9][\w.-]*", "the name of a bucket"),
@@ -63,6 +50,8 @@ def _s3(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         required = key in ("s3_bucket", "s3_endpoint", "s3_region")
         if (required or key in backup) and not re.fullmatch(pattern, str(backup.get(key, "")), re.ASCII):
             yield key, f"must be {meaning}"
+        elif key in ("s3_key", "s3_secret") and not isinstance(backup.get(key, ""), str):
+            yield key, "is not a string; put it in quotes, because YAML reads 0123 as 83"
     if ("s3_key" in backup) != ("s3_secret" in backup):
         yield "s3_key", "and s3_secret go together; without both, the instance's role is used"
 
@@ -86,7 +75,7 @@ def _keys(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if (size_in_bytes(backup["archive_queue_max"]) or 0) < MIN_QUEUE_BYTES:
         yield "archive_queue_max", f"{backup['archive_queue_max']!r} is not a size of 64MB or more"
     for key in ("full", "incremental", "verify"):
-        if backup[key] != NEVER and not _CALENDAR.fullmatch(f"{backup[key]} "):
+        if backup[key] != NEVER and not calendar_events.is_valid(str(backup[key])):
             yield key, f"{backup[key]!r} is neither never nor a systemd calendar event in quotes, such as 'Sun 01:00'"
 
 

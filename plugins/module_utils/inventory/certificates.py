@@ -13,6 +13,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ..common import spellings
 from ..common.errors import PghaError
 from .variables import canonical
 
@@ -102,3 +103,22 @@ def own_certificate(written: Any, read: Callable[[str], str]) -> dict[str, str]:
     # These two become world-readable, and a combined PEM file also holds the key.
     public = {key: "\n".join(_CERTIFICATE.findall(found[key])) + "\n" for key in ("certificate", "ca")}
     return found | public
+
+
+def alternative_names(written: Any) -> list[str]:
+    """Read ``postgresql_tls_names``.
+
+    :raises PghaError: an entry is neither a host name nor an address.
+    """
+    names = []
+    for entry in spellings.words(written):
+        # In a list, YAML reads "DNS: name" as a mapping.
+        text = ":".join(map(str, *entry.items())) if isinstance(entry, Mapping) and len(entry) == 1 else str(entry)
+        bare = re.sub("(?i)^(dns|ip):", "", text)
+        if spellings.interface(bare):
+            names.append(f"IP:{spellings.address(bare)}")
+        elif re.fullmatch(r"(\*\.)?[\w-]+(\.[\w-]+)*\.?", bare, re.ASCII):
+            names.append(f"DNS:{bare.rstrip('.')}")
+        elif bare:
+            raise PghaError(f"postgresql_tls_names: {text!r} is neither a host name nor an address")
+    return names

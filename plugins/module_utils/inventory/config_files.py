@@ -19,6 +19,7 @@ from ..common.errors import PghaError
 from ..corosync.render import sections
 from ..postgres.conf_file import render_settings
 from ..postgres.hba_file import entries, shadowed
+from .certificates import alternative_names
 from .schema import VARIABLES
 from .variables import canonical
 
@@ -44,6 +45,7 @@ SERIALISERS: dict[str, Callable[[Any], object]] = {
     ),
     "pgha_hooks": _hooks,
     "postgresql_hba": entries,
+    "postgresql_tls_names": alternative_names,
     "corosync_settings": sections,
 }
 """By the name of the variable."""

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ..common import spellings
@@ -158,9 +158,14 @@ def risks(value: Any) -> list[Any]:
 
 
 def node(value: Any) -> Any:
-    """Read a node name. Validation allows only lower-case names, so lower-casing cannot confuse two nodes."""
+    """Read a node name, in lower case. Validation refuses two names that differ only in case."""
     value = spellings.structured(value)
     return "" if value == [] else spellings.keyword(value)
+
+
+def as_in_inventory(name: Any, hosts: Iterable[Any]) -> Any:
+    """Return what :func:`node` has read as the inventory spells it."""
+    return next((host for host in hosts if str(host).lower() == name), name)
 
 
 def command_line(value: Any) -> Any:

@@ -389,7 +389,7 @@ _APPLICATION = {
             "owner": Key("str", "The role that owns it. By default `postgres`, or its current owner."),
             "extensions": Key("list", "The extensions to create in it. Their packages must be installed.", default=[]),
             "encoding": Key("str", "The encoding of a new database."),
-            "locale": Key("str", "`LC_COLLATE` and `LC_CTYPE` of a new database. It must exist on every node."),
+            "locale": Key("str", "`LC_COLLATE` and `LC_CTYPE` of a new database. It is generated on every node."),
             "state": _STATE,
         },
         uniform=True,
@@ -401,10 +401,13 @@ _APPLICATION = {
         application_readers.users,
         default=[],
         keys={
-            "name": Key("str", "Its name.", required=True),
+            "name": Key("str", "Its name, or `PUBLIC` for the privileges of all roles.", required=True),
             "password": Key("str", "Its password or SCRAM verifier; keep it in a vault. By default it is not changed."),
-            "attributes": Key("list", "Role attributes, such as `CREATEDB` or `NOLOGIN`.", default=[]),
-            "member_of": Key("list", "The roles to grant to it, such as `pg_read_all_data`.", default=[]),
+            "attributes": Key(
+                "list", "All its attributes, such as `CREATEDB` or `NOLOGIN`. If omitted, none is changed."
+            ),
+            "member_of": Key("list", "All its groups, such as `pg_read_all_data`. If omitted, none is changed."),
+            "keep_unlisted": Key("list", "`attributes` or `member_of`, if that list should only add.", default=[]),
             "connection_limit": Key("int", "The most connections that it may have; -1 for no limit."),
             "privileges": Key(
                 "list",
@@ -477,6 +480,14 @@ _PROXIES = {
             "port": Key("int", "Its port.", default=proxy_readers.PGPOOL["port"]),
             "settings": Key("dict", "Settings for `pgpool.conf`, such as `num_init_children`.", default={}),
         },
+        uniform=True,
+    ),
+    "accept_hba_bypass": Variable(
+        "bool",
+        Scope.CLUSTER,
+        "Allow rules in `postgresql_hba` that [a proxy cannot enforce](../guides/proxies.md#who-may-connect).",
+        spellings.boolean,
+        default=False,
         uniform=True,
     ),
     "proxy_vip": Variable(

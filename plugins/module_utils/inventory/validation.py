@@ -11,12 +11,14 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import itertools
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ..common.ip import address, comparable, network
 from ..model.inventory import Inventory, Problem, addresses_of, mapping
+from ..model.replication import SLOT_PREFIX, slot_name
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
 from .application_rules import application_problems
@@ -26,6 +28,7 @@ from .network_rules import Subnets, address_in, subnets_of, vip_problems
 from .node_service_rules import node_services
 from .parsing import NO_RATE, clone_rate
 from .proxy_rules import proxy_problems, proxy_warnings
+from .readers import as_in_inventory
 from .schema import VARIABLES
 from .service_rules import service
 from .setting_rules import settings
@@ -41,14 +44,18 @@ CHECKED = (
     "rebuild",
 )
 """The variables that are checked with the controller's value. The others are checked per host."""
-NAME = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?")
+NAME = re.compile(r"[A-Za-z][A-Za-z0-9]*((\.|-+)[A-Za-z0-9]+)*")
+MAX_NAME, MAX_NODE_NAME = 64, 63 - len(SLOT_PREFIX)
+"""The limits of a certificate's common name, and of a replication slot."""
 NAME_RULE = "lower-case letters, digits and hyphens, starting with a letter"
 
 
 def _server(server: Mapping[str, Any], networks: Subnets) -> Iterator[Problem]:
     name = server.get("name")
-    if not isinstance(name, str) or not NAME.fullmatch(name):
-        yield Problem(str(name), f"is not a valid host name; use {NAME_RULE}")
+    longest = MAX_NODE_NAME if server.get("role") == "database" else MAX_NAME
+    if not isinstance(name, str) or len(name) > longest or not NAME.fullmatch(name):
+        rule = f"up to {longest} letters, digits, hyphens and dots, starting with a letter"
+        yield Problem(str(name), f"is not a valid host name; use {rule}")
     addresses = server.get("addresses")
     if not isinstance(addresses, Mapping):
         yield Problem(f"{name}: pgha_addresses", "must map the networks to this host's addresses")
@@ -88,6 +95,9 @@ def _names(servers: Sequence[Mapping[str, Any]]) -> Iterator[Problem]:
     names = [str(server.get("name")) for server in servers]
     for name in sorted({name for name in names if names.count(name) > 1}):
         yield Problem(name, "is in pgha_database and in pgha_vote; a node cannot be its own witness")
+    for first, second in itertools.combinations(sorted(set(names)), 2):
+        if slot_name(first) == slot_name(second):
+            yield Problem(second, f"differs from {first} only in case, dots or hyphens; rename one of them")
 
 
 def _choice(values: Mapping[str, Any], name: str) -> Iterator[Problem]:
@@ -127,7 +137,7 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     if not isinstance(values["firewall"], bool):
         yield Problem("pgha_firewall", f"{values['firewall']!r} is neither true nor false")
     names, primary = [node.get("name") for node in inventory.nodes], values["primary"]
-    if primary not in names:
+    if as_in_inventory(primary, names) not in names:
         yield Problem("pgha_primary", f"{primary!r} is not a node in pgha_database ({', '.join(map(str, names))})")
     yield from _mode(values["replication_mode"], stack)
     yield from _choice(values, "storage")
@@ -193,8 +203,9 @@ def summary(values: Mapping[str, Any], servers: Sequence[Mapping[str, Any]]) -> 
     data, vips = rules.describe_data(inventory), inventory.values["virtual_addresses"]
     if unit := inventory.values["service"]:
         data += f" on {unit['directory']}, for {unit['unit']}"
+    primary = as_in_inventory(values["primary"], (node["name"] for node in inventory.nodes))
     return [
-        f"cluster {values['cluster_name']}: {nodes}; {data}; initial primary: {values['primary']}",
+        f"cluster {values['cluster_name']}: {nodes}; {data}; initial primary: {primary}",
         "VIPs: " + (", ".join(f"{kind} {vips[kind]}" for kind in rules.vips if kind in vips) or "none"),
         f"fencing: {fenced or 'none'}; witness: {rules.describe_witness(inventory)}",
     ]

@@ -20,6 +20,7 @@ KINDS = ("container", "machine")
 MIN_MEMORY = 512
 # User Mode Linux supports eight, including the root disk.
 MAX_DISKS = 7
+_HOST = re.compile(r"[A-Za-z][A-Za-z0-9.-]{0,30}")
 _NAME = re.compile(r"[a-z][a-z0-9-]{0,30}")
 
 # Where the container provides the guest's own files, and where it writes the console log.
@@ -47,7 +48,7 @@ def _disk_problems(server: Server) -> Iterable[str]:
 def server_problems(lab: Lab) -> list[str]:
     """Return the problems with the names and hardware of a lab's servers."""
     names = [server.name for server in lab.servers]
-    problems = [f"{name!r} is not a valid server name" for name in names if not _NAME.fullmatch(name)]
+    problems = [f"{name!r} is not a valid server name" for name in names if not _HOST.fullmatch(name)]
     problems += [f"two servers are named {name}" for name in sorted(set(names)) if names.count(name) > 1]
     sizes: dict[str, int] = {}
     for server in lab.servers:

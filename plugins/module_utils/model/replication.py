@@ -106,5 +106,5 @@ class ReplicationState:
     owner_mismatch: bool = False
 
     def replica(self, name: str) -> Replica | None:
-        """Return a standby that is connected to this node."""
-        return next((one for one in self.replicas if one.name == name), None)
+        """Return a standby that is connected to this node. The resource agent connects under a lower-case name."""
+        return next((one for one in self.replicas if one.name.lower() == name.lower()), None)

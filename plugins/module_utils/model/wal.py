@@ -124,7 +124,7 @@ def _never_acknowledged(one: Copy, other: Copy) -> bool:
         return False
     if one.synchronous_standby is None:
         return other.recorded
-    if one.synchronous_standby == other.name and one.wal.searched_from <= common:
+    if one.synchronous_standby.lower() == other.name.lower() and one.wal.searched_from <= common:
         return True
     return bool(one.synchronous_standby) and other.recorded
 

@@ -32,7 +32,8 @@ def awaited(synchronous_names: str, streaming: Collection[str], nodes: Collectio
     While commits wait for a standby that does not stream, that standby may be taking over. Only the cluster manager can
     rule that out, and it then stops waiting for it.
     """
-    named = set(re.findall(r"[\w.-]+", synchronous_names)) & set(nodes)
+    listed = re.findall(r"[\w.-]+", synchronous_names.lower())
+    named = {node for node in nodes if node.lower() in listed}
     return sorted(map(slot_name, streaming)) if named <= set(streaming) else None
 
 

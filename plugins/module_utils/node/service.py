@@ -20,15 +20,16 @@ from .snapshot import PRIMARY, STANDBY, STARTING, STOPPED, ServiceView
 
 QUERY_SECONDS = 2.0
 PREPARE = """
-PREPARE pgha_state AS
+PREPARE pgha_state (text[]) AS
 SELECT standby, lsn::text,
        CASE WHEN standby THEN receiver.received_tli ELSE ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int END,
        coalesce(receiver.status = 'streaming', false),
        CASE WHEN receiver.status = 'streaming'
             THEN greatest(greatest(receiver.latest_end_lsn, receiver.flushed_lsn) - lsn, 0)::bigint END,
-       (SELECT json_agg(json_build_object('name', application_name, 'state', state, 'sync_state', sync_state,
+       (SELECT json_agg(json_build_object('name', node, 'state', state, 'sync_state', sync_state,
                                           'lag_bytes', (greatest(lsn, replay_lsn) - replay_lsn)::bigint))
-        FROM pg_stat_replication WHERE state IN ('streaming', 'catchup') AND application_name = ANY ($1))
+        FROM pg_stat_replication JOIN unnest($1) AS node ON lower(node) = lower(application_name)
+        WHERE state IN ('streaming', 'catchup'))
 FROM pg_is_in_recovery() AS standby
 CROSS JOIN LATERAL (SELECT CASE WHEN standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END) AS now (lsn)
 LEFT JOIN pg_stat_wal_receiver AS receiver ON true

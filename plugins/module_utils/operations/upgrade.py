@@ -76,7 +76,7 @@ def _obstacles(
     if not own.redundant:
         yield _refused("the cluster is not redundant")
     for name in (name for name in nodes if name != primary and streaming):
-        if nodes[name].role != STANDBY or name not in own.streaming:
+        if nodes[name].role != STANDBY or name.lower() not in map(str.lower, own.streaming):
             yield _refused(f"{name} is not streaming from {primary}")
     if not streaming and own.new.data_directory != old.data_directory:
         keep = f"keep its path: set postgresql_data_directory: {old.data_directory}"

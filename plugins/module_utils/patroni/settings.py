@@ -120,4 +120,4 @@ def ensemble(chosen: Mapping[str, Any], nodes: Sequence[str], witnesses: Sequenc
 
 def slot_of(member: str) -> str:
     """Return the replication slot that Patroni keeps for a member."""
-    return member.replace("-", "_")
+    return member.lower().replace("-", "_").replace(".", "_")

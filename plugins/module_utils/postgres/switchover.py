@@ -45,7 +45,7 @@ SENDERS = "SELECT pid, application_name, flush_lsn IS NULL FROM pg_stat_replicat
 STANDBY_STATE = """
 SELECT pg_is_in_recovery(), state, sync_state, pg_wal_lsn_diff(pg_current_wal_lsn(), flush_lsn)::bigint,
        pg_wal_lsn_diff(flush_lsn, replay_lsn)::bigint
-FROM (VALUES (%s)) AS wanted (name) LEFT JOIN pg_stat_replication ON application_name = wanted.name
+FROM (VALUES (%s)) AS wanted (name) LEFT JOIN pg_stat_replication ON lower(application_name) = lower(wanted.name)
 """
 SLOT = (
     "SELECT pg_create_physical_replication_slot(%s, true) "
@@ -106,8 +106,8 @@ def stop_blocker(row: Any, standby: str, mode: str) -> str:
 def senders(session: SqlSession, standby: str) -> tuple[list[int], list[int]]:
     """Return the WAL senders of a standby, and those of other clients that have never confirmed any WAL."""
     rows = session.ask(SENDERS)
-    spared = [pid for pid, name, _unconfirmed in rows if name == standby]
-    return spared, [pid for pid, name, unconfirmed in rows if unconfirmed and name != standby]
+    spared = [pid for pid, name, _unconfirmed in rows if name.lower() == standby.lower()]
+    return spared, [pid for pid, name, unconfirmed in rows if unconfirmed and name.lower() != standby.lower()]
 
 
 @dataclass

@@ -114,8 +114,8 @@ def check(upgrade: Upgrade) -> list[str]:
 
 def stop(places: Places, standbys: list[str]) -> None:
     """Shut a server down cleanly. These standbys receive its last checkpoint; no other client delays it."""
-    senders = "SELECT pid FROM pg_stat_replication WHERE application_name = ANY (%s)"
-    spared = [pid for (pid,) in catalogs.ask(places, senders, (standbys,))]
+    senders = "SELECT pid FROM pg_stat_replication WHERE lower(application_name) = ANY (%s)"
+    spared = [pid for (pid,) in catalogs.ask(places, senders, ([name.lower() for name in standbys],))]
     shutdown = Shutdown(places.data, spared, archiver_seconds=ARCHIVER_SECONDS)
     if not shutdown.runs():
         raise PghaError("PostgreSQL has stopped by itself, so its last checkpoint may not have reached the standbys.")

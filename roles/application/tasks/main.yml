@@ -7,7 +7,7 @@
   environment:
     # An extension is created in the first schema of the path.
     PGOPTIONS: "{{ application_postgresql_version | pgha.cluster.session_options(password=true) }} -c search_path=public"
-    PGHOST: /var/run/postgresql
+    PGHOST: "{{ __application_socket_directory }}"
   block:
     - name: Create the roles
       community.postgresql.postgresql_user:
@@ -17,7 +17,7 @@
         conn_limit: "{{ item.connection_limit | default(omit) }}"
         login_db: postgres
         login_port: "{{ application_port }}"
-      loop: "{{ __application_kept_users }}"
+      loop: "{{ __application_roles_to_create }}"
       loop_control:
         label: "{{ item.name }}"
       register: __application_roles
@@ -40,13 +40,15 @@
       # In check mode, what they refer to may not exist.
       when: not ansible_check_mode or (__application_roles is not changed and __application_created is not changed)
       block:
-        - name: Grant the memberships
+        - name: Grant or revoke the memberships
           community.postgresql.postgresql_membership:
             groups: "{{ item.member_of }}"
             target_roles: ["{{ item.name }}"]
+            state: "{{ 'present' if 'member_of' in item.keep_unlisted else 'exact' }}"
             login_db: postgres
             login_port: "{{ application_port }}"
-          loop: "{{ __application_kept_users | selectattr('member_of') }}"
+          loop: "{{ __application_roles_to_create }}"
+          when: item.member_of | length > 0 or 'member_of' not in item.keep_unlisted
           loop_control:
             label: "{{ item.name }}"
 
@@ -60,19 +62,35 @@
           loop_control:
             label: "{{ item.1 }} in {{ item.0.name }}"
 
+        - name: Find the objects of the privileges
+          pgha.cluster.pg_grant_check:
+            users: "{{ __application_kept_users }}"
+            socket_directory: "{{ __application_socket_directory }}"
+            port: "{{ application_port }}"
+          register: __application_found
+          when: __application_grants | length > 0
+
         - name: Grant or revoke the privileges
           community.postgresql.postgresql_privs:
-            roles: "{{ item.0.name }}"
-            type: "{{ item.1.type }}"
-            objs: "{{ item.1.objects | join(',') }}"
-            schema: "{{ omit if item.1.type in ['database', 'schema'] else item.1.schema }}"
-            privs: "{{ item.1.privileges | join(',') }}"
-            state: "{{ item.1.state }}"
-            login_db: "{{ item.1.database }}"
+            roles: "{{ item.role }}"
+            type: "{{ item.type }}"
+            objs: "{{ item.objects | join(',') }}"
+            schema: "{{ item.schema or omit }}"
+            privs: "{{ item.privileges | join(',') }}"
+            state: "{{ item.state }}"
+            login_db: "{{ item.database }}"
             login_port: "{{ application_port }}"
-          loop: "{{ __application_kept_users | subelements('privileges') }}"
+          loop: "{{ __application_found.grants | default([]) }}"
           loop_control:
-            label: "{{ item.0.name }}: {{ item.1.privileges | join(',') }} on {{ item.1.type }} in {{ item.1.database }}"
+            label: "{{ item.role }}: {{ item.privileges | join(',') }} on {{ item.type }} in {{ item.database }}"
+
+        - name: Warn about revokes without effect
+          pgha.cluster.pg_grant_check:
+            users: "{{ __application_kept_users }}"
+            applied: true
+            socket_directory: "{{ __application_socket_directory }}"
+            port: "{{ application_port }}"
+          when: not ansible_check_mode and 'absent' in __application_grants | map(attribute='state')
 
     # Fails while a client is connected to it.
     - name: Drop the databases that are declared absent

@@ -66,7 +66,8 @@ __stack_pacemaker_cancel_conflicts_sql: >-
   WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()
   AND NOT starts_with(application_name, 'pgha') AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
   AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 'BufferPin')))
-__stack_pacemaker_standby_names: "{{ __stack_pacemaker_topology.database | join(' ') }}"
+# The resource agent connects under the node's name in lower case.
+__stack_pacemaker_standby_names: "{{ __stack_pacemaker_topology.database | join(' ') | lower }}"
 __stack_pacemaker_pg_ctl: /usr/local/sbin/pgha-pg-ctl
 __stack_pacemaker_psql: /usr/local/sbin/pgha-psql
 # How long to retry while PostgreSQL is out of connections. Less than the monitor timeout.

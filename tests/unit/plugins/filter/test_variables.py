@@ -17,11 +17,20 @@ def read(name: str) -> str:
 def test_only_an_undefined_optional_variable_gets_its_default(tmp_path: Path) -> None:
     values = ", ".join(read(name) for name in ("storage", "keep_copy", "poolers", "relay_port"))
     tasks = [show(f"[{values}]")]
-    for name in ("cluster_name", "firewall"):
+    for name in ("cluster_name", "firewall", "client_networks"):
         block = [{"ansible.builtin.debug": {"msg": "{{ " + read(name) + " }}"}}]
         tasks.append({"block": block, "rescue": [show("ansible_failed_result.msg")]})
-    play = {"vars": {"pgha_relay_port": 5440, "pgha_firewall": "{{ 1 / 0 }}"}, "tasks": tasks}
-    optional, cluster_name, firewall = evaluate(tmp_path, play, "-e", "pgha_relay_port=5441")
+    play = {
+        "vars": {"pgha_relay_port": 5440, "pgha_firewall": "{{ 1 / 0 }}", "pgha_client_networks": "{{ a_typo }}"},
+        "tasks": tasks,
+    }
+    optional, cluster_name, firewall, networks = evaluate(tmp_path, play, "-e", "pgha_relay_port=5441")
     assert optional == ["replicated", True, [], 5441]
     assert "'pgha_cluster_name' is undefined" in cluster_name
+    assert "'a_typo' is undefined" in networks
     assert "division by zero" in firewall
+
+
+def test_a_node_is_spelled_as_in_the_inventory(tmp_path: Path) -> None:
+    play = {"hosts": "DB1.example.com", "vars": {"pgha_target": " db1.Example.com"}, "tasks": [show(read("target"))]}
+    assert evaluate(tmp_path, play, hosts={"DB1.example.com": {}}, group="pgha_database") == ["DB1.example.com"]

@@ -73,3 +73,28 @@ def test_refusals(written, message):
     found = problems(**written)
     assert message in found
     assert "secret" not in found
+
+
+@pytest.mark.parametrize("written", ["name=shop password=Hush", [{"name": "shop", "password:Hush": "x"}]])
+def test_a_mistyped_entry_does_not_show_its_password(written):
+    assert "password" in problems(users=written)
+    assert "Hush" not in problems(users=written)
+
+
+def test_an_encoding_needs_a_locale_that_goes_with_it():
+    assert "does not match the locale C.UTF-8" in problems(databases=[{"name": "shop", "encoding": "LATIN1"}])
+    assert not problems(databases=[{"name": "shop", "encoding": "LATIN1", "locale": "de-de.ISO-8859-1"}])
+    assert not problems(databases=[{"name": "shop", "encoding": "LATIN1"}], locale="C")
+
+
+def test_reading_the_roles_again_does_not_make_an_omitted_list_complete():
+    users = application_readers.users([{"name": "a"}, {"name": "b", "attributes": "createdb"}])
+    assert application_readers.users(users) == users
+    assert users[0]["attributes"] == []
+    assert {"CREATEDB", "NOSUPERUSER", "LOGIN"} < set(users[1]["attributes"])
+
+
+def test_public_can_only_have_privileges_in_the_databases_of_the_application():
+    assert "can only have privileges" in problems(users=[{"name": "Public", "password": "x"}])
+    revoke = {"database": "postgres", "privileges": "CONNECT", "state": "absent"}
+    assert "the cluster itself uses" in problems(users=[{"name": "PUBLIC", "privileges": revoke}])

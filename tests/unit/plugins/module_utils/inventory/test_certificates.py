@@ -3,7 +3,10 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.certificates import own_certificate
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.certificates import (
+    alternative_names,
+    own_certificate,
+)
 from ansible_collections.pgha.cluster.plugins.plugin_utils.controller_files import read_text
 from ansible_collections.pgha.cluster.tests.support.certificates import issue
 
@@ -39,3 +42,12 @@ def test_refusals_quote_no_key(change, message):
     with pytest.raises(PghaError, match=message) as refused:
         own_certificate({**GOOD, **change}, read_text)
     assert "MIG" not in refused.value.message
+
+
+def test_further_names_are_read_with_or_without_their_type():
+    written = ["DNS:db.example.com", {"dns": "b.example.com"}, "c.example.com, 10.0.0.5", "ip:2001:DB8::1"]
+    assert alternative_names(written) == [
+        "DNS:db.example.com", "DNS:b.example.com", "DNS:c.example.com", "IP:10.0.0.5", "IP:2001:db8::1",
+    ]  # fmt: skip
+    with pytest.raises(PghaError, match="neither a host name nor an address"):
+        alternative_names("https://db.example.com")

@@ -89,6 +89,7 @@ WRONG: list[tuple[str, Change, str]] = [
     ("firewall", lambda s, v: v.update(firewall="no"), "pgha_firewall"),
     ("cluster name", lambda s, v: v.update(cluster_name="My Cluster"), "pgha_cluster_name"),
     ("server name", lambda s, v: s[0].update(name="N_1"), "not a valid host name"),
+    ("the same slot", lambda s, v: s[1].update(name=s[0]["name"].upper()), "only in case, dots or hyphens"),
     ("ping", lambda s, v: v.update(ping_targets="10.0.0.1"), "pgha_ping_targets"),
     ("ping a server", lambda s, v: v.update(ping_targets=["10.0.0.12"]), "10.0.0.12 belongs to the cluster itself"),
     ("the gateway as a VIP", lambda s, v: v["virtual_addresses"].update(write="10.0.0.1"), "10.0.0.1 belongs to"),

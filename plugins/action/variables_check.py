@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Refuses a variable of this collection that is set and cannot be resolved, or that was not parsed as it was meant.
+
+It runs before any other task reads the variables, because Ansible's own error quotes the line of the inventory.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
+from ansible.module_utils.common.yaml import yaml_load
+from ansible.plugins.action import ActionBase
+from ansible.utils.vars import load_extra_vars
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.inventory import written
+from ..module_utils.inventory.schema import INTERNAL, PREFIX, VARIABLES
+
+ROLES = Path(__file__).resolve().parents[2] / "roles"
+GROUPS = ("pgha_database", "pgha_vote", "pgha_proxy", "pgha_backup")
+MISSING = re.compile(r"'([\w.-]+)' is undefined|has no attribute '([\w.-]+)'")
+
+
+@functools.cache
+def _specs() -> dict[str, Path]:
+    # No deploy runs the role lab.
+    return {f"{path.parts[-3]}_": path for path in ROLES.glob("*/meta/argument_specs.yml") if path.parts[-3] != "lab"}
+
+
+@functools.cache
+def _options(spec: Path) -> set[str]:
+    return set(yaml_load(spec.read_text("utf-8"))["argument_specs"]["main"].get("options") or ())
+
+
+@functools.cache
+def _overridden() -> set[str]:
+    """Return the role variables that the playbooks set, without those that they add to."""
+    texts = (path.read_text("utf-8") for path in ROLES.parent.glob("playbooks/vars/*.yml"))
+    names = {name for text in texts for name in re.findall(r"(?m)^(?!pgha_)(\w+):", text)}
+    return names - {"postgresql_tls_names"}
+
+
+def _is_role_variable(name: str) -> bool:
+    return any(name in _options(spec) for prefix, spec in _specs().items() if name.startswith(prefix))
+
+
+def _comes_later(missing: str, template: str) -> bool:
+    """Return whether a name is a fact, or a variable that a role or a playbook defines."""
+    own = missing.removeprefix(PREFIX) in INTERNAL and missing.startswith(PREFIX)
+    return own or missing.startswith("ansible_") or "ansible_facts" in template or _is_role_variable(missing)
+
+
+def _with_references(template: str, variables: Mapping[str, Any]) -> str:
+    """Return a template followed by the text of every variable that it refers to, directly or not."""
+    texts, seen = [template], {"ansible_facts", "hostvars", "groups", "vars"}
+    for text in texts:
+        names = set(re.findall(r"[A-Za-z_]\w*", text)) & variables.keys() - seen
+        seen |= names
+        texts += [str(variables[name]) for name in names]
+    return "\n".join(texts)
+
+
+class ActionModule(ActionBase):  # type: ignore[misc]
+    """Runs on the controller."""
+
+    _requires_connection = False
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Check the variables of every host."""
+        super().run(tmp, task_vars)
+        self.validate_argument_spec(argument_spec={})
+        variables, problems, warnings = task_vars or {}, [], []
+        for host in dict.fromkeys(name for group in GROUPS for name in variables["groups"].get(group, ())):
+            own = variables["hostvars"].raw_get(host)
+            visible = {**variables, **own}
+            for name, value in own.items():
+                if (name.startswith(PREFIX) and name.removeprefix(PREFIX) in VARIABLES) or _is_role_variable(name):
+                    problems += self._problems(name, value, visible)
+                    warnings += written.warnings(name, value)
+                    if name in _overridden() and name not in load_extra_vars(self._loader):
+                        warnings.append(f"{name} has no effect in the inventory: the playbooks derive it from pgha_*.")
+        if problems:
+            listing = "\n".join(f"  - {problem}" for problem in dict.fromkeys(problems))
+            step = "correct the inventory and run this again. No host was changed."
+            return {
+                "failed": True,
+                **PghaError(f"The inventory cannot be read:\n{listing}", next_step=step).as_result(),
+            }
+        return {"changed": False, "warnings": list(dict.fromkeys(warnings))}
+
+    def _problems(self, name: str, value: Any, variables: dict[str, Any]) -> Iterator[str]:
+        if found := written.problems(name, value):
+            yield from found
+            return
+        templar = self._templar.copy_with_new_env(available_variables=variables)
+        for where, leaf in written.leaves(name, value):
+            if not isinstance(leaf, str) or not templar.is_template(leaf):
+                continue
+            # Any other failure is reported by the task that needs the value.
+            with contextlib.suppress(AnsibleError):
+                try:
+                    resolved = templar.template(leaf)
+                    yield from written.problems(name, resolved) if where == name else ()
+                except AnsibleUndefinedVariable as error:
+                    named = MISSING.search(str(error))
+                    missing = (named[1] or named[2]) if named else "a value"
+                    if not _comes_later(missing, _with_references(leaf, variables)):
+                        yield f"{where} refers to {missing}, which is not defined"

@@ -1,0 +1,75 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The first task of every playbook that changes a cluster, on a real inventory."""
+
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory import written
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+
+UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "secret"}
+
+
+def validate(tmp_path, name, text):
+    (tmp_path / name).write_text(text)
+    return Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, tmp_path / name).run("refuse")
+
+
+def test_what_cannot_be_resolved_or_parsed_is_refused_without_quoting_it(tmp_path):
+    result = validate(
+        tmp_path,
+        "more.yml",
+        """
+all:
+  hosts:
+    n2:
+      pgha_client_networks: "{{ a_typo }}"
+      postgresql_port: "{{ ports.typo }}"
+      ports: {real: 5432}
+      pgha_poolers: [{host: p, user: u, password: Hush1, port: "{{ indirect }}"}]
+      indirect: "{{ deep_typo }}"
+      pgha_users: [{name: shop, password:Hush2}]
+      pgha_backup: {repository: s3, s3_secret: Hush3,Hush4}
+      pgha_hooks: "{webhook: https://example.com/Hush5"
+""",
+    )
+    assert result.rc != 0
+    for expected in (
+        "pgha_client_networks refers to a_typo",
+        "postgresql_port refers to typo",
+        "pgha_poolers[0].port refers to deep_typo",
+        "pgha_users[0]: write a colon and a space after password",
+        "pgha_backup: entry 1 has an unknown key",
+        "pgha_hooks: is not a valid list or mapping",
+    ):
+        assert expected in result.output
+    assert "Hush" not in result.output
+
+
+def test_an_ini_value_that_does_not_parse_is_not_printed(tmp_path):
+    result = validate(tmp_path, "more.ini", "[all:vars]\npgha_users=[{'name': 'shop', 'password': 'Hush'\n")
+    assert "pgha_users: is not a valid list or mapping" in result.output
+    assert "Hush" not in result.output
+
+
+def test_facts_role_defaults_and_foreign_variables_are_left_alone(tmp_path):
+    result = validate(
+        tmp_path,
+        "more.yml",
+        """
+all:
+  hosts:
+    n2:
+      memory: "{{ ansible_facts.memtotal_mb // 4 }}"
+      pgha_postgresql_settings: {work_mem: "{{ memory }}kB", max_worker_processes: "{{ ansible_processor_vcpus }}"}
+      postgresql_data_directory: "/srv/{{ postgresql_version }}/main"
+      host_motd: "{{ of_another_playbook }}"
+      postgresql_client_networks: [10.0.0.0/8]
+""",
+    )
+    assert result.rc == 0, result.output
+    assert "postgresql_client_networks has no effect in the inventory" in result.output
+
+
+def test_a_secret_that_yaml_read_as_a_number_gets_a_warning():
+    (warning,) = written.warnings("pgha_fence_devices", [{"level": 1, "secrets": {"password": 342391, "key": "0123"}}])
+    assert "secrets.password" in warning and "342391" not in warning
