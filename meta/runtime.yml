@@ -3,6 +3,8 @@ requires_ansible: ">=2.19.0"
 # They only decide, and do so in the controller's own process.
 plugin_routing:
   modules:
+    cluster_access_check:
+      action_plugin: pgha.cluster.cluster_check
     cluster_add_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_backup_check:

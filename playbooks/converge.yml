@@ -44,6 +44,10 @@
       # It contains the passwords of the fence devices.
       no_log: true
 
+    - name: Check who could connect through the proxies
+      ansible.builtin.include_tasks: tasks/check_access.yml
+      when: __pgha_proxies.hosts | length > 0
+
 - name: Plan the data directories
   hosts: localhost
   become: false

@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Applies changed PostgreSQL settings and pg_hba.conf on all nodes with a reload. Lists the settings that need a restart.
+# Applies changed PostgreSQL settings and pg_hba.conf on all nodes with a reload, and who may connect also to the proxies.
+# Lists the settings that need a restart.
 #
 #   ansible-playbook -i <inventory> playbooks/reload.yml [--check --diff]
 - name: Validate the inventory
@@ -31,6 +32,28 @@
       vars:
         secrets_file: "{{ pgha_secrets_file }}"
         secrets_new_cluster: false
+
+- name: Reload the proxies
+  hosts: "{{ ['pgha_database'] + groups['pgha_proxy'] | default([]) }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop if there are none
+      ansible.builtin.meta: end_play
+      when: not __pgha_proxies.hosts
+
+    - name: Check who could connect through the proxies
+      ansible.builtin.include_tasks: tasks/check_access.yml
+
+    - name: Write who may connect, and reload
+      ansible.builtin.include_role:
+        name: "pgha.cluster.{{ __pgha_proxy }}"
+        tasks_from: access
+      loop: "{{ __pgha_wanted }}"
+      loop_control:
+        loop_var: __pgha_proxy
 
 - name: Reload PostgreSQL
   hosts: pgha_database

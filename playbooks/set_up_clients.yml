@@ -49,10 +49,6 @@
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/proxies.yml]
   environment: "{{ pgha_module_environment }}"
-  vars:
-    __pgha_wanted: >-
-      {{ ['haproxy', 'pgbouncer', 'pgpool'] | select('in', __pgha_proxies | dict2items | selectattr('value') | map(attribute='key'))
-      if inventory_hostname in __pgha_proxies.hosts else [] }}
   tasks:
     - name: Stop if nothing has changed
       ansible.builtin.meta: end_play
@@ -85,3 +81,19 @@
       loop_control:
         loop_var: __common_proxy_name
       when: __common_proxy_name not in __pgha_wanted
+
+- name: Remove what PgBouncer no longer uses
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Drop the former schema of auth_query
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbouncer
+        tasks_from: former_schema
+      vars:
+        pgbouncer_postgresql_port: "{{ postgresql_port }}"
+        pgbouncer_postgresql_version: "{{ postgresql_version }}"
+      when: __pgbouncer_former | default([]) | length > 0

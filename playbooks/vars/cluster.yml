@@ -53,7 +53,8 @@ postgresql_monitor_password: "{{ pgha_secrets.monitor_password }}"
 postgresql_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
 postgresql_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
 postgresql_tls_names: >-
-  {{ pgha_topology.certificate_names[inventory_hostname] | union(__pgha_proxies.certificate_names if __pgha_proxies.haproxy else []) | sort }}
+  {{ pgha_topology.certificate_names[inventory_hostname] | union(__pgha_proxies.certificate_names if __pgha_proxies.haproxy else [])
+  | union(hostvars[inventory_hostname] | pgha.cluster.tls_names) | sort }}
 postgresql_tls_own: "{{ __pgha_own_tls }}"
 postgresql_tls_trusted: "{{ __pgha_authorities }}"
 # rotate_secrets.yml sets __pgha_renew for the deploy that it imports.
@@ -73,6 +74,7 @@ __pgha_trusted: "{{ pgha_secrets.tls_ca_certificate ~ __pgha_authorities }}"
 
 # The proxies. The values are those of a node, because the port of PostgreSQL may be set only for that group.
 __pgha_proxies: "{{ pgha_topology | pgha.cluster.proxies(hostvars[groups['pgha_database'] | first]) }}"
+__pgha_access: "{{ __pgha_proxies | pgha.cluster.proxy_access(hostvars, pgha_topology) }}"
 __pgha_all_poolers: >-
   {{ __pgha_poolers + (__pgha_proxies | pgha.cluster.poolers(hostvars['localhost']['secrets_values']['proxy_password'] | default(''))) }}
 stack_pacemaker_proxy_vip: "{{ {'address': __pgha_proxies.vip, 'prefix': __pgha_proxies.prefix} if __pgha_proxies.mover == 'pacemaker' else {} }}"
@@ -113,6 +115,7 @@ pgha_expected:
 # The user's variables in canonical form, with the schema's defaults. Playbooks read only these, because a task cannot override
 # -e.
 __pgha_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
+__pgha_accept_hba_bypass: "{{ pgha_accept_hba_bypass | pgha.cluster.normalise('accept_hba_bypass') }}"
 __pgha_accept_loss: "{{ pgha_accept_loss | pgha.cluster.normalise('accept_loss') }}"
 __pgha_accept_split_brain: "{{ pgha_accept_split_brain | pgha.cluster.normalise('accept_split_brain') }}"
 __pgha_addresses: "{{ pgha_addresses | pgha.cluster.normalise('addresses') }}"

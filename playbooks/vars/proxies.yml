@@ -1,8 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The variables of the proxy roles.
-__pgha_proxy_sources: "{{ __pgha_client_networks + pgha_topology.all_addresses }}"
-__pgha_proxy_names: "{{ ['DNS:localhost'] | union(__pgha_proxies.certificate_names) | sort }}"
+__pgha_wanted: >-
+  {{ ['haproxy', 'pgbouncer', 'pgpool'] | select('in', __pgha_proxies | dict2items | selectattr('value') | map(attribute='key'))
+  if inventory_hostname in __pgha_proxies.hosts else [] }}
+__pgha_proxy_names: >-
+  {{ ['DNS:localhost'] | union(__pgha_proxies.certificate_names) | union(hostvars[pgha_topology.database | first] | pgha.cluster.tls_names) | sort }}
 
 haproxy_cluster: "{{ __pgha_cluster_name }}"
 haproxy_nodes: "{{ __pgha_proxies.nodes }}"
@@ -11,7 +14,7 @@ haproxy_health_port: "{{ __pgha_health_port }}"
 haproxy_write_port: "{{ __pgha_proxies.haproxy.write_port }}"
 haproxy_read_port: "{{ __pgha_proxies.haproxy.read_port }}"
 haproxy_max_lag: "{{ __pgha_proxies.haproxy.max_lag }}"
-haproxy_sources: "{{ __pgha_proxy_sources }}"
+haproxy_sources: "{{ __pgha_access.haproxy_sources }}"
 haproxy_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
 haproxy_managed: "{{ __pgha_proxies.mover == 'pacemaker' }}"
 
@@ -20,6 +23,7 @@ pgbouncer_port: "{{ __pgha_proxies.pgbouncer.port }}"
 pgbouncer_primary: "{{ __pgha_proxies.primary }}"
 pgbouncer_databases: "{{ __pgha_databases | selectattr('state', 'eq', 'present') | map(attribute='name') }}"
 pgbouncer_sources: "{{ __pgha_client_networks }}"
+pgbouncer_hba: "{{ __pgha_access.pooler_lines }}"
 pgbouncer_admin_sources: "{{ pgha_topology.database_addresses }}"
 pgbouncer_password: "{{ pgha_secrets.proxy_password }}"
 pgbouncer_settings: "{{ __pgha_proxies.pgbouncer.settings }}"
@@ -38,6 +42,7 @@ pgpool_passwords: >-
   {{ __pgha_users | selectattr('state', 'eq', 'present') | selectattr('password', 'defined') | items2dict(key_name='name', value_name='password') }}
 pgpool_key: "{{ pgha_secrets.pgpool_key }}"
 pgpool_sources: "{{ __pgha_client_networks }}"
+pgpool_hba: "{{ __pgha_access.pooler_lines }}"
 pgpool_settings: "{{ __pgha_proxies.pgpool.settings }}"
 pgpool_tls_trusted: "{{ __pgha_trusted }}"
 pgpool_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"

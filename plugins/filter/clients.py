@@ -8,9 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.inventory import proxy_access as access
 from ..module_utils.inventory import proxy_layout
-from ..module_utils.inventory.certificates import own_certificate
+from ..module_utils.inventory.certificates import alternative_names, own_certificate
 from ..module_utils.inventory.variables import canonical
+from ..module_utils.postgres.hba_file import entries
+from ..module_utils.proxy import pgbouncer
 from ..module_utils.proxy.pgpool import pool_passwd
 from ..plugin_utils.controller_files import read_text
 from ..plugin_utils.filter_errors import filter_errors
@@ -33,10 +36,39 @@ def connection_strings(layout: Mapping[str, Any], variables: Mapping[str, Any], 
     return proxy_layout.connection_strings(layout, values, ca_file)
 
 
+def proxy_access(
+    layout: Mapping[str, Any], hostvars: Mapping[str, Any], topology: Mapping[str, Any], strict: bool = True
+) -> dict[str, list[str]]:
+    """Return who may use the proxies, and the rules of ``postgresql_hba`` that they cannot enforce."""
+    nodes = [hostvars[name] for name in topology["database"]]
+    try:
+        with filter_errors():
+            rules = [access.rules_of(entries(node.get("postgresql_hba") if layout["hosts"] else [])) for node in nodes]
+            networks = _values(nodes[0], "client_networks")["client_networks"]
+            found = access.access(layout, rules, networks, topology["all_addresses"])
+    except Exception:  # pylint: disable=broad-exception-caught
+        # Ansible has no public type for a template that fails inside a filter.
+        if strict:
+            raise
+        found = access.Access([], [], [])
+    return {**vars(found), "bypasses": list(dict.fromkeys(map(str, found.bypasses)))}
+
+
+def pooling(installed: Sequence[Mapping[str, Any]], settings: Mapping[str, Any]) -> dict[str, Any]:
+    """Return PgBouncer's settings for the installed versions, and a warning."""
+    return vars(pgbouncer.pooling(installed, settings))
+
+
 def own_tls(written: Any) -> dict[str, str]:
     """Return the user's certificate, key and authority as PEM text."""
     with filter_errors():
         return own_certificate(written, read_text)
+
+
+def tls_names(variables: Mapping[str, Any]) -> list[str]:
+    """Return the further names that the inventory wants in a host's certificate."""
+    with filter_errors():
+        return alternative_names(variables.get("postgresql_tls_names"))
 
 
 def authorities(hostvars: Mapping[str, Any], names: Sequence[str]) -> str:
@@ -55,5 +87,8 @@ class FilterModule:
             "own_tls": own_tls,
             "pool_passwd": pool_passwd,
             "poolers": proxy_layout.poolers,
+            "pooling": pooling,
             "proxies": proxies,
+            "proxy_access": proxy_access,
+            "tls_names": tls_names,
         }

@@ -42,6 +42,10 @@ options:
     type: bool
     default: true
     version_added: 0.2.0
+  port:
+    description: After a start or restart, wait until this TCP port is open on the loopback address.
+    type: int
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""
@@ -68,6 +72,7 @@ newer:
   sample: [/etc/pgha/agent.json]
 """
 
+import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -76,6 +81,7 @@ from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.systemd import RELOADED, RESTARTED, Unit, managed_steps_of, newer_than, read_unit, steps_of
+from ..module_utils.common.wait import listens, wait_until
 
 START_SECONDS = 300
 
@@ -105,6 +111,9 @@ def work(params: dict[str, Any], runner: Runner, *, check_mode: bool) -> dict[st
     steps = (steps_of if params.get("start", True) else managed_steps_of)(unit, newer, on_change)
     if steps and not check_mode:
         _apply(runner, name, steps)
+        if (port := params.get("port")) and {"start", "restart"} & set(steps):
+            deadline = time.monotonic() + START_SECONDS
+            wait_until(lambda: listens("127.0.0.1", port), deadline, f"{name} listens on port {port}", 0.05)
     return {
         "changed": bool(steps),
         "steps": steps,
@@ -124,6 +133,7 @@ def main() -> None:
             "files": {"type": "list", "elements": "path", "default": []},
             "on_change": {"type": "str", "choices": [RESTARTED, RELOADED], "default": RESTARTED},
             "start": {"type": "bool", "default": True},
+            "port": {"type": "int"},
         },
         supports_check_mode=True,
     )

@@ -73,11 +73,16 @@ def with_asyncpg(host: str, login: Login, statements: Sequence[str]) -> list[str
 
 def with_jdbc(host: str, login: Login, statements: Sequence[str]) -> list[str]:
     """Return the answers that Debian's JDBC driver gets."""
-    source = Path(__file__).with_name("shop") / "Client.java"
     url = f"jdbc:postgresql://{host}:{login.port}/{login.database}"
+    return with_jdbc_url(url, {"PGUSER": login.user, "PGPASSWORD": login.password}, statements)
+
+
+def with_jdbc_url(url: str, login: Mapping[str, str], statements: Sequence[str]) -> list[str]:
+    """The same for a URL, with PGUSER and PGPASSWORD."""
+    source = Path(__file__).with_name("shop") / "Client.java"
     done = subprocess.run(
         ["java", "-XX:TieredStopAtLevel=1", "-cp", JDBC, str(source), url, str(ROUNDS), *statements],
-        env={**os.environ, "PGUSER": login.user, "PGPASSWORD": login.password},
+        env={**os.environ, **login},
         capture_output=True,
         text=True,
         timeout=patient(SECONDS),

@@ -20,12 +20,10 @@ ENTRIES = {
     "read VIP": (5432, False),
     "HAProxy write": (PORTS["haproxy"], True),
     "HAProxy read": (READ_PORT, False),
+    "PgBouncer": (PORTS["pgbouncer"], True),
     "Pgpool-II": (PORTS["pgpool"], True),
 }
-"""The port of each way into the cluster, and whether it takes writes.
-
-PgBouncer is missing: before 1.21 it does not track prepared statements in transaction mode, so these drivers fail.
-"""
+"""The port of each way into the cluster, and whether it takes writes."""
 Fault = Callable[[Server], contextlib.AbstractContextManager[None]]
 
 

@@ -56,4 +56,5 @@ pgha_databases:
   - {name: pgha_test, owner: pgha_test}
 
 pgha_haproxy: true
-pgha_pgbouncer: true
+# Transaction mode on every version, because only that is paused in a switchover.
+pgha_pgbouncer: {settings: {pool_mode: transaction}}

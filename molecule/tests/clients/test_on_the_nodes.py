@@ -32,7 +32,7 @@ def test_pacemaker_runs_haproxy_as_a_clone_and_moves_its_vip(clients: Cluster) -
 @pytest.mark.scenarios("unattended", "drbd_operations")
 @pytest.mark.stacks("keepalived", "drbd")
 def test_a_switchover_causes_no_error_behind_pgbouncer(clients: Cluster) -> None:
-    with clients.deployed(pgha_pgbouncer=True, pgha_databases=[DATABASE]):
+    with clients.deployed(pgha_pgbouncer={"settings": {"pool_mode": "transaction"}}, pgha_databases=[DATABASE]):
         way = {"pgbouncer": (clients.primary().address, PORTS["pgbouncer"])}
         with proxies.writing(clients, "pooled", way, patient_pool=True) as writers:
             proxies.switch_over(writers)

@@ -145,7 +145,7 @@ def test_switchovers_and_a_rolling_restart_cause_no_error_behind_pgbouncer(clien
     [
         pytest.param({"haproxy_read_port": 70000}, "pgha-haproxy/haproxy.cfg", id="haproxy"),
         pytest.param(
-            {"pgha_pgbouncer": {"settings": {"pool_mode": "never"}}}, "pgha-pgbouncer/pgbouncer.ini", id="pgbouncer"
+            {"pgha_pgbouncer": {"settings": {"pool_sise": 8}}}, "pgha-pgbouncer/pgbouncer.ini", id="pgbouncer"
         ),
         pytest.param({"pgha_pgpool": {"settings": {"num_init_childs": 8}}}, "pgha-pgpool/pgpool.conf", id="pgpool"),
     ],

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections.abc import Iterable
 from typing import Any
 
 try:
@@ -40,6 +41,11 @@ def network(text: Any) -> netaddr.IPNetwork | None:
         return netaddr.IPNetwork(text) if isinstance(text, str) and CIDR.fullmatch(text) else None
     except (netaddr.AddrFormatError, ValueError):
         return None
+
+
+def address_set(networks: Iterable[str]) -> netaddr.IPSet:
+    """Return the addresses of valid networks, for set operations."""
+    return netaddr.IPSet(networks)
 
 
 def comparable(text: Any) -> str:

@@ -9,6 +9,8 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
+import socket
 import time
 from collections.abc import Callable
 
@@ -48,3 +50,10 @@ def wait_until(condition: Callable[[], bool], deadline: float, what: str, second
         return PghaError(f"Timed out waiting until {what}.")
 
     poll_until(condition, deadline, late, seconds, clock=time.monotonic, pause=time.sleep)
+
+
+def listens(host: str, port: int) -> bool:
+    """Return whether a TCP port is open."""
+    with contextlib.suppress(OSError), socket.create_connection((host, port), timeout=2):
+        return True
+    return False

@@ -22,6 +22,8 @@ ROLE = "pgha_proxy"
 """PgBouncer looks up verifiers as this database role, which is also the administrator of its console."""
 LOOPBACK = "127.0.0.1"
 CLIENT_OPTIONS = "sslmode=verify-full&connect_timeout=2&tcp_user_timeout=10000"
+JDBC_OPTIONS = "sslmode=verify-full&connectTimeout=2&tcpKeepAlive=true"
+JDBC_TARGETS = {"read-write": "primary", "prefer-standby": "preferSecondary"}
 
 
 def enabled(values: Mapping[str, Any]) -> dict[str, Any]:
@@ -101,18 +103,32 @@ def _endpoints(found: Mapping[str, Any], vips: Mapping[str, str]) -> Iterator[tu
         yield "reads, direct", nodes, found["port"], "prefer-standby"
 
 
+def _forms(purpose: str, place: str, user: str, ca_file: str, attributes: str) -> list[str]:
+    """Return one way for each driver. asyncpg sends an option that it does not know to the server, which refuses it."""
+    trust, target = f"&sslrootcert={ca_file}", f"&target_session_attrs={attributes}" if attributes else ""
+    server_type = f"&targetServerType={JDBC_TARGETS[attributes]}" if attributes else ""
+    return [
+        f"{purpose}: postgresql://{user}@{place}?{CLIENT_OPTIONS}{trust}{target}",
+        f"  JDBC: jdbc:postgresql://{place}?user={user}&{JDBC_OPTIONS}{trust}{server_type}",
+        f"  asyncpg: postgresql://{user}@{place}?sslmode=verify-full{trust}{target}",
+    ]
+
+
 def connection_strings(found: Mapping[str, Any], values: Mapping[str, Any], ca_file: str) -> list[str]:
     """Return a URI without password for each way to the first declared database, with a heading."""
     database = next((one for one in values["databases"] if one["state"] == "present"), {"name": "DATABASE"})
     users = [one["name"] for one in values["users"] if one["state"] == "present" and one.get("password")]
     owner = database.get("owner") or "USER"
     user = owner if owner in users else next(iter(users), owner)
-    lines = [f"CA certificate: {ca_file}", "Connection strings:"]
+    lines = [
+        f"CA certificate: {ca_file}",
+        "Connection strings (the first of each is for libpq, and so for psql and psycopg):",
+    ]
     for purpose, hosts, port, attributes in _endpoints(found, values["virtual_addresses"]):
         places = ",".join(endpoint(host, port) for host in hosts)
-        options = f"{CLIENT_OPTIONS}&sslrootcert={quote(ca_file)}"
-        options += f"&target_session_attrs={attributes}" if attributes else ""
-        lines.append(f"{purpose}: postgresql://{quote(user)}@{places}/{quote(database['name'])}?{options}")
+        lines += _forms(
+            purpose, f"{places}/{quote(database['name'], safe='')}", quote(user), quote(ca_file), attributes
+        )
     if not values["client_networks"]:
         lines.append("No client may connect yet: set pgha_client_networks.")
     return lines

@@ -31,6 +31,11 @@ def _settings(value: Any) -> Any:
     return spellings.mapping(value, spellings.text)
 
 
+def _pgbouncer_settings(value: Any) -> Any:
+    numbers = dict.fromkeys(("default_pool_size", "max_prepared_statements"), spellings.integer)
+    return fields(_settings(value), pool_mode=spellings.keyword, **numbers)
+
+
 def haproxy(value: Any) -> Any:
     """Read the settings of HAProxy."""
     return _switched(value, HAPROXY, write_port=spellings.integer, read_port=spellings.integer, max_lag=sizes.size)
@@ -38,7 +43,7 @@ def haproxy(value: Any) -> Any:
 
 def pgbouncer(value: Any) -> Any:
     """Read the settings of PgBouncer."""
-    return _switched(value, PGBOUNCER, port=spellings.integer, settings=_settings)
+    return _switched(value, PGBOUNCER, port=spellings.integer, settings=_pgbouncer_settings)
 
 
 def pgpool(value: Any) -> Any:

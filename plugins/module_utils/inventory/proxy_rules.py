@@ -12,8 +12,11 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..common import spellings
 from ..common.sizes import size_in_bytes
 from ..model.inventory import Inventory, Problem, mapping
+from ..postgres.sizing import CONNECTIONS
+from ..proxy import pgbouncer
 from ..proxy.pgpool import MAX_PASSWORD_BYTES
 from ..stacks.base import Stack
 from .application_rules import unknown_keys
@@ -34,6 +37,12 @@ OWNED = {
     ),
 }
 """The settings on which authentication and routing depend."""
+POOL_SIZES = {
+    "pgbouncer": ("default_pool_size", "min_pool_size", "reserve_pool_size"),
+    "pgpool": ("num_init_children",),
+}
+RESERVED_CONNECTIONS = 10
+SMALL_LAG_BYTES = 8192
 
 
 def _settings(name: str, settings: Any) -> Iterator[Problem]:
@@ -47,6 +56,8 @@ def _settings(name: str, settings: Any) -> Iterator[Problem]:
             yield Problem(f"{where}.{key}", "is managed by the cluster; remove it")
         elif not isinstance(value, str | int | float) or not str(value).isprintable():
             yield Problem(f"{where}.{key}", "must be a number, a boolean or one line of text")
+        elif (name, key) == ("pgbouncer", "pool_mode") and value not in pgbouncer.MODES:
+            yield Problem(f"{where}.{key}", f"{value!r} is unknown; valid values are {', '.join(pgbouncer.MODES)}")
 
 
 def _ports(inventory: Inventory, proxies: Mapping[str, Any]) -> Iterator[Problem]:
@@ -136,6 +147,19 @@ def proxy_problems(inventory: Inventory, networks: Subnets, stack: Stack) -> Ite
         yield from _vip(inventory, networks, stack, proxies)
 
 
+def _pool_warnings(inventory: Inventory, proxies: Mapping[str, Any]) -> Iterator[str]:
+    """Warn about pools that PostgreSQL cannot fill. The surplus clients would fail, and so would a new monitor."""
+    allowed = spellings.integer(mapping(inventory.values["postgresql_settings"]).get("max_connections", CONNECTIONS))
+    for name, keys in POOL_SIZES.items():
+        for key in keys:
+            size = spellings.integer(proxies.get(name, {}).get("settings", {}).get(key))
+            if isinstance(size, int) and isinstance(allowed, int) and size > allowed - RESERVED_CONNECTIONS:
+                yield (
+                    f"pgha_{name}.settings.{key} is {size}, but max_connections is {allowed}, of which the cluster "
+                    f"needs {RESERVED_CONNECTIONS}. Lower it, or raise max_connections in pgha_postgresql_settings."
+                )
+
+
 def proxy_warnings(inventory: Inventory) -> Iterator[str]:
     """Warn about a proxy that is missing or a single point of failure."""
     proxies = enabled(inventory.values)
@@ -145,3 +169,6 @@ def proxy_warnings(inventory: Inventory) -> Iterator[str]:
         yield "There is only one host in pgha_proxy: while it is down, its clients have no database."
     if proxies.get("pgbouncer", {}).get("settings", {}).get("pool_mode") == "session":
         yield "PgBouncer cannot be paused in session mode, so its clients are disconnected by a switchover."
+    if "haproxy" in proxies and (lag := size_in_bytes(proxies["haproxy"]["max_lag"]) or 0) < SMALL_LAG_BYTES:
+        yield f"pgha_haproxy.max_lag is {lag} bytes, so a standby gets no reads under load. Add a unit, such as 16MB."
+    yield from _pool_warnings(inventory, proxies)

@@ -177,6 +177,7 @@ class Observer:
             redundant=is_redundant(self._view, self._seen, streaming=config.streaming),
             events=self._detector.memory.counts,
             backup=self._backup,
+            unmanaged=self._detector.memory.paused and not self._view.quorum and self._seen.state in (PRIMARY, STANDBY),
             valid_until=self._clock() + POLL_SECONDS + config.tolerance,
         )
 

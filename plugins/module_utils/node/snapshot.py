@@ -86,6 +86,7 @@ class Snapshot:
 
     :ivar valid_until: the time on the monotonic clock after which this is stale.
     :ivar events: how many events of each kind this node has recorded.
+    :ivar unmanaged: the service runs on, while the cluster manager was stopped in maintenance mode.
     """
 
     cluster: str
@@ -98,6 +99,7 @@ class Snapshot:
     events: dict[str, int] = field(default_factory=dict)
     valid_until: float = 0.0
     backup: BackupState | None = None
+    unmanaged: bool = False
 
     @property
     def role(self) -> str:

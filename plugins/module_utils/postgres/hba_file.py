@@ -181,3 +181,14 @@ def shadowed(written: Any) -> list[str]:
         for entry in entries(written)
         if entry.type == "local" and entry.method != "peer" and "postgres" in entry.user.replace('"', "").split(",")
     ]
+
+
+def tokens_of(field: str) -> list[str]:
+    """Split a serialised list of databases or roles."""
+    return list(_ITEM.findall(field))
+
+
+def host_entries_in(text: str) -> list[Entry]:
+    """Read the TCP entries of a file that this collection has written, without their options, which may be secret."""
+    lines = (re.findall(r'(?:"[^"]*"|[^\s"])+', line) for line in text.splitlines() if line.startswith("host"))
+    return [Entry(**dict(zip(_KEYS, [*fields[:5], ""], strict=True))) for fields in lines if len(fields) >= 5]

@@ -12,7 +12,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import socket
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager, suppress
@@ -21,7 +20,7 @@ from functools import partial
 from typing import Any, Protocol
 
 from ..common.errors import PghaError
-from ..common.wait import wait_until
+from ..common.wait import listens, wait_until
 from .gateway import PoolerConsole
 
 CONSOLE = "pgbouncer"
@@ -42,12 +41,6 @@ PAUSE_SECONDS = 5.0
 """How long running transactions may take to finish. Clients of an already paused pool wait just as long."""
 
 
-def _listens(host: str, port: int) -> bool:
-    with suppress(OSError), socket.create_connection((host, port), timeout=2):
-        return True
-    return False
-
-
 class SqlSession(Protocol):
     """An open connection."""
 
@@ -64,7 +57,7 @@ class Poolers:
 
     logins: Sequence[Mapping[str, Any]]
     connect: Callable[..., SqlSession] = PoolerConsole
-    listens: Callable[[str, int], bool] = _listens
+    listens: Callable[[str, int], bool] = listens
 
     @contextmanager
     def _console(self, login: Mapping[str, Any], **overrides: Any) -> Iterator[SqlSession]:
@@ -75,14 +68,14 @@ class Poolers:
     def checked(self) -> Poolers:
         """Check that every admin console accepts the login, before anything depends on it.
 
-        :return: all but the optional instances that are down. A lost proxy must not block a switchover.
+        :return: all but the optional instances that are down, or in session mode, which PAUSE would wait for in vain.
         :raises PghaError: a login failed.
         """
-        logins = [one for one in self.logins if not one.get("optional") or self.listens(one["host"], one["port"])]
-        for login in logins:
+        logins = []
+        for login in (one for one in self.logins if not one.get("optional") or self.listens(one["host"], one["port"])):
             try:
                 with self._console(login) as console:
-                    console.ask("SHOW VERSION")
+                    settings = {row[0]: row[1] for row in console.ask("SHOW CONFIG")}
             except PghaError as failed:
                 raise PghaError(
                     f"Cannot log in to the PgBouncer admin console on {login['host']} port {login['port']}.",
@@ -90,6 +83,8 @@ class Poolers:
                     expected=f"{login['user']} in PgBouncer's admin_users",
                     next_step=f"correct pgha_poolers or the PgBouncer configuration, or switch over {WITHOUT}",
                 ) from failed
+            if not login.get("optional") or settings.get("pool_mode") != "session":
+                logins.append(login)
         return replace(self, logins=logins)
 
     def _leads_to_primary(self, login: Mapping[str, Any]) -> bool:

@@ -17,25 +17,5 @@
     __common_proxy: {cluster: "{{ haproxy_cluster }}", packages: "{{ __haproxy_packages }}", unit: haproxy.service}
 
 - name: Configure and run HAProxy
+  ansible.builtin.import_tasks: configure.yml
   when: common_proxy_installed
-  block:
-    - name: Write the configuration and the unit of HAProxy
-      pgha.cluster.place:
-        files:
-          - {path: "{{ __haproxy_file | dirname }}", state: directory, mode: "0755"}
-          - path: "{{ __haproxy_file }}"
-            mode: "0644"
-            content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
-            validate: /usr/sbin/haproxy -c -f %s
-          - path: "{{ __haproxy_unit }}"
-            mode: "0644"
-            content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
-      vars:
-        __common_proxy_service: "{{ __haproxy_service }}"
-
-    - name: Run HAProxy
-      pgha.cluster.daemon:
-        name: "{{ __haproxy_unit | basename }}"
-        files: ["{{ __haproxy_file }}"]
-        on_change: reloaded
-        start: "{{ not haproxy_managed }}"

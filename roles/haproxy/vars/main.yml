@@ -1,6 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 __haproxy_file: /etc/pgha-haproxy/haproxy.cfg
+__haproxy_script: "{{ __haproxy_file | dirname }}/old-worker.lua"
+__haproxy_run_directory: /run/pgha-haproxy
 __haproxy_unit: /etc/systemd/system/pgha-haproxy.service
 __haproxy_service:
   description: HAProxy for PostgreSQL

@@ -18,3 +18,4 @@ pgbouncer_tls_ca_key: ""
 pgbouncer_tls_names: []
 pgbouncer_tls_own: {}
 pgbouncer_tls_renew: false
+pgbouncer_hba: []

@@ -87,3 +87,9 @@ argument_specs:
         type: bool
         default: false
         description: Issue a new key and certificate even if they are not due.
+      pgbouncer_hba:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.3.0
+        description: Lines of its HBA file that precede those for O(pgbouncer_sources).

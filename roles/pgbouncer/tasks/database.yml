@@ -19,13 +19,9 @@
         login_port: "{{ pgbouncer_postgresql_port }}"
       register: __pgbouncer_role
 
-    # A restore of a dump may have changed the owner or the privileges.
     - name: Look for the function that returns a verifier
       community.postgresql.postgresql_query:
-        query: >-
-          SELECT FROM pg_proc WHERE oid = to_regprocedure('pgha_proxy.verifier(text)') AND prosrc = %(source)s
-          AND proowner = 'postgres'::regrole AND NOT has_function_privilege('public', oid, 'EXECUTE')
-          AND has_function_privilege(%(user)s, oid, 'EXECUTE')
+        query: "{{ __pgbouncer_look }}"
         named_args: {source: "{{ __pgbouncer_source }}", user: "{{ pgbouncer_user }}"}
         login_db: "{{ item }}"
         login_port: "{{ pgbouncer_postgresql_port }}"
@@ -36,16 +32,13 @@
 
     - name: Create it
       community.postgresql.postgresql_query:
-        query: >-
-          CREATE SCHEMA IF NOT EXISTS pgha_proxy; ALTER SCHEMA pgha_proxy OWNER TO postgres;
-          DROP FUNCTION IF EXISTS pgha_proxy.verifier(text);
-          CREATE FUNCTION pgha_proxy.verifier(text) RETURNS TABLE (usename text, passwd text)
-          LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %(source)s;
-          REVOKE ALL ON FUNCTION pgha_proxy.verifier(text) FROM PUBLIC;
-          GRANT USAGE ON SCHEMA pgha_proxy TO {{ pgbouncer_user }};
-          GRANT EXECUTE ON FUNCTION pgha_proxy.verifier(text) TO {{ pgbouncer_user }}
+        query: "{{ __pgbouncer_create }}"
         named_args: {source: "{{ __pgbouncer_source }}"}
         login_db: "{{ item }}"
         login_port: "{{ pgbouncer_postgresql_port }}"
-      loop: "{{ __pgbouncer_functions.results | reject('skipped') | rejectattr('rowcount') | map(attribute='item') }}"
+      loop: "{{ __pgbouncer_functions.results | reject('skipped') | rejectattr('query_result.0.current') | map(attribute='item') }}"
       changed_when: true
+
+- name: Record the databases that have the schema of 0.2.0
+  ansible.builtin.set_fact:
+    __pgbouncer_former: "{{ __pgbouncer_functions.results | reject('skipped') | selectattr('query_result.0.former') | map(attribute='item') }}"

@@ -18,6 +18,15 @@
 - name: Configure and run PgBouncer
   when: common_proxy_installed
   block:
+    - name: Read the version and the pool mode of PgBouncer
+      pgha.cluster.proxy_info:
+      register: __pgbouncer_found
+
+    - name: Warn about prepared statements
+      pgha.cluster.warn:
+        msg: "{{ __pgbouncer_pooling.warning }}"
+      when: __pgbouncer_pooling.warning | length > 0
+
     - name: Write PgBouncer's password and the trusted authorities
       pgha.cluster.place:
         files:
@@ -64,6 +73,8 @@
         name: "{{ __pgbouncer_unit | basename }}"
         files: ["{{ item.path }}"]
         on_change: "{{ item.on_change }}"
+        port: "{{ pgbouncer_port }}"
+      throttle: 1
       loop:
         - {path: "{{ __pgbouncer_unit }}", on_change: restarted}
         - {path: "{{ __pgbouncer_directory }}", on_change: reloaded}

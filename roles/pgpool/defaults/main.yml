@@ -14,3 +14,4 @@ pgpool_tls_ca_key: ""
 pgpool_tls_names: []
 pgpool_tls_own: {}
 pgpool_tls_renew: false
+pgpool_hba: []

@@ -69,3 +69,9 @@ argument_specs:
         type: bool
         default: false
         description: Issue a new key and certificate even if they are not due.
+      pgpool_hba:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.3.0
+        description: Lines of C(pool_hba.conf) that precede those for O(pgpool_sources).

@@ -18,6 +18,10 @@
 - name: Configure and run Pgpool-II
   when: common_proxy_installed
   block:
+    - name: Read the version of Pgpool-II
+      pgha.cluster.proxy_info:
+      register: __pgpool_found
+
     # pcp.conf is empty, so no user can detach or promote a node.
     - name: Write Pgpool-II's passwords and the trusted authorities
       pgha.cluster.place:
@@ -62,12 +66,14 @@
       vars:
         __common_proxy_service: "{{ __pgpool_service }}"
 
-    # Only passwords and client networks can change without a restart.
+    # Only passwords and client networks can change without a restart, so one host restarts at a time.
     - name: Run Pgpool-II
       pgha.cluster.daemon:
         name: "{{ __pgpool_unit | basename }}"
         files: "{{ item.files | map('regex_replace', '^(?!/)', __pgpool_directory ~ '/') }}"
         on_change: "{{ item.on_change }}"
+        port: "{{ pgpool_port }}"
+      throttle: 1
       loop:
         - {files: ["{{ __pgpool_unit }}", pgpool.conf, key, server.crt, ca.crt], on_change: restarted}
         - {files: [pool_passwd, pool_hba.conf], on_change: reloaded}

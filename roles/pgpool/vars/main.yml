@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 __pgpool_directory: /etc/pgha-pgpool
+__pgpool_run_directory: /run/pgha-pgpool
 __pgpool_unit: /etc/systemd/system/pgha-pgpool.service
 # In the foreground, and without the node states of its last run.
 __pgpool_command: >-
@@ -29,9 +30,9 @@ __pgpool_own:
   listen_addresses: "*"
   port: "{{ pgpool_port }}"
   pcp_listen_addresses: ""
-  pcp_socket_dir: /run/pgha-pgpool
-  pid_file_name: /run/pgha-pgpool/pgpool.pid
-  logdir: /run/pgha-pgpool
+  pcp_socket_dir: "{{ __pgpool_run_directory }}"
+  pid_file_name: "{{ __pgpool_run_directory }}/pgpool.pid"
+  logdir: "{{ __pgpool_run_directory }}"
   backend_hostname0: 127.0.0.1
   backend_port0: "{{ pgpool_write_port }}"
   backend_weight0: 0

@@ -152,7 +152,9 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: "Subject alternative names of the server certificate, such as C(DNS:n1) and C(IP:10.0.0.11)."
+        description:
+          - "Subject alternative names of the server certificate, such as C(DNS:n1) and C(IP:10.0.0.11)."
+          - The playbooks add the host's own names to those of the inventory, and give the poolers those of the first node.
       postgresql_tls_days:
         type: int
         default: 3650

@@ -3,7 +3,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory import network_rules, proxy_layout, proxy_readers
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy_rules import proxy_problems
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy_rules import proxy_problems, proxy_warnings
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import topology
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, with_defaults
 from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory
@@ -120,3 +120,21 @@ def test_without_a_vip_the_connection_string_names_every_node_and_the_owner():
     writes = proxy_layout.connection_strings(found, values, "/a b/ca.crt")[2]
     assert "postgresql://app@10.0.0.1:5432,10.0.0.2:5432/shop?" in writes
     assert writes.endswith("sslrootcert=/a%20b/ca.crt&target_session_attrs=read-write")
+
+
+@pytest.mark.parametrize(
+    ("written", "warning"),
+    [
+        ({"haproxy": {"max_lag": 16}}, "max_lag is 16 bytes"),
+        ({"pgbouncer": {"settings": {"pool_mode": "Session"}}}, "cannot be paused in session mode"),
+        ({"pgbouncer": {"settings": {"default_pool_size": "500"}}}, "max_connections is 200"),
+        (
+            {"pgpool": {"settings": {"num_init_children": 95}}, "postgresql_settings": {"max_connections": 100}},
+            "is 100",
+        ),
+    ],
+)
+def test_a_value_that_would_not_do_what_was_meant_gets_a_warning(written, warning):
+    assert not problems(**written)
+    (found,) = proxy_warnings(inventory(**written))
+    assert warning in found

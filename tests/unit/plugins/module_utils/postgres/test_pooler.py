@@ -50,7 +50,7 @@ def test_all_pause_and_all_resume() -> None:
     pools.checked()
     pools.pause()
     pools.resume()
-    assert [statement for host, statement in consoles.said if host == "p2"] == ["SHOW VERSION", "PAUSE", "RESUME"]
+    assert [statement for host, statement in consoles.said if host == "p2"] == ["SHOW CONFIG", "PAUSE", "RESUME"]
     assert consoles.open == 0
 
 
@@ -68,7 +68,7 @@ def test_a_failed_login_is_reported_before_any_pause() -> None:
     with pytest.raises(PghaError, match="Cannot log in to the PgBouncer admin console on p2 port 6432") as refused:
         Poolers(LOGINS, consoles).checked()
     assert "password authentication failed" in str(refused.value.said)
-    assert [statement for _host, statement in consoles.said] == ["SHOW VERSION"]
+    assert [statement for _host, statement in consoles.said] == ["SHOW CONFIG"]
 
 
 def test_an_unreachable_pool_does_not_block_resuming_the_others() -> None:

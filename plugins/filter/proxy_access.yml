@@ -1,0 +1,34 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+DOCUMENTATION:
+  name: proxy_access
+  short_description: Apply postgresql_hba to the proxies
+  version_added: 0.3.0
+  author:
+    - pgha.cluster contributors (@pgha)
+  description:
+    - PostgreSQL sees the address of a proxy, so the proxy has to enforce the rules for its clients' addresses.
+  positional: hostvars, topology, strict
+  options:
+    _input:
+      description: The result of P(pgha.cluster.proxies#filter).
+      type: dict
+      required: true
+    hostvars:
+      description: The variables of all hosts.
+      type: dict
+      required: true
+    topology:
+      description: The result of P(pgha.cluster.topology#filter).
+      type: dict
+      required: true
+    strict:
+      description: Fail if a variable is invalid. Otherwise the result is then empty.
+      type: bool
+      default: true
+EXAMPLES: |
+  result: "{{ layout | pgha.cluster.proxy_access(hostvars, pgha_topology) }}"
+RETURN:
+  _value:
+    description: The lists C(haproxy_sources), C(pooler_lines), and C(bypasses) for the rules that cannot be enforced.
+    type: dict

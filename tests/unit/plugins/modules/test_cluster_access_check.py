@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A way around postgresql_hba is refused only if it is new."""
+
+from dataclasses import asdict
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory import proxy_access
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.hba_file import host_entries_in
+from ansible_collections.pgha.cluster.plugins.modules import cluster_access_check
+
+NETWORKS = ["10.0.0.0/16"]
+LAYOUT = {
+    "haproxy": {"on": 1},
+    "pgbouncer": {},
+    "pgpool": {},
+    "hosts": {"p1": "10.0.0.9"},
+    "addresses": [],
+    "nodes": {},
+}
+RULE = "hostssl all report 10.0.1.66/32 reject\n"
+DEFAULTS = "hostssl all pgha_rewind,postgres all reject\nhostssl all all 10.0.0.0/16 scram-sha-256\n"
+
+
+def check(wanted, deployed, *, configured=True):
+    found = proxy_access.access(LAYOUT, [proxy_access.rules_of(host_entries_in(wanted))], NETWORKS, [])
+    proxies = {name: {"configured": configured} for name in proxy_access.TITLES}
+    host = {"proxies": proxies, "hba": list(map(asdict, host_entries_in(deployed + DEFAULTS)))}
+    params = {"bypasses": list(map(str, found.bypasses)), "layout": LAYOUT, "networks": NETWORKS, "deployed": [host]}
+    return cluster_access_check.decide(params)
+
+
+def test_a_cluster_that_has_it_already_gets_a_warning():
+    (warning,) = check(RULE, RULE)["warnings"]
+    assert RULE.strip() in warning
+
+
+@pytest.mark.parametrize(
+    ("wanted", "deployed", "configured"),
+    [(RULE, "", True), (RULE, RULE, False), (RULE + RULE.replace("66", "67"), RULE, True)],
+    ids=["a new rule", "a new proxy", "a further rule"],
+)
+def test_a_new_combination_is_refused(wanted, deployed, configured):
+    with pytest.raises(PghaError, match="clients of HAProxy bypass 'hostssl all report"):
+        check(wanted, deployed, configured=configured)
