@@ -9,6 +9,8 @@ plugin_routing:
       action_plugin: pgha.cluster.cluster_check
     cluster_backup_check:
       action_plugin: pgha.cluster.cluster_check
+    cluster_data_check:
+      action_plugin: pgha.cluster.cluster_check
     cluster_data_plan:
       action_plugin: pgha.cluster.cluster_check
     cluster_deploy_check:

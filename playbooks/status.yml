@@ -47,11 +47,15 @@
     - name: Build the status report
       pgha.cluster.cluster_status:
         servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, __pgha_stack) }}"
-        expected: "{{ pgha_expected }}"
+        expected: "{{ pgha_expected | combine(__pgha_expected_access) }}"
         # Relative to the current directory: a module would resolve it from the playbook's directory.
         path: "{{ __pgha_status_file | expanduser | realpath if __pgha_status_file else '' }}"
         html: "{{ __pgha_status_html | expanduser | realpath if __pgha_status_html else '' }}"
       register: pgha_status
+      vars:
+        __pgha_expected_access:
+          accept_hba_bypass: "{{ __pgha_accept_hba_bypass }}"
+          hba_bypasses: "{{ hostvars | pgha.cluster.hba_bypasses(pgha_topology) }}"
 
     # A list, because most callbacks print a string on one line.
     - name: Status

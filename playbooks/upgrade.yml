@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Upgrades PostgreSQL in place to the major version in postgresql_version, with pg_upgrade --link. Clients are disconnected for some
-# seconds, whatever the size of the data. A failure before the new version first starts rolls back. After an interruption, run it again.
+# Upgrades PostgreSQL in place to the major version in postgresql_version, with pg_upgrade --link. Clients are disconnected for a time
+# that grows with the number of relations. A failure before the new version first starts rolls back. After an interruption, run it again.
 # It installs the new packages before it asks for the cluster's name. With --check it installs nothing and only shows the plan.
 #
 #   ansible-playbook -i <inventory> playbooks/upgrade.yml [-e pgha_confirm=<cluster>] [-e pgha_accept=slot_left_behind,collation_mismatch,subscription_reset]

@@ -155,6 +155,7 @@ __pgha_status_query: "{{ pgha_status_query | pgha.cluster.normalise('status_quer
 __pgha_target: "{{ pgha_target | pgha.cluster.normalise('target') }}"
 __pgha_thorough: "{{ pgha_thorough | pgha.cluster.normalise('thorough') }}"
 __pgha_users: "{{ pgha_users | pgha.cluster.normalise('users') }}"
+__pgha_verify_max_rate: "{{ pgha_verify_max_rate | pgha.cluster.normalise('verify_max_rate') }}"
 __pgha_victim: "{{ pgha_victim | pgha.cluster.normalise('victim') }}"
 __pgha_virtual_addresses: "{{ pgha_virtual_addresses | pgha.cluster.normalise('virtual_addresses') }}"
 __pgha_watchdog: "{{ pgha_watchdog | pgha.cluster.normalise('watchdog') }}"

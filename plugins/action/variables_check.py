@@ -77,7 +77,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """Check the variables of every host."""
         super().run(tmp, task_vars)
         self.validate_argument_spec(argument_spec={})
-        variables, problems, warnings = task_vars or {}, [], []
+        variables, problems, warnings = task_vars or {}, list[str](), list[str]()
         for host in dict.fromkeys(name for group in GROUPS for name in variables["groups"].get(group, ())):
             own = variables["hostvars"].raw_get(host)
             visible = {**variables, **own}

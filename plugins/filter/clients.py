@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -37,21 +38,23 @@ def connection_strings(layout: Mapping[str, Any], variables: Mapping[str, Any], 
 
 
 def proxy_access(
-    layout: Mapping[str, Any], hostvars: Mapping[str, Any], topology: Mapping[str, Any], strict: bool = True
+    layout: Mapping[str, Any], hostvars: Mapping[str, Any], topology: Mapping[str, Any]
 ) -> dict[str, list[str]]:
     """Return who may use the proxies, and the rules of ``postgresql_hba`` that they cannot enforce."""
     nodes = [hostvars[name] for name in topology["database"]]
-    try:
-        with filter_errors():
-            rules = [access.rules_of(entries(node.get("postgresql_hba") if layout["hosts"] else [])) for node in nodes]
-            networks = _values(nodes[0], "client_networks")["client_networks"]
-            found = access.access(layout, rules, networks, topology["all_addresses"])
-    except Exception:  # pylint: disable=broad-exception-caught
-        # Ansible has no public type for a template that fails inside a filter.
-        if strict:
-            raise
-        found = access.Access([], [], [])
+    with filter_errors():
+        rules = [access.rules_of(entries(node.get("postgresql_hba"))) for node in nodes]
+    networks = _values(nodes[0], "client_networks")["client_networks"]
+    found = access.access(layout, rules, networks, topology["all_addresses"])
     return {**vars(found), "bypasses": list(dict.fromkeys(map(str, found.bypasses)))}
+
+
+def hba_bypasses(hostvars: Mapping[str, Any], topology: Mapping[str, Any]) -> list[str]:
+    """Return those rules for the status, which has to work whatever is wrong with these variables."""
+    with contextlib.suppress(Exception):
+        layout = proxies(topology, hostvars[topology["database"][0]])
+        return proxy_access(layout, hostvars, topology)["bypasses"] if layout["hosts"] else []
+    return []
 
 
 def pooling(installed: Sequence[Mapping[str, Any]], settings: Mapping[str, Any]) -> dict[str, Any]:
@@ -84,6 +87,7 @@ class FilterModule:
         return {
             "authorities": authorities,
             "connection_strings": connection_strings,
+            "hba_bypasses": hba_bypasses,
             "own_tls": own_tls,
             "pool_passwd": pool_passwd,
             "poolers": proxy_layout.poolers,

@@ -8,7 +8,7 @@ DOCUMENTATION:
     - pgha.cluster contributors (@pgha)
   description:
     - PostgreSQL sees the address of a proxy, so the proxy has to enforce the rules for its clients' addresses.
-  positional: hostvars, topology, strict
+  positional: hostvars, topology
   options:
     _input:
       description: The result of P(pgha.cluster.proxies#filter).
@@ -22,10 +22,6 @@ DOCUMENTATION:
       description: The result of P(pgha.cluster.topology#filter).
       type: dict
       required: true
-    strict:
-      description: Fail if a variable is invalid. Otherwise the result is then empty.
-      type: bool
-      default: true
 EXAMPLES: |
   result: "{{ layout | pgha.cluster.proxy_access(hostvars, pgha_topology) }}"
 RETURN:

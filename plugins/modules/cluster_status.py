@@ -35,7 +35,7 @@ options:
     description:
       - The keys C(cluster), C(stack), C(mode), C(virtual) (kind to address), C(vote) (name or empty), C(fenced) (names
         of the servers that have a device), C(accept_split_brain) and C(command) (the call of ansible-playbook up to the
-        playbook).
+        playbook). Optionally C(hba_bypasses) and C(accept_hba_bypass).
     type: dict
     required: true
   path:
@@ -133,6 +133,10 @@ report:
         lag_bytes:
           description: Its lag behind the primary in bytes, or null.
           type: int
+        replay_lag_bytes:
+          description: The WAL that it has received and not replayed.
+          type: int
+          version_added: 0.3.0
         lag_seconds:
           description: Its lag behind the primary in seconds, or null.
           type: float

@@ -27,6 +27,13 @@ extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.standby
 options:
+  wait:
+    description:
+      - With a number of seconds, the work runs detached and survives a lost connection. Each call waits about that
+        long, so repeat it until RV(finished) is true. A later run with the same options takes the work over.
+    type: float
+    default: 0
+    version_added: 0.3.0
   config_file:
     description: The path of C(postgresql.conf), if it is outside the data directory.
     type: path
@@ -63,6 +70,16 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+finished:
+  description: Whether the work has ended. Until then only this and RV(progress) are returned.
+  returned: with O(wait)
+  type: bool
+  version_added: 0.3.0
+progress:
+  description: The last line of the copy's output.
+  returned: while detached work runs
+  type: str
+  version_added: 0.3.0
 decision:
   description:
     - V(keep) if the data can stream as it is, V(prepare) if it only lacked C(standby.signal) or its slot.
@@ -135,6 +152,7 @@ def main() -> None:
     """Entry point."""
     cluster = {"type": "str", "default": ""}
     spec = {**ARGUMENTS, "config_file": {"type": "path"}, "backups_of": cluster, "wal_of": cluster}
+    spec["wait"] = {"type": "float", "default": 0}
     module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
     given = {**module.params, "rewind": True}
 

@@ -139,7 +139,7 @@ def step(node: steps.Node, params: dict[str, Any], paused: Callable[[], bool] = 
     if state in ("rolled_back", "absent") and node.phase == steps.SWITCHED:
         raise PghaError("The new version has been started, which cannot be undone.", next_step="run upgrade.yml again")
     if state == "linked":
-        return {"checkpoint": node.link()}
+        return node.link()
     if state == "received":
         node.receive(params["checkpoint"])
     elif state == "rolled_back":

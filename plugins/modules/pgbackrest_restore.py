@@ -63,7 +63,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.backup import restore
 from ..module_utils.backup.config import BackupConfig, load
-from ..module_utils.backup.pgbackrest import PgBackRest
+from ..module_utils.backup.pgbackrest import SETTLE_SECONDS, PgBackRest
 from ..module_utils.backup.target import Target
 from ..module_utils.common.boundary import finish
 
@@ -73,7 +73,12 @@ STATES = ["planned", "stopping", "swapped", "started", "complete"]
 def work(config: BackupConfig, params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Run one step."""
     if params["state"] == "planned":
-        return {"changed": False, **restore.describe(config, PgBackRest(config.stanza), Target(**params["target"]))}
+        tool = PgBackRest(config.stanza, settle_seconds=SETTLE_SECONDS)
+        return {
+            "changed": False,
+            **restore.describe(config, tool, Target(**params["target"])),
+            "warnings": tool.warnings,
+        }
     return {"changed": True, "lines": [] if check_mode else restore.advance(config, params["state"])}
 
 

@@ -78,7 +78,10 @@ def main() -> None:
         supports_check_mode=True,
     )
     cluster, state = module.params["cluster"], module.params["state"]
-    finish(module, lambda: work(load(cluster), PgBackRest(cluster), state, check_mode=module.check_mode))
+    tool = PgBackRest(cluster)
+    finish(
+        module, lambda: {**work(load(cluster), tool, state, check_mode=module.check_mode), "warnings": tool.warnings}
+    )
 
 
 if __name__ == "__main__":

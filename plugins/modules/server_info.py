@@ -139,6 +139,8 @@ server:
     - C(watchdog), if requested, is a C(verdict) with C(reasons).
     - C(rejoin), if an automatic rejoin is due, has its C(state) and the C(reason).
     - C(backup), with C(pgha_backup), is this node's view of the repository.
+    - C(vitals), on a deployed node, has known damage and the state of WAL replay. With O(drift) also the expiry of
+      certificates, the state of the proxies, and files that postgres cannot access.
     - C(fencing), if requested, is the result of M(pgha.cluster.fence_check).
   returned: success
   type: dict
@@ -149,7 +151,7 @@ import json
 import os
 import pwd
 import time
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from shutil import which
 from typing import Any
@@ -162,8 +164,9 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.systemd import show
 from ..module_utils.fencing import watchdog
-from ..module_utils.node import snapshot
+from ..module_utils.node import config, snapshot
 from ..module_utils.node.backup_watch import local_state
+from ..module_utils.node.inspection import inspect
 from ..module_utils.pacemaker import state as pacemaker
 from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
 from ..module_utils.patroni import report as patroni
@@ -227,6 +230,16 @@ def backup() -> dict[str, Any]:
     return {"backup": asdict(state)} if state else {}
 
 
+def vitals(service: dict[str, Any], expected: dict[str, Any] | None) -> dict[str, Any]:
+    """Return the vitals of a deployed node."""
+    if not config.PATH.exists():
+        return {}
+    node = config.load()
+    # 0.2.0 has not written it.
+    node = replace(node, config_directory=node.config_directory or (expected or {}).get("config_directory") or "")
+    return {"vitals": asdict(inspect(node, str(service.get("role")), thorough=bool(expected)))}
+
+
 def manager(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster | None, pacemaker.Observed | None]:
     """Return the report of the cluster manager, its view for the fence checks, and Pacemaker's full state."""
     if kind == "agent":
@@ -273,7 +286,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params.get("watchdog"):
         properties = cluster.properties if cluster else None
         found["watchdog"] = watchdog.verdict(name, watchdog.read(runner), properties).as_result()
-    return {"changed": False, "server": found | rejoin() | backup()}
+    return {"changed": False, "server": found | rejoin() | backup() | vitals(found["postgres"], params.get("drift"))}
 
 
 def main() -> None:

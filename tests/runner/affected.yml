@@ -98,6 +98,10 @@
   run: [journey-vote, clients/]
 - paths: ["*backup*", "*pgbackrest*", "*restore*"]
   run: [journey-vote, backups/]
+- paths: ["*access*", "*vitals*", "*/verify_data.yml", "*/cluster_data_check.py", "*/pg_verify.py", "*/variables_check.py"]
+  run: [journey-ordinary_days]
+- paths: [plugins/modules/pg_grant_check.py, plugins/modules/pg_locales.py]
+  run: [clients/test_application.py]
 - paths: ["*upgrade*"]
   run: [journey-major_upgrade, major_upgrade/]
 

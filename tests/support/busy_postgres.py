@@ -147,3 +147,11 @@ def assert_equal(primary: LocalPostgres, replica: LocalPostgres) -> None:
     wait_for_replay(primary, replica)
     rows = "SELECT count(*), sum(id) FROM ledger"
     assert replica.sql(rows) == primary.sql(rows)
+
+
+def damage_page(node: LocalPostgres, file: str, block: int = 1) -> None:
+    """Change some bytes of a page on the disk, as a failing one would. The server keeps its cached copy."""
+    node.sql("CHECKPOINT")
+    with (node.data / file).open("r+b") as opened:
+        opened.seek(block * 8192 + 4000)
+        opened.write(b"damaged")

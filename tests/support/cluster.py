@@ -181,10 +181,13 @@ class Cluster:
         if sorted(roles.values()) != ["primary", *["standby"] * (len(self.database) - 1)]:
             return f"roles are {roles}"
         primary = next(name for name, role in roles.items() if role == "primary")
-        standbys = states[primary].standbys
-        streaming = {line.split()[0] for line in standbys if " streaming " in line}
+        # The resource agent connects under a lower-case name.
+        standbys = [line.lower() for line in states[primary].standbys]
+        streaming = {
+            name for name in self.database if any(line.startswith(f"{name.lower()} streaming ") for line in standbys)
+        }
         wanted = "async" if self.playbooks.variables.get("pgha_replication_mode") == "async" else "sync"
-        synchronous = [name for name in self.database if f"{name} streaming {wanted}" in standbys]
+        synchronous = [name for name in self.database if f"{name.lower()} streaming {wanted}" in standbys]
         if streaming != set(self.database) - {primary} or len(synchronous) != 1:
             return f"expected all standbys streaming and one of them {wanted}: {standbys}"
         places = {self.write: primary, self.replication: primary, self.read: synchronous[0]}

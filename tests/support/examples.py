@@ -63,6 +63,7 @@ class Example:
     :ivar lab: the lab's name, of at most 11 characters.
     :ivar prefix: the first two octets of its networks. Both are unique, so that any two labs can run together.
     :ivar additions: further inventory files, in which ``{prefix}`` stands for the prefix.
+    :ivar renamed: other names for its hosts.
     :ivar tree: the source tree that has the example.
     """
 
@@ -71,6 +72,7 @@ class Example:
     prefix: str
     release: str = "bookworm"
     additions: tuple[str, ...] = ()
+    renamed: Mapping[str, str] = field(default_factory=dict)
     tree: Path = field(default=PROJECT)
 
 
@@ -108,7 +110,8 @@ class ExampleCluster(Cluster):
         shutil.copytree(source, self.inventory)
         texts = {path: path.read_text(encoding="utf-8") for path in self.inventory.rglob("*.yml")}
         for path, text in readdressed(texts, example.prefix).items():
-            path.write_text(text, encoding="utf-8")
+            named = re.sub(r"\w+", lambda word: example.renamed.get(word[0], word[0]), text)
+            path.write_text(named, encoding="utf-8")
         for number, text in enumerate(example.additions):
             (self.inventory / f"more_{number}.yml").write_text(text.replace("{prefix}", example.prefix), "utf-8")
 

@@ -8,7 +8,7 @@ import psycopg2
 import pytest
 from ansible_collections.pgha.cluster.tests.support import proxies
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.lab import must_stay
 from ansible_collections.pgha.cluster.tests.support.proxies import PORTS, READ_PORT
 
 pytestmark = [pytest.mark.scenarios("proxy"), pytest.mark.usefixtures("healed")]
@@ -71,7 +71,7 @@ def test_reads_leave_a_lagging_standby_and_fall_back_to_the_primary(clients: Clu
     wait_reads_on(clients, *names)
 
 
-def test_sessions_outlast_a_restart_of_the_health_service_but_not_the_loss_of_the_role(clients: Cluster) -> None:
+def test_sessions_outlast_a_restart_of_the_health_service_and_a_stopped_observer(clients: Cluster) -> None:
     primary = clients.primary()
     with contextlib.closing(proxies.connect(clients, proxies.vip(clients), PORTS["haproxy"])) as session:
 
@@ -83,11 +83,9 @@ def test_sessions_outlast_a_restart_of_the_health_service_but_not_the_loss_of_th
         primary.must("systemctl restart pgha-health")
         assert not closed()
         try:
-            # PostgreSQL stays writable, but /primary no longer vouches for it.
             primary.must("systemctl stop pgha-observer")
-            wait_until(closed, 30, "HAProxy closes the session")
-            with pytest.raises(psycopg2.OperationalError):
-                proxies.connect(clients, proxies.vip(clients), PORTS["haproxy"])
+            must_stay(lambda: not closed(), 15, "HAProxy keeps the session")
+            assert proxies.ask_once(clients, proxies.vip(clients), PORTS["haproxy"], "SELECT NOT pg_is_in_recovery()")
         finally:
             primary.must("systemctl start pgha-observer")
     wait_reads_on(clients, *standbys(clients))

@@ -8,6 +8,7 @@ Pure. This module util is private to the collection.
 
 from __future__ import annotations
 
+import collections
 import json
 import re
 from collections.abc import Collection, Mapping
@@ -31,6 +32,7 @@ class BackupSet:
 
     :ivar finished: Unix time, rounded down.
     :ivar size: of the database, in bytes.
+    :ivar damaged: it has pages with bad checksums.
     """
 
     label: str
@@ -40,6 +42,7 @@ class BackupSet:
     stop: Lsn
     size: int
     segment_bytes: int
+    damaged: bool = False
 
 
 @dataclass(frozen=True)
@@ -65,6 +68,7 @@ def _backup_set(one: Mapping[str, Any]) -> BackupSet:
         size=one["info"]["size"],
         # pgBackRest does not report it, and a repository host has no pg_control.
         segment_bytes=next(size for size in SEGMENT_SIZES if start.file_name(size) == first[8:]),
+        damaged=bool(one.get("error")),
     )
 
 
@@ -95,10 +99,13 @@ def parse_info(text: str, version: int | None = None) -> Catalog:
         ) from None
 
 
-def tablespaces_in(manifest: str) -> list[str]:
-    """Return the tablespace directories in a backup's manifest."""
-    targets = re.findall(r"^pg_tblspc/\d+=(\{.*\})$", manifest, re.MULTILINE)
-    return [one["path"] for one in map(json.loads, targets) if "path" in one]
+def tablespaces_in(manifest: str) -> dict[str, int]:
+    """Return the tablespace directories in a backup's manifest, each with the bytes of its files."""
+    sizes = collections.Counter[str]()
+    for oid, size in re.findall(r'^pg_tblspc/(\d+)/.*=\{.*"size":(\d+)', manifest, re.MULTILINE):
+        sizes[oid] += int(size)
+    targets = re.findall(r"^pg_tblspc/(\d+)=(\{.*\})$", manifest, re.MULTILINE)
+    return {target["path"]: sizes[oid] for oid, text in targets if "path" in (target := json.loads(text))}
 
 
 def is_on(history: History, segment: str, segment_bytes: int) -> bool:

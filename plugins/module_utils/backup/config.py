@@ -27,6 +27,9 @@ class BackupConfig:
     :ivar standbys: the cluster has standbys that a backup can read from.
     :ivar tablespaces: the configured tablespace directories.
     :ivar verify_directory: empty for the parent of the data directory.
+    :ivar queue_bytes: the most WAL that may wait for the archive; 0 to follow the disk.
+    :ivar nodes: the name of each node by the address at which pgBackRest reaches it, which is empty for this host.
+    :ivar repository_path: set on a repository host. ``repository_host`` says that there is one.
     """
 
     stanza: str
@@ -40,6 +43,9 @@ class BackupConfig:
     processes: int = 1
     verify_directory: str = ""
     queue_bytes: int = 0
+    nodes: dict[str, str] = field(default_factory=dict)
+    repository_path: str = ""
+    repository_host: bool = False
     max_age: float = 0.0
     max_verified_age: float = 0.0
     state_directory: str = str(STATE_DIRECTORY)

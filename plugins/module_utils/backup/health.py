@@ -11,19 +11,25 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import json
+import shutil
 import time
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.files import write_atomically
 from ..model.backups import BackupState
 from ..postgres import pgdata
 from ..postgres.clone import write_json
+from . import job_state
 from .archive_repair import repair
 from .config import BackupConfig
 from .pgbackrest import Archive, PgBackRest, brief
 
 REPOSITORY, VERIFIED = "repository.json", "verified.json"
+QUEUE_LIMIT = "queue-limit"
+QUEUE_STEP, FIRST_QUEUE_BYTES = 64 * 2**20, 4 * 2**30
+"""The second applies until the first check, as in the archive command."""
 RESTORE_JOURNAL = "restore.json"
 RECOVERED = "recovered"
 """The phase of a restore that has not touched the live cluster yet."""
@@ -51,14 +57,37 @@ def _query(config: BackupConfig, tool: PgBackRest) -> dict[str, Any]:
         return {}
     latest = catalog.backups[-1]
     found = {"label": latest.label, "finished": latest.finished, "oldest": catalog.backups[0].finished}
+    if job := job_state.of_repository_host(config, tool):
+        found["job"] = job
+    if latest.damaged:
+        node, files = tool.damage(latest)
+        found |= {"damaged_node": node, "damage": files[:5] or ["unknown files"]}
     if not is_primary(config.data):
         return found
     return found | {"repaired": repair(tool, catalog, config.data), "gap": Archive(tool, catalog).reach(latest).gap}
 
 
+def limit_queue(config: BackupConfig) -> None:
+    """Tell the archive command how much WAL may wait: by default half of what the disk could hold."""
+    wal, path = config.data / "pg_wal", config.state_file(QUEUE_LIMIT)
+    if config.queue_bytes or wal.is_dir():
+        limit = config.queue_bytes or (shutil.disk_usage(wal).free + _lag(config.data, 0)["lag_bytes"]) // 2
+        text = f"{max(limit // QUEUE_STEP, 1) * QUEUE_STEP if not config.queue_bytes else limit}\n"
+        if not path.exists() or path.read_text(encoding="utf-8") != text:
+            with contextlib.suppress(OSError):
+                write_atomically(path, text, 0o644)
+
+
+def _queue_bytes(config: BackupConfig) -> int:
+    with contextlib.suppress(OSError, ValueError):
+        return config.queue_bytes or int(config.state_file(QUEUE_LIMIT).read_text(encoding="utf-8"))
+    return FIRST_QUEUE_BYTES
+
+
 def check(config: BackupConfig, tool: PgBackRest) -> list[str]:
     """Query the repository, on a primary fill gaps in the archive, and record the result."""
     path = config.state_file(REPOSITORY)
+    limit_queue(config)
     with config.state_file("check.lock").open("a", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         try:
@@ -87,6 +116,8 @@ def read(config: BackupConfig, now: float | None = None) -> BackupState:
     repository, verified = stored(config.state_file(REPOSITORY)), stored(config.state_file(VERIFIED))
     journal = stored(pgdata.beside(config.data, RESTORE_JOURNAL))
 
+    job = repository.get("job") or stored(config.state_file(job_state.LOCAL))
+
     def age(then: float | None) -> float | None:
         return None if then is None else round(max(moment - then, 0))
 
@@ -100,7 +131,10 @@ def read(config: BackupConfig, now: float | None = None) -> BackupState:
         verified_age=age(verified.get("succeeded")),
         verify_age=age(verified.get("attempted")),
         verify_error=verified.get("error", ""),
-        queue_bytes=config.queue_bytes,
+        queue_bytes=_queue_bytes(config),
+        damage=repository.get("damage", []),
+        damaged_node=repository.get("damaged_node", ""),
+        **job_state.judge(job, repository.get("finished", 0), moment),
         max_age=config.max_age,
         max_verified_age=config.max_verified_age,
         restoring=journal["shown"] if journal.get("phase", RECOVERED) != RECOVERED else "",

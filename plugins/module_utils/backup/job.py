@@ -14,22 +14,26 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..common.detached import FRESH_SECONDS
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.wait import wait_until
+from ..postgres.clone import write_json
 from .config import BackupConfig
 from .health import stored
 
 PROGRAM = "/usr/local/sbin/pgha-backup"
 REPORT = "job.json"
 """``token``, and ``progress`` while it runs; then ``lines`` or ``error``."""
+REQUEST = "request.json"
+"""The ``token`` and ``arguments`` of the last job, the token of its ``follower``, and whether that has the result."""
 
 
 @dataclass(frozen=True)
 class Job:
     """One job of a playbook run.
 
-    :ivar token: tells it from the job of an earlier run, which is left to finish first.
+    :ivar token: tells it from the job of an earlier run, which is taken over or left to finish first.
     """
 
     config: BackupConfig
@@ -47,8 +51,30 @@ class Job:
         return state in ("active", "activating", "deactivating")
 
     def _report(self) -> dict[str, Any]:
-        report = stored(self.config.state_file(REPORT))
-        return report if report.get("token") == self.token else {}
+        report, request = stored(self.config.state_file(REPORT)), stored(self.config.state_file(REQUEST))
+        own = request["token"] if request.get("follower") == self.token else self.token
+        return report if report.get("token") == own else {}
+
+    def _note(self, token: str, **more: Any) -> None:
+        request = {"token": token, "follower": self.token, "arguments": list(self.arguments), **more}
+        write_json(self.config.state_file(REQUEST), request)
+
+    def _take_over(self) -> None:
+        """Follow the same job of an interrupted run, if it still runs or has succeeded lately.
+
+        Not a recovery to the end of the archive, which has moved on since.
+        """
+        path, request = self.config.state_file(REPORT), stored(self.config.state_file(REQUEST))
+        report, same = stored(path), request.get("arguments") == list(self.arguments)
+        if (
+            same
+            and report.get("token") == request["token"]
+            and not request.get("collected")
+            and "--kind=latest" not in self.arguments
+        ):
+            fresh = "lines" in report and time.time() - path.stat().st_mtime < FRESH_SECONDS
+            if fresh or ("progress" in report and self._is_active()):
+                self._note(request["token"])
 
     def _start(self) -> None:
         argv = ["systemd-run", "--quiet", "--collect", "--service-type=exec", f"--unit={self.unit}", "--"]
@@ -63,10 +89,13 @@ class Job:
         """Start the job if that is due, and wait for it at most this long."""
         deadline = time.monotonic() + seconds
         if not self._report():
+            self._take_over()
+        if not self._report():
             with contextlib.suppress(PghaError):
                 wait_until(lambda: not self._is_active(), deadline, "the earlier job ends", 0.5)
             if self._is_active():
                 return {"finished": False, "progress": "waiting for the job of an earlier run"}
+            self._note(self.token)
             self._start()
         with contextlib.suppress(PghaError):
             wait_until(lambda: "progress" not in self._report(), deadline, "the job ends", 0.05)
@@ -74,7 +103,9 @@ class Job:
         if "error" in report:
             raise PghaError(**report["error"])
         if "lines" in report:
-            return {"finished": True, "lines": report["lines"]}
+            self._note(report["token"], collected=True)
+            earlier = ["This is the job of an interrupted run."] * (report["token"] != self.token)
+            return {"finished": True, "lines": earlier + report["lines"], "warnings": report.get("warnings", [])}
         if not active:
             raise PghaError(f"{self.unit} was killed.", next_step=f"see `journalctl -u {self.unit}`; run this again")
         return {"finished": False, "progress": report["progress"]}

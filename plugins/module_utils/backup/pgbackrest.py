@@ -9,19 +9,29 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import collections
+import contextlib
+import json
 import re
 import subprocess
-from collections.abc import Callable, Sequence
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..postgres import parse
+from ..postgres.disk_space import spare_bytes
 from ..postgres.model import History, Lsn
 from .catalog import BackupSet, Catalog, Reach, parse_info, reach, tablespaces_in
 
 Progress = Callable[[str], None]
 QUERY_SECONDS = 150.0
 """Several of pgBackRest's own I/O timeouts, whose message says more."""
+SETTLE_SECONDS = 20.0
+WATCH_SECONDS = 0.2
+NODE_ANNOTATION = "pgha-damaged-node"
+_WARNING = re.compile(r"(?m)^[-\d:. ]*(?:P\d+ +)?WARN: (.*)$")
 _PERCENT = re.compile(r" (\d+)(?:\.\d+)?%\)")
 _ARCHIVED = re.compile(r"([0-9A-F]{24})-[0-9a-f]{40}(\.[a-z0-9]+)?")
 _DIRECTORY = re.compile(r"[0-9A-F]{16}")
@@ -47,11 +57,39 @@ def brief(error: PghaError) -> str:
     return " ".join(f"{error.message} {error.said or ''}".split())[:400]
 
 
-class PgBackRest:
-    """One stanza."""
+@contextlib.contextmanager
+def _watching(process: subprocess.Popen[str], directories: Sequence[Path]) -> Iterator[list[Path]]:
+    """Yield a list that gets the directory for whose lack of space the process was ended."""
+    full, ended = list[Path](), threading.Event()
 
-    def __init__(self, stanza: str, runner: Runner = run) -> None:
-        self.stanza, self._run = stanza, runner
+    def watch() -> None:
+        while not full and not ended.wait(WATCH_SECONDS):
+            full.extend(directory for directory in directories if spare_bytes(directory) < 0)
+        if full:
+            process.terminate()
+
+    thread = threading.Thread(target=watch, daemon=True)
+    thread.start()
+    try:
+        yield full
+    finally:
+        ended.set()
+        thread.join()
+
+
+class PgBackRest:
+    """One stanza.
+
+    :ivar settle_seconds: WAL is archived in parallel, so a file must be missing this long to count as a gap.
+    :ivar warnings: those of all commands so far.
+    """
+
+    def __init__(self, stanza: str, runner: Runner = run, settle_seconds: float = 0.0) -> None:
+        self.stanza, self._run, self.settle_seconds = stanza, runner, settle_seconds
+        self.warnings: list[str] = []
+
+    def _note(self, output: str) -> None:
+        self.warnings += [text for text in _WARNING.findall(output) if text not in self.warnings]
 
     def argv(self, command: str, *words: str) -> list[str]:
         """Return a command line."""
@@ -61,31 +99,48 @@ class PgBackRest:
         """Run a short command, and return its output."""
         argv = self.argv(command, *words)
         done = self._run(argv, timeout=QUERY_SECONDS)
+        self._note(done.stderr if command == "repo-get" else done.stderr + done.stdout)
         if done.rc != 0:
             raise _failure(argv, done.rc, done.stderr or done.stdout)
         return done.stdout
 
-    def copy(self, words: Sequence[str], what: str, progress: Progress, prefix: Sequence[str] = ()) -> None:
+    def copy(
+        self,
+        words: Sequence[str],
+        what: str,
+        progress: Progress,
+        prefix: Sequence[str] = (),
+        watched: Sequence[Path] = (),
+    ) -> None:
         """Run a backup or a restore, for as long as it takes.
 
         :param prefix: the command that it runs under.
+        :param watched: it is ended before it fills the file system of one of these directories.
         """
         argv = self.argv(*words, "--log-level-console=detail", "--log-level-stderr=off", "--no-log-timestamp")
         said: collections.deque[str] = collections.deque(maxlen=8)
         progress(what)
-        with subprocess.Popen(
-            ["setpriv", "--pdeathsig", "TERM", *prefix, *argv],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            errors="replace",
-        ) as process:
+        with (
+            subprocess.Popen(
+                ["setpriv", "--pdeathsig", "TERM", *prefix, *argv],
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+                errors="replace",
+            ) as process,
+            _watching(process, watched) as full,
+        ):
             for line in process.stdout or ():
+                self._note(line)
                 if found := _PERCENT.search(line):
                     progress(f"{what}: {found[1]} %")
                 elif not re.match(r"P\d+ +(DETAIL|INFO):", line):
                     said.append(line.strip())
+        if full:
+            raise PghaError(
+                f"The copy was ended because the disk of {full[0]} is nearly full. The live data is unchanged."
+            )
         if process.returncode != 0:
             raise _failure(argv, process.returncode, "\n".join(said))
 
@@ -93,9 +148,15 @@ class PgBackRest:
         """Return the backups of a major version; by default of the current one."""
         return parse_info(self.must("info", "--output=json"), version)
 
-    def tablespaces(self, backup: BackupSet) -> list[str]:
-        """Return the tablespace directories of a backup."""
+    def tablespaces(self, backup: BackupSet) -> dict[str, int]:
+        """Return the tablespace directories of a backup, each with its size."""
         return tablespaces_in(self.must("repo-get", f"backup/{self.stanza}/{backup.label}/backup.manifest"))
+
+    def damage(self, backup: BackupSet) -> tuple[str, list[str]]:
+        """Return the node on which a backup has found bad pages, if that is recorded, and the files."""
+        (stanza,) = json.loads(self.must("info", "--output=json", f"--set={backup.label}"))
+        details = next(one for one in stanza["backup"] if one["label"] == backup.label)
+        return (details.get("annotation") or {}).get(NODE_ANNOTATION, ""), list(details.get("error-list") or ())
 
 
 class Archive:
@@ -103,6 +164,7 @@ class Archive:
 
     def __init__(self, tool: PgBackRest, catalog: Catalog) -> None:
         self._tool, self._path = tool, f"archive/{tool.stanza}/{catalog.archive_id}"
+        self._catalog = catalog
         self.names = tool.must("repo-ls", self._path).split()
         self._directories = [name for name in self.names if _DIRECTORY.fullmatch(name)]
 
@@ -131,4 +193,12 @@ class Archive:
         timeline = timeline or self.timeline
         if timeline > 1 and (name := f"{timeline:08X}.history") not in self.names:
             return Reach(backup.start, f"the WAL file {name} is missing from the archive")
-        return reach(backup, self.history(timeline), self.segments(backup.start))
+        history, segments = self.history(timeline), self.segments(backup.start)
+        found, newest = reach(backup, history, segments), max((name[8:] for name in segments), default="")
+        deadline = time.monotonic() + self._tool.settle_seconds
+        while found.gap and time.monotonic() < deadline:
+            time.sleep(1)
+            segments |= {name for name in Archive(self._tool, self._catalog).segments(found.last) if name[8:] <= newest}
+            before, found = found, reach(backup, history, segments)
+            deadline = time.monotonic() + self._tool.settle_seconds if found != before else deadline
+        return found

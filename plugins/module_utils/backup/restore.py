@@ -16,9 +16,10 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import itertools
 import re
 import time
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import Any
 
 from ..common.errors import PghaError
@@ -27,12 +28,13 @@ from ..postgres import pgdata
 from ..postgres.clone import locked, seal, utc_stamp, write_json
 from ..postgres.gateway import SUPERUSER, Session
 from ..postgres.pgdata_swap import put_in_place
+from . import restore_points
 from .catalog import BackupSet
 from .config import BackupConfig
 from .health import RECOVERED, RESTORE_JOURNAL, check, is_primary, stored
-from .pgbackrest import PgBackRest, Progress, brief
+from .pgbackrest import Archive, PgBackRest, Progress, brief
 from .restore_plan import RestorePlan, new_history, plan
-from .scratch import NotReachedError
+from .scratch import NotReachedError, Scratch
 from .staging import move_wal, refuse_obstacles, staged, wal_directory_of
 from .target import LATEST, UNTOUCHED, Target, shown
 
@@ -90,6 +92,8 @@ def describe(config: BackupConfig, tool: PgBackRest, target: Target) -> dict[str
         # Otherwise the space is checked once those leftovers are removed.
         refuse_obstacles(config, tool, backup)
     lines.append(f"{backup.label} of {shown(backup.finished)} ({backup.size // 2**20} MB) is recovered to {target}.")
+    if backup.damaged:
+        lines.append(f"It has pages with BAD CHECKSUMS, in {', '.join(tool.damage(backup)[1][:5])}.")
     if planned.reach.gap:
         lines.append(f"That fails if the target is later than this gap: {planned.reach.gap}.")
     after = "that is not in the archive now" if target.kind == LATEST else f"after {target}"
@@ -101,6 +105,25 @@ def describe(config: BackupConfig, tool: PgBackRest, target: Target) -> dict[str
     return {"phase": "", "lines": lines}
 
 
+class EarlierPointError(Exception):
+    """The restore point is before the newest backup, and after this one."""
+
+    def __init__(self, backup: BackupSet) -> None:
+        super().__init__(backup.label)
+        self.backup = backup
+
+
+def _search_earlier(scratch: Scratch, planned: RestorePlan) -> None:
+    """Only a restore point has more than one candidate."""
+    tool = scratch.tool
+    for later, backup in itertools.pairwise(planned.backups):
+        history = Archive(tool, tool.catalog(pgdata.major_version(scratch.config.binaries))).history(planned.timeline)
+        if planned.target.value in restore_points.between(
+            tool, scratch.place, history, (backup, later), scratch.progress
+        ):
+            raise EarlierPointError(backup)
+
+
 def _recover_from(
     config: BackupConfig, tool: PgBackRest, planned: RestorePlan, backup: BackupSet, progress: Progress
 ) -> list[str]:
@@ -108,9 +131,13 @@ def _recover_from(
     with staged(config, tool, backup, progress) as scratch:
         scratch.restore(backup, planned.timeline)
         move_wal(scratch)
-        with scratch.recovered(planned.timeline, planned.target.settings()) as own:
-            planned.refuse_early_end(scratch.place)
-            commit = _LAST_COMMIT.search((own / "log").read_text(encoding="utf-8", errors="replace"))
+        try:
+            with scratch.recovered(planned.timeline, planned.target.settings()) as own:
+                planned.refuse_early_end(scratch.place)
+                commit = _LAST_COMMIT.search((own / "log").read_text(encoding="utf-8", errors="replace"))
+        except NotReachedError:
+            _search_earlier(scratch, planned)
+            raise
         history = new_history(scratch.place)
         # The private instance archived nothing.
         (scratch.place / "pg_wal" / "archive_status" / f"{history.timeline:08X}.history.ready").touch()
@@ -130,16 +157,16 @@ def recover(config: BackupConfig, tool: PgBackRest, target: Target, progress: Pr
         if journal_of(config).get("phase", RECOVERED) != RECOVERED:
             raise PghaError("Another restore is stopping or starting the cluster.", next_step="run restore.yml again")
         planned = plan(config, tool, target)
-        for backup in planned.backups[:-1]:
-            with contextlib.suppress(NotReachedError):
-                return _recover_from(config, tool, planned, backup, progress)
         try:
-            return _recover_from(config, tool, planned, planned.backups[-1], progress)
+            try:
+                return _recover_from(config, tool, planned, planned.backups[0], progress)
+            except EarlierPointError as earlier:
+                return _recover_from(config, tool, replace(planned, backups=[earlier.backup]), earlier.backup, progress)
         except NotReachedError as error:
             raise PghaError(
                 f"Recovery did not reach {target}: {planned.reach.gap or 'the archive ends before'}. {UNTOUCHED}",
                 said=error.said,
-                next_step="choose an earlier target, or latest",
+                next_step="check its spelling, or choose an earlier target or latest",
             ) from error
 
 

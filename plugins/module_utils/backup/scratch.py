@@ -30,7 +30,6 @@ from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress
 
 POLL_SECONDS = 0.05
-"""The smaller of these stays free for the live database."""
 WAL_BYTES = 2**30
 SETTINGS = {
     "hot_standby": "off",
@@ -53,15 +52,20 @@ class NotReachedError(PghaError):
     """The WAL after the backup does not contain the target."""
 
 
-def refuse_without_space(backup: BackupSet, directories: list[Path]) -> None:
-    """Refuse a backup that the file systems of these directories cannot hold together, with the WAL to replay."""
-    spare = sum({one.stat().st_dev: max(spare_bytes(one), 0) for one in directories}.values())
-    if (needed := backup.size + min(backup.size, WAL_BYTES)) > spare:
-        raise PghaError(
-            f"Not enough disk space in {directories[0]}: {backup.label} needs {needed // 2**20} MB, and "
-            f"{spare // 2**20} MB can be spared. The live data is unchanged.",
-            next_step="remove the *.pgha-old-* directories that you no longer need, or enlarge the disk",
-        )
+def refuse_without_space(backup: BackupSet, place: Path, elsewhere: Mapping[Path, int]) -> None:
+    """Refuse a backup that does not fit, with the WAL to replay. Room on one file system is of no use to another.
+
+    :param place: gets all but the bytes that go ``elsewhere``.
+    """
+    sizes = [(place, backup.size - sum(elsewhere.values()) + min(backup.size, WAL_BYTES)), *elsewhere.items()]
+    for directory, _size in sizes:
+        needed = sum(size for other, size in sizes if other.stat().st_dev == directory.stat().st_dev)
+        if needed > (spare := max(spare_bytes(directory), 0)):
+            raise PghaError(
+                f"Not enough disk space in {directory}: {backup.label} needs {needed // 2**20} MB there, and "
+                f"{spare // 2**20} MB can be spared. The live data is unchanged.",
+                next_step="remove the *.pgha-old-* directories that you no longer need, or enlarge the disk",
+            )
 
 
 def tablespaces_of(config: BackupConfig, tool: PgBackRest, backup: BackupSet) -> list[Path]:
@@ -95,10 +99,11 @@ class Scratch:
 
     def restore(self, backup: BackupSet, timeline: int, *, delta: bool = False) -> None:
         """Copy the files of a backup; pgBackRest checks each against its checksum."""
-        for directory in (self.place, *self.private.values()):
+        own = [self.place, *self.private.values()]
+        for directory in own:
             directory.mkdir(mode=0o700, exist_ok=True)
         words = ["restore", f"--set={backup.label}", f"--pg1-path={self.place}", f"--target-timeline={timeline}"]
-        self.tool.copy([*words, *["--delta"] * delta], f"restoring {backup.label}", self.progress, self._sandbox)
+        self.tool.copy([*words, *["--delta"] * delta], f"restoring {backup.label}", self.progress, self._sandbox, own)
         kept = auto_conf.without(
             auto_conf.read(self.place), lambda name: auto_conf.is_connection(name) or name == "restore_command"
         )
@@ -142,7 +147,7 @@ class Scratch:
                     return
                 if restored := re.findall(r'restored log file "(\w+)"', lines.read()):
                     self.progress(f"replaying WAL: {restored[-1]}")
-                if any(spare_bytes(one) < 0 for one in (self.place, *self.private.values())):
+                if any(spare_bytes(one) < 0 for one in (self.place, self.place / "pg_wal", *self.private.values())):
                     raise PghaError("Recovery was ended because the disk is nearly full. The live data is unchanged.")
                 time.sleep(POLL_SECONDS)
         if stops and process.returncode == 0:

@@ -32,7 +32,8 @@ def refuse_obstacles(config: BackupConfig, tool: PgBackRest, backup: BackupSet) 
     if obstacle := pgdata.obstacle(config.data):
         raise PghaError(f"The restored copy could not be swapped in: {obstacle}.")
     tablespaces = tablespaces_of(config, tool, backup)
-    refuse_without_space(backup, [config.data.parent, *tablespaces])
+    elsewhere = {Path(directory): size for directory, size in tool.tablespaces(backup).items()}
+    refuse_without_space(backup, config.data.parent, elsewhere)
     return tablespaces
 
 

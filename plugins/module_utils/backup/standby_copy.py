@@ -22,7 +22,7 @@ from ..postgres import pgdata
 from ..postgres.clone import links, seal
 from ..postgres.pgdata_swap import mark_standby
 from .config import BackupConfig
-from .pgbackrest import PgBackRest
+from .pgbackrest import SETTLE_SECONDS, PgBackRest
 from .restore_plan import plan
 from .scratch import Scratch
 from .staging import move_wal, staged, wal_directory_of
@@ -48,11 +48,14 @@ def from_repository(config: BackupConfig, origin: Mapping[str, str], log: TextIO
 
     :param origin: as for a clone.
     """
-    tool, data = PgBackRest(config.stanza), config.data
+    tool, data = PgBackRest(config.stanza, settle_seconds=SETTLE_SECONDS), config.data
     planned = plan(config, tool, Target())
     backup = planned.backups[0]
     if planned.system_identifier != origin["system_identifier"]:
         raise PghaError("The backups in the repository are not of the primary's database.")
+
+    if backup.damaged:
+        raise PghaError(f"{backup.label} has pages with bad checksums.", next_step="use pgha_rebuild=clone")
 
     def progress(text: str) -> None:
         log.truncate(0)
@@ -72,4 +75,6 @@ def from_repository(config: BackupConfig, origin: Mapping[str, str], log: TextIO
     # pgBackRest does not sync the files that it has kept.
     os.sync()
     seal(data, origin, wal_directory_of(config))
+    log.writelines(f"pgBackRest warning: {warning}\n" for warning in tool.warnings)
+    log.flush()
     return backup.label

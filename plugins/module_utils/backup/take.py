@@ -8,16 +8,21 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import re
 import time
+from collections.abc import Sequence
 
 from ..common.errors import PghaError
 from ..postgres import pgdata
 from .catalog import BackupSet
 from .config import BackupConfig
-from .pgbackrest import Archive, PgBackRest, PgBackRestError, Progress
+from .pgbackrest import NODE_ANNOTATION, Archive, PgBackRest, PgBackRestError, Progress
 
 NO_STANDBY = (27, 56, 68)
 """Exit statuses of pgBackRest: no host for a standby, no connection to one, and a standby that does not catch up."""
+WAL_TIMEOUT = 82
+"""That of WAL which is not archived in time, or not replayed by the standby."""
+_BAD_PAGE = re.compile(r"(?:invalid page checksums? found|page misalignment) in file (?:([^/]+):)?/")
 TYPES = {"full": "full", "differential": "diff", "incremental": "incr"}
 
 
@@ -43,17 +48,37 @@ def ensure_stanza(config: BackupConfig, tool: PgBackRest, *, upgrade: bool, chec
     return True
 
 
+def _record_node(config: BackupConfig, tool: PgBackRest, backups: Sequence[BackupSet]) -> None:
+    """Only the warning says where a bad page was read. A backup that copies no bad page has the previous one's."""
+    hosts = [found[1] or "" for found in map(_BAD_PAGE.search, tool.warnings) if found]
+    inherited = not hosts and len(backups) > 1 and backups[-2].damaged
+    if node := tool.damage(backups[-2])[0] if inherited else config.nodes.get(hosts[0], hosts[0]) if hosts else "":
+        tool.must("annotate", f"--set={backups[-1].label}", f"--annotation={NODE_ANNOTATION}={node}")
+
+
 def _backup(config: BackupConfig, tool: PgBackRest, kind: str, progress: Progress) -> str:
     began = time.monotonic()
-    words, source = ["backup", f"--type={TYPES[kind]}"], "a standby" if config.standbys else "the primary"
+    words, source = (
+        ["backup", f"--type={TYPES[kind]}", "--no-expire-auto"],
+        "a standby" if config.standbys else "the primary",
+    )
     try:
         tool.copy([*words, *["--backup-standby"] * config.standbys], f"{kind} backup", progress)
     except PgBackRestError as error:
-        if not config.standbys or error.code not in NO_STANDBY:
+        behind = error.code == WAL_TIMEOUT and "standby" in (error.said or "")
+        if not config.standbys or not (behind or error.code in NO_STANDBY):
             raise
         source = "the primary, because no standby was available"
         tool.copy(words, f"{kind} backup", progress)
-    made = tool.catalog().backups[-1]
+    catalog = tool.catalog()
+    made = catalog.backups[-1]
+    if made.damaged:
+        _record_node(config, tool, catalog.backups)
+        tool.warnings.append(
+            f"{made.label} has pages with bad checksums, so no backup expires. Run the status playbook."
+        )
+    else:
+        tool.copy(["expire"], "expiring old backups", progress)
     return f"{made.label}: {kind} backup of {made.size // 2**20} MB in {time.monotonic() - began:.1f} s, from {source}."
 
 

@@ -10,14 +10,17 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import re
 import shutil
 import time
 from pathlib import Path
+from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..postgres import pgdata, private_instance
+from ..postgres import pgdata, private_instance, verification
 from ..postgres.clone import write_json
+from ..postgres.gateway import SUPERUSER, Session
 from . import health
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress, brief
@@ -26,6 +29,30 @@ from .scratch import Scratch, refuse_without_space, tablespaces_of
 from .target import Target
 
 CHECK_SECONDS = 7 * 86400
+_NO_DAMAGE = re.compile(
+    "out of (shared )?memory|No space left|canceling|terminating|Too many open|permission denied|must be (pre)?loaded"
+    "|preload|could not (load library|access file)|does not exist|cannot be used|not supported"
+)
+
+
+def reports_damage(output: str) -> bool:
+    """Return whether pg_amcheck's standard output does. It also has the errors of queries that failed otherwise."""
+    errors = re.findall(r"(?m)^ +(?:ERROR|FATAL): +(.*)", output)
+    return bool(re.search(r'(?m)^heap table ".*", block', output)) or not all(map(_NO_DAMAGE.search, errors))
+
+
+def _disarm(socket_directory: Path) -> None:
+    """Remove from the copy what would block the check: locks, event triggers, settings, and an older amcheck."""
+    login: dict[str, Any] = {"host": str(socket_directory), "port": private_instance.PORT, "user": SUPERUSER}
+    with contextlib.closing(Session(**login)) as session:
+        databases = session.ask(verification.DATABASES)
+        session.ask("DELETE FROM pg_db_role_setting")
+    for (database,) in databases:
+        with contextlib.closing(Session(**login, dbname=database)) as session:
+            for (name,) in session.ask("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()"):
+                session.ask("ROLLBACK PREPARED %s", (name,), seconds=CHECK_SECONDS)
+            session.ask("UPDATE pg_event_trigger SET evtenabled = 'D'")
+            session.ask("DROP EXTENSION IF EXISTS amcheck CASCADE", seconds=CHECK_SECONDS)
 
 
 def _amcheck(config: BackupConfig, socket_directory: Path) -> None:
@@ -34,20 +61,25 @@ def _amcheck(config: BackupConfig, socket_directory: Path) -> None:
     environment = private_instance.environment(socket_directory, private_instance.PORT, version)
     done = run(argv, timeout=CHECK_SECONDS, env=environment)
     if done.rc != 0:
-        raise PghaError("pg_amcheck found damage.", ran=argv, said=(done.stdout + done.stderr)[:2000])
+        found = "found damage" if reports_damage(done.stdout) else "could not complete its check"
+        raise PghaError(f"pg_amcheck {found}.", ran=argv, said=(done.stdout + done.stderr)[:2000])
 
 
 def _verify(config: BackupConfig, tool: PgBackRest, place: Path, progress: Progress) -> str:
     planned = plan(config, tool, Target())
     backup, timeline = planned.backups[0], planned.timeline
-    refuse_without_space(backup, [place.parent])
+    if backup.damaged:
+        raise PghaError(f"{backup.label} has pages with bad checksums, in {', '.join(tool.damage(backup)[1][:5])}.")
+    refuse_without_space(backup, place.parent, {})
     place.mkdir(mode=0o700)
     private = {live: place / f"tablespace-{n}" for n, live in enumerate(tablespaces_of(config, tool, backup))}
     scratch = Scratch(config, tool, place / "data", private, progress)
     scratch.restore(backup, timeline)
-    with scratch.recovered(timeline, {"fsync": "off"}) as socket_directory:
+    logins = {"event_triggers": "off"} if (pgdata.major_version(config.binaries) or 0) >= 17 else {}
+    with scratch.recovered(timeline, {"fsync": "off", **logins}) as socket_directory:
         planned.refuse_early_end(scratch.place)
         progress("pg_amcheck")
+        _disarm(socket_directory)
         _amcheck(config, socket_directory)
     return backup.label
 

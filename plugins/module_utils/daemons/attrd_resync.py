@@ -14,8 +14,6 @@ Conversely, a removed node stays in the node cache of Pacemaker's controllers, a
 CIB. After a power loss of all nodes, the cluster would wait to fence that node, which is impossible, and start nothing.
 Such a CIB entry has a name and no attributes.
 
-The pacemaker role installs this file as a stand-alone script: it may import only the standard library.
-
 This module util is private to the collection.
 """
 
@@ -31,6 +29,8 @@ import sys
 import time
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Sequence
+
+from ..common.sd_notify import keep_alive
 
 LOG = logging.getLogger("pgha-recall")
 """Logs to standard error, which systemd sends to the journal."""
@@ -124,6 +124,7 @@ def main(arguments: Sequence[str]) -> int:
         return 2
     members, fast_until = Members(), time.monotonic() + FAST_POLL_PERIOD
     while True:
+        keep_alive()
         if step(arguments[0]):
             LOG.warning("the CIB had no transient attributes for %s: rewriting them", arguments[0])
         for name in purge_removed_nodes(arguments[0]):

@@ -8,8 +8,6 @@ interval costs more than it gains. This service waits on a pidfd for the postmas
 down, reports a resource failure. Pacemaker then recovers as after a failed monitor. The service makes no failover
 decisions; without it the monitor finds the same failure a little later.
 
-The stack_pacemaker role installs this file as a stand-alone script: it may import only the standard library.
-
 This module util is private to the collection.
 """
 
@@ -26,9 +24,12 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from ..common.sd_notify import keep_alive
+
 LOG = logging.getLogger("pgha-watch")
 """Logs to standard error, which systemd sends to the journal."""
 POLL_SECONDS = 0.5
+ALIVE_MILLISECONDS = 10_000
 REPORT_SECONDS = 30
 PROBE_SECONDS = 10.0
 HANG_SECONDS = 60.0
@@ -80,7 +81,8 @@ class Watch:
                 return False
             poll = select.poll()
             poll.register(handle, select.POLLIN)
-            poll.poll()
+            while not poll.poll(ALIVE_MILLISECONDS):
+                keep_alive()
         finally:
             os.close(handle)
         # Every shutdown mode, including immediate, removes postmaster.pid before the process exits.
@@ -91,6 +93,7 @@ class Watch:
     def run(self) -> None:
         """Watch until killed."""
         while True:
+            keep_alive()
             if not self.once():
                 time.sleep(POLL_SECONDS)
 

@@ -9,7 +9,6 @@ was offline is stale. This service answers two questions:
 - Is this node's CIB current? Only then does it set ``pgha-current``, without which the node cannot be promoted.
 - May the local primary run without its synchronous standby? pgha-pg-ctl asks before it drops the standby.
 
-The stack_pacemaker role installs this file as a stand-alone script: it may import only the standard library.
 This module util is private to the collection.
 """
 
@@ -26,6 +25,8 @@ import xml.etree.ElementTree as ET
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+
+from ..common.sd_notify import keep_alive
 
 LOG = logging.getLogger("pgha-guard")
 CURRENT, RANK = "pgha-current", "pgha-rank"
@@ -260,6 +261,7 @@ class Guard:
     def serve(self, listener: socket.socket) -> None:
         """Poll periodically and answer requests in between, until killed."""
         while True:
+            keep_alive()
             self.step()
             ends = time.monotonic() + POLL_SECONDS
             while (left := ends - time.monotonic()) > 0:

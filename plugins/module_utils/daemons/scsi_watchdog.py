@@ -29,6 +29,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..common.sd_notify import keep_alive
+
 LOG = logging.getLogger("pgha-disk-watch")
 """Logs to standard error, which systemd sends to the journal."""
 POLL_SECONDS = 5.0
@@ -134,6 +136,7 @@ class Watch:
     def run(self) -> None:
         """Poll until killed."""
         while True:
+            keep_alive()
             self.once()
             time.sleep(POLL_SECONDS)
 

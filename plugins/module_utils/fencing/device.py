@@ -25,7 +25,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 
-_NAME = re.compile(r"[a-z][a-z0-9-]*")
+_NAME = re.compile(r"[a-z][a-z0-9-]*(\.[a-z0-9-]+)*")
 _KEY = re.compile(r"[a-z][a-z0-9_]*")
 # ipmitool reads one line of at most 20 bytes (16 with IPMI 1.5).
 IPMI_PASSWORD_BYTES = 20
@@ -80,7 +80,7 @@ def device_of(raw: Mapping[str, Any]) -> Device:
         return PghaError(f"The fence device '{name}' {what}.", next_step="correct it in the inventory")
 
     if not _NAME.fullmatch(name):
-        raise refuse("needs a name of lower-case letters, digits and hyphens")
+        raise refuse("needs a name of lower-case letters, digits, hyphens and dots")
     agent, server = str(raw.get("agent", "")), str(raw.get("server", ""))
     if not re.fullmatch(r"fence_[a-z0-9_]+", agent):
         raise refuse(f"names the agent '{agent}', which is not a fence agent")

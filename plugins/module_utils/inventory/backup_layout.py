@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..backup.config import CONFIG_DIRECTORY
+from ..backup.config import CONFIG_DIRECTORY, STATE_DIRECTORY
 from ..common.sizes import size_in_bytes
 from .backup_readers import NEVER
 
@@ -66,17 +66,19 @@ def backup_layout(
     hosts = {one["name"]: one for one in topology["hosts"]}
     keeper, port, is_node = topology["backup"], backup["port"], name in topology["database"]
     options: dict[str, Any] = {**COMMON, "process-max": backup["processes"]}
+    # In /tmp, the first user of pgBackRest would own the directory.
+    options["lock-path"] = str(STATE_DIRECTORY / cluster / "lock")
     options |= _remote("repo1", hosts[keeper], port, cluster) if keeper and is_node else _repository(backup)
     # pgBackRest restores and archives pg1. Without a repository host, a node also reads from the others.
     nodes = [name] * is_node + [one for one in topology["database"] if one != name and not (keeper and is_node)]
     for number, node in enumerate(nodes, start=1):
         options |= {f"pg{number}-path": postgres[node]["data_directory"], f"pg{number}-port": postgres[node]["port"]}
         options |= _remote(f"pg{number}", hosts[node], port, cluster) if node != name else {}
-    queue = size_in_bytes(backup["archive_queue_max"])
+    queue = size_in_bytes(backup["archive_queue_max"]) or 0
     jobs = ["full", "incremental"] * (not keeper or not is_node) + ["verify"] * is_node
     address = hosts[name]["address"]
     return {
-        "options": options | ({"archive-push-queue-max": queue} if is_node else {}),
+        "options": options | ({"archive-push-queue-max": queue} if is_node and queue else {}),
         "address": address,
         "port": port,
         "clients": [keeper] if keeper and is_node else [one for one in topology["database"] if one != name],
@@ -89,6 +91,9 @@ def backup_layout(
             "processes": backup["processes"],
             "verify_directory": backup["verify_directory"],
             "queue_bytes": queue,
+            "nodes": {"" if node == name else _reached_at(hosts[node]): node for node in topology["database"]},
+            "repository_path": backup["path"] if name == keeper else "",
+            "repository_host": bool(keeper),
             "max_age": backup["max_age_hours"] * 3600,
             "max_verified_age": 0 if backup["verify"] == NEVER else backup["max_verified_days"] * 86400,
         },

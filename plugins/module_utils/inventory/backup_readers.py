@@ -23,13 +23,13 @@ DEFAULTS: Mapping[str, Any] = {
     "incremental": "Mon..Sat 01:00",
     "verify": "Sun 05:00",
     "verify_directory": "",
-    "archive_queue_max": "4GB",
+    "archive_queue_max": "auto",
     "processes": 2,
     "max_age_hours": 30,
     "max_verified_days": 8,
 }
 PATHS = {"host": "/var/lib/pgbackrest", "s3": "/"}
-NEVER = "never"
+NEVER, AUTO = "never", "auto"
 
 
 def _schedule(value: Any) -> Any:
@@ -61,7 +61,7 @@ def backup(value: Any) -> Any:
         **dict.fromkeys(("full", "incremental", "verify"), _schedule),
         **dict.fromkeys(numbers, spellings.integer),
         encrypt=spellings.boolean,
-        archive_queue_max=sizes.size,
+        archive_queue_max=lambda size: AUTO if spellings.keyword(size) == AUTO else sizes.size(size),
         s3_endpoint=_endpoint,
         s3_bucket=_bucket,
     )

@@ -16,7 +16,7 @@ from typing import Any
 from ..common.sizes import size_in_bytes
 from ..model.inventory import Inventory, Problem, mapping
 from . import calendar_events
-from .backup_readers import NEVER
+from .backup_readers import AUTO, NEVER
 from .node_service_rules import PORTS, TAKEN
 from .schema import VARIABLES
 
@@ -72,8 +72,8 @@ def _keys(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
             yield key, f"{backup[key]!r} is not a number from {allowed[0]} to {allowed[-1]}"
     if not isinstance(backup["encrypt"], bool):
         yield "encrypt", "is neither true nor false"
-    if (size_in_bytes(backup["archive_queue_max"]) or 0) < MIN_QUEUE_BYTES:
-        yield "archive_queue_max", f"{backup['archive_queue_max']!r} is not a size of 64MB or more"
+    if backup["archive_queue_max"] != AUTO and (size_in_bytes(backup["archive_queue_max"]) or 0) < MIN_QUEUE_BYTES:
+        yield "archive_queue_max", f"{backup['archive_queue_max']!r} is neither auto nor a size of 64MB or more"
     for key in ("full", "incremental", "verify"):
         if backup[key] != NEVER and not calendar_events.is_valid(str(backup[key])):
             yield key, f"{backup[key]!r} is neither never nor a systemd calendar event in quotes, such as 'Sun 01:00'"

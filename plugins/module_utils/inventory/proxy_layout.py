@@ -37,6 +37,14 @@ def enabled(values: Mapping[str, Any]) -> dict[str, Any]:
     return found
 
 
+def _ports(proxies: Mapping[str, Any], hosts: Mapping[str, str]) -> Iterator[dict[str, Any]]:
+    """Yield what the primary checks."""
+    for host, address in hosts.items():
+        for name, settings in proxies.items():
+            for port in (settings[key] for key in sorted(settings) if key.endswith("port")):
+                yield {"name": f"{name} on {host} port {port}", "host": address, "port": port, "tls": name != "haproxy"}
+
+
 def layout(topology: Mapping[str, Any], values: Mapping[str, Any], port: int) -> dict[str, Any]:
     """Return the proxies' settings, hosts and addresses.
 
@@ -53,6 +61,7 @@ def layout(topology: Mapping[str, Any], values: Mapping[str, Any], port: int) ->
         "hosts": {name: public[name] for name in hosts},
         "nodes": {name: public[name] for name in topology["database"]},
         "port": port,
+        "ports": list(_ports(proxies, {name: public[name] for name in hosts} | ({"the VIP": vip} if vip else {}))),
         "vip": vip,
         "prefix": ipaddress.ip_network(values["networks"]["public"]).prefixlen if vip else None,
         "mover": ("keepalived" if topology["proxies"] else "pacemaker") if vip else "",

@@ -515,7 +515,7 @@ _BACKUP_KEYS = (
     ("incremental", "str", "When to take an incremental backup."),
     ("verify", "str", "When to restore and check the latest backup."),
     ("verify_directory", "path", "Where to restore it; by default beside the data directory."),
-    ("archive_queue_max", "str", "WAL that waits for the archive is dropped beyond this size. `pg_wal` must hold it."),
+    ("archive_queue_max", "str", "Unarchived WAL is dropped beyond this size; `auto` is half the room of `pg_wal`."),
     ("max_age_hours", "int", "An older latest backup is a problem."),
     ("max_verified_days", "int", "A longer time without a verification is a warning."),
     ("processes", "int", "The number of processes that copy and check."),
@@ -576,7 +576,7 @@ _HOST = {
         readers.fence_devices,
         default=[],
         keys={
-            "name": Key("str", "Unique in the cluster: lower-case letters, digits and hyphens.", required=True),
+            "name": Key("str", "Unique in the cluster: letters, digits, hyphens and dots.", required=True),
             "agent": Key("str", "The fence agent, such as `fence_ipmilan`.", required=True),
             "level": Key(
                 "int", "From 1 to 9. Levels are tried in order; all devices of a level must succeed.", default=1
@@ -623,6 +623,7 @@ _RUN = {
             "backup_running": "A running base backup is interrupted.",
             "slot_left_behind": "Replication slots that exist only on the old primary are lost.",
             "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
+            "data_damaged": "A node with known damage becomes the primary.",
             "data_loss": "In `async` mode, a drill may crash the primary, which can lose your own latest commits.",
             "collation_mismatch": "An upgrade proceeds although text indexes were built with other collation rules.",
             "subscription_reset": "After an upgrade from before 17, subscriptions must copy their tables again.",
@@ -725,6 +726,14 @@ _RUN = {
         spellings.boolean,
         default=False,
         playbooks=("fence_check",),
+    ),
+    "verify_max_rate": Variable(
+        "int",
+        Scope.RUN,
+        "How fast each node reads its data, in kB/s, from 32 to 1048576; 0 for no limit. `k` and `M` are accepted.",
+        readers.rate,
+        default=51200,
+        playbooks=("verify_data",),
     ),
     "rotate": Variable(
         "list",

@@ -9,7 +9,7 @@ Pure. The status and the node's alerts share these rules. This module util is pr
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields
 from typing import Any
 
 from .codes import Code
@@ -39,6 +39,8 @@ class BackupState:
     :ivar verified_age: the age of this node's last successful verification; ``verify_age`` that of its last attempt.
     :ivar lag_bytes: on a primary, the complete WAL files that wait to be archived.
     :ivar restoring: the target of a restore on this node that has begun to stop the cluster and is not complete.
+    :ivar running: a backup is running and advances. ``job_error`` is why the last one has failed.
+    :ivar damage: files of the latest backup with bad page checksums. They were read from ``damaged_node``.
     """
 
     checked: bool = False
@@ -56,6 +58,10 @@ class BackupState:
     max_age: float = 0.0
     max_verified_age: float = 0.0
     restoring: str = ""
+    running: bool = False
+    job_error: str = ""
+    damage: list[str] = field(default_factory=list)
+    damaged_node: str = ""
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> BackupState:
@@ -71,6 +77,15 @@ class BackupState:
             yield Finding(Code.ARCHIVE_LAGGING, f"{waiting}; beyond {self.queue_bytes // 2**20} MB, WAL is dropped")
         if self.gap:
             yield Finding(Code.ARCHIVE_GAP, f"the latest backup cannot be recovered to the present: {self.gap}")
+        if self.damage:
+            files, node = ", ".join(self.damage), self.damaged_node or "the node that it was read from"
+            yield Finding(
+                Code.BACKUP_DAMAGED, f"the backup {self.label} has found bad page checksums on {node}: {files}"
+            )
+        if self.job_error:
+            yield Finding(Code.BACKUP_FAILED, f"the last backup has failed: {self.job_error}")
+        if self.running:
+            return
         if self.backup_age is None:
             if self.checked and not self.error:
                 yield Finding(Code.BACKUP_OVERDUE, "the repository has no backup of this database")

@@ -22,6 +22,7 @@ from .manager import ManagerState, Member
 from .replication import Replica, ReplicationState, Slot
 from .service import Condition, DataDirectory, Role, ServiceState
 from .settings import Settings
+from .vitals import Vitals
 from .wal import Copy
 
 
@@ -116,6 +117,7 @@ class NodeState:
     package_version: str = ""
     updates_available: bool = False
     backup: BackupState | None = None
+    vitals: Vitals = field(default_factory=Vitals)
 
     @property
     def role(self) -> Role:
@@ -190,6 +192,12 @@ class ClusterState:
     def primary(self) -> NodeState | None:
         """The first node that accepts writes."""
         return next(iter(self.primaries), None)
+
+    @property
+    def damaged(self) -> set[str]:
+        """The names of the nodes with known damage, including the one that the latest backup has found it on."""
+        read_from = {node.backup.damaged_node for node in self.primaries if node.backup and node.backup.damage}
+        return {node.name for node in self.nodes if node.vitals.damaged or node.name in read_from}
 
     @property
     def units(self) -> list[str]:

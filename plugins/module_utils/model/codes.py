@@ -36,6 +36,7 @@ class Topic(enum.StrEnum):
     FENCING = "fencing"
     VIPS = "vips"
     BACKUPS = "backups"
+    ACCESS = "access"
     DRIFT = "drift"
 
 
@@ -93,6 +94,7 @@ class Code(enum.Enum):
     REJOIN_IN_PROGRESS = (Topic.NODES, _PROBLEM, "A former primary is becoming a standby by itself.")
     REJOIN_WAITING = (Topic.NODES, _PROBLEM, "A former primary does not rejoin by itself; the message says why.")
     START_WITHHELD = (Topic.NODES, _PROBLEM, "The cluster manager keeps PostgreSQL stopped until the operator decides.")
+    OBSERVER_STALE = (Topic.NODES, _PROBLEM, "pgha-observer publishes no state, so a node sends no alerts.")
     SERVICE_STOPPED = (Topic.NODES, _PROBLEM, "The service is not running on a node.")
     SERVICE_UNMANAGED = (Topic.NODES, _PROBLEM, "The service's systemd unit is running on a node without its disk.")
     POSTGRES_IN_RECOVERY = (Topic.NODES, _PROBLEM, "PostgreSQL is replaying WAL and does not accept connections yet.")
@@ -103,12 +105,21 @@ class Code(enum.Enum):
     STANDBY_NOT_STREAMING = (Topic.REPLICATION, _PROBLEM, "A standby is not streaming from the primary.")
     STANDBY_REPLAYING = (Topic.REPLICATION, _PROBLEM, "A standby is replaying its local WAL before it streams.")
     STANDBY_CATCHING_UP = (Topic.REPLICATION, _PROBLEM, "A standby is streaming but has not caught up.")
+    REPLAY_LAGGING = (Topic.REPLICATION, _PROBLEM, "WAL replay on a standby is paused, or 5 minutes behind.")
     WRITES_BLOCKED = (Topic.REPLICATION, _CRITICAL, "Commits on the primary are waiting for a standby that is down.")
     STRICT_MODE_NOT_ENFORCED = (Topic.REPLICATION, _PROBLEM, "The mode is strict, but synchronous replication is off.")
 
     SYSTEM_IDENTIFIER_MISMATCH = (Topic.DATA, _CRITICAL, "The nodes hold the data of different PostgreSQL clusters.")
     ARCHIVING_FAILING = (Topic.DATA, _PROBLEM, "WAL archiving is failing, so pg_wal grows.")
     DISK_NEARLY_FULL = (Topic.DATA, _PROBLEM, "A file system of PostgreSQL has less than 5 % and less than 10 GB free.")
+    DATA_DAMAGED = (Topic.DATA, _CRITICAL, "A node has a page with a bad checksum, or a damaged table or index.")
+    FILE_INACCESSIBLE = (Topic.DATA, _PROBLEM, "postgres cannot read or write a file in the data, so a rewind waits.")
+
+    CERTIFICATE_EXPIRING = (Topic.ACCESS, _WARNING, "A certificate expires within 30 days.")
+    CERTIFICATE_EXPIRED = (Topic.ACCESS, _PROBLEM, "A certificate has expired.")
+    PROXY_DOWN = (Topic.ACCESS, _PROBLEM, "A port of a proxy does not answer the primary.")
+    HBA_BYPASSED = (Topic.ACCESS, _PROBLEM, "The clients of a proxy can bypass a rule of postgresql_hba.")
+    HBA_BYPASS_ACCEPTED = (Topic.ACCESS, _WARNING, "The same, with pgha_accept_hba_bypass.")
 
     NO_QUORUM = (Topic.QUORUM, _CRITICAL, "The reachable nodes have no quorum.")
     VOTES_MISSING = (Topic.QUORUM, _PROBLEM, "Not all quorum votes are present.")
@@ -194,6 +205,8 @@ class Code(enum.Enum):
     )
     ARCHIVE_GAP = (Topic.BACKUPS, _PROBLEM, "The latest backup cannot be recovered to the end of the archive.")
     BACKUP_OVERDUE = (Topic.BACKUPS, _PROBLEM, "There is no backup, or the latest is older than max_age_hours.")
+    BACKUP_FAILED = (Topic.BACKUPS, _PROBLEM, "The last backup job failed, or has stopped advancing.")
+    BACKUP_DAMAGED = (Topic.BACKUPS, _CRITICAL, "The latest backup has pages with bad checksums.")
     BACKUP_VERIFY_FAILED = (Topic.BACKUPS, _PROBLEM, "The last verification of a backup failed.")
     BACKUP_NOT_VERIFIED = (Topic.BACKUPS, _WARNING, "No backup has been verified for max_verified_days.")
     RESTORE_INCOMPLETE = (Topic.BACKUPS, _PROBLEM, "restore.yml is in progress or was interrupted.")

@@ -29,6 +29,7 @@ class ClusterConfig:
     :ivar witness: the witness host; empty if there is none.
     :ivar fenced: the nodes that have a fence device.
     :ivar command: the operator's ``ansible-playbook`` command, up to the name of the playbook.
+    :ivar hba_bypasses: the rules of ``postgresql_hba`` that a proxy cannot enforce.
     """
 
     name: str = ""
@@ -38,6 +39,8 @@ class ClusterConfig:
     fenced: frozenset[str] = frozenset()
     accept_split_brain: bool = False
     command: str = ""
+    hba_bypasses: tuple[str, ...] = ()
+    accept_hba_bypass: bool = False
 
     def play(self, playbook: str, target: str = "") -> str:
         """Return the command that runs a playbook. Every advised playbook command is built here."""

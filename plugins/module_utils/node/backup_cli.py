@@ -16,8 +16,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..backup import config as backup_config
-from ..backup import health, job, restore, take, verify
-from ..backup.pgbackrest import PgBackRest, Progress
+from ..backup import health, job, job_state, restore, take, verify
+from ..backup.pgbackrest import SETTLE_SECONDS, PgBackRest, Progress
 from ..backup.target import Target
 from ..common import users
 from ..common.errors import PghaError
@@ -52,12 +52,14 @@ def verifies(state: snapshot.Snapshot | None, *, standbys: bool) -> bool:
     return state.name == min(state.manager.candidates if standbys else [], default=state.manager.primary)
 
 
-def _run(options: argparse.Namespace, config: backup_config.BackupConfig, progress: Progress) -> list[str]:
-    tool = PgBackRest(config.stanza)
+def _run(
+    options: argparse.Namespace, config: backup_config.BackupConfig, tool: PgBackRest, progress: Progress
+) -> list[str]:
     if options.verb == "backup":
         if options.scheduled and config.data_directory and not health.is_primary(config.data):
             return ["The primary takes the backup."]
-        return take.take(config, tool, options.type, progress)
+        with job_state.recording(config, progress) as advance:
+            return take.take(config, tool, options.type, advance)
     if not config.data_directory:
         raise PghaError(f"Run 'pgha-backup {config.stanza} {options.verb}' on a database node.")
     if options.verb == "verify":
@@ -90,19 +92,22 @@ class Report:
 def main(arguments: Sequence[str]) -> int:
     """Run a command line and return the exit status."""
     options, report = parser().parse_args(arguments), None
+    tool = PgBackRest(options.cluster, settle_seconds=SETTLE_SECONDS)
     try:
         config = backup_config.load(options.cluster)
         if os.geteuid() == 0:
             users.become(users.OWNER)
         report = Report(config, options.token)
         report.write(progress="starting")
-        lines = _run(options, config, report.progress)
+        lines = _run(options, config, tool, report.progress)
     except (PghaError, OSError) as failed:
         result = (failed if isinstance(failed, PghaError) else PghaError(str(failed))).as_result()
         sys.stderr.write(result["msg"] + "\n")
         if report:
             report.write(error=result["error"])
         return 1
-    report.write(lines=lines)
+    finally:
+        sys.stderr.writelines(f"pgBackRest: {warning}\n" for warning in tool.warnings)
+    report.write(lines=lines, warnings=[f"pgBackRest: {warning}" for warning in tool.warnings])
     sys.stdout.writelines(f"{line}\n" for line in lines)
     return 0

@@ -36,6 +36,7 @@ class NodeConfig:
     :ivar hook_user: the user that the alert hooks run as.
     :ivar failover_slots: the standbys synchronise logical failover slots.
     :ivar peers: the address at which the standbys reach each node.
+    :ivar proxies: the ``name``, ``host`` and ``port`` of each proxy, and whether it has its own certificate (``tls``).
     """
 
     cluster: str
@@ -57,6 +58,8 @@ class NodeConfig:
     failover_slots: bool = False
     patroni: bool = False
     peers: dict[str, str] = field(default_factory=dict)
+    config_directory: str = ""
+    proxies: list[dict[str, Any]] = field(default_factory=list)
 
     @property
     def membership_unit(self) -> str:

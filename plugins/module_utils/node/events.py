@@ -54,8 +54,20 @@ class Kind(enum.Enum):
     ARCHIVE_LAGGING = ("critical", "WAL has waited for the archive for 5 minutes, or fills 25 % of its queue.")
     ARCHIVE_GAP = ("critical", "The latest backup cannot be recovered to the end of the archive.")
     BACKUP_OVERDUE = ("critical", "There is no backup, or the latest is too old.")
+    BACKUP_FAILED = ("critical", "The last backup job failed, or has stopped advancing.")
+    BACKUP_DAMAGED = (
+        "critical",
+        "The latest backup has pages with bad checksums; `text` names the node and the files.",
+    )
     BACKUP_VERIFY_FAILED = ("critical", "The verification of a backup failed.")
     BACKUPS_HEALTHY = ("info", "The primary has none of these backup problems any more.")
+    DATA_DAMAGED = ("critical", "A node has counted a checksum failure, or `verify_data.yml` has found damage.")
+    DISK_NEARLY_FULL = ("critical", "A file system of PostgreSQL has less than 5 % and less than 10 GB free.")
+    REPLAY_LAGGING = ("warning", "WAL replay on a standby is paused, or 5 minutes behind.")
+    CERTIFICATE_EXPIRING = ("warning", "A certificate expires within 30 days.")
+    CERTIFICATE_EXPIRED = ("critical", "A certificate has expired.")
+    PROXY_DOWN = ("critical", "A port of a proxy does not answer the primary.")
+    PROBLEM_ENDED = ("info", "One of the last six has ended.")
 
 
 @dataclass(frozen=True)

@@ -23,6 +23,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path
 
+from ..common.sd_notify import keep_alive
 from . import snapshot
 from .config import load
 from .endpoints import Response, refusal, respond
@@ -31,7 +32,7 @@ LOG = logging.getLogger("pgha-health")
 MAX_REQUEST_BYTES = 8192
 MAX_CONNECTIONS = 128
 REQUEST_SECONDS = 2.0
-BIND_SECONDS = 5.0
+BIND_SECONDS = IDLE_SECONDS = 5.0
 LOOPBACK = ("127.0.0.0/8", "::1")
 
 
@@ -129,7 +130,8 @@ class HealthServer:
     def step(self) -> None:
         """Wait for the next event or deadline, and handle it."""
         oldest = next(iter(self._clients.values()), None)
-        for key, _events in self._selector.select(None if oldest is None else max(oldest.deadline - self._clock(), 0)):
+        wait = IDLE_SECONDS if oldest is None else max(oldest.deadline - self._clock(), 0)
+        for key, _events in self._selector.select(wait):
             if key.data is self._listener:
                 self._accept()
             elif key.data in self._clients:
@@ -151,6 +153,7 @@ def _listen_when_free(port: int) -> socket.socket:
             if not logged:
                 LOG.error("port %d is in use: stop the other program, or set pgha_health_port", port)
             logged = True
+        keep_alive()
         time.sleep(BIND_SECONDS)
 
 
@@ -160,4 +163,7 @@ def main(_arguments: Sequence[str]) -> int:
     config = load()
     server = HealthServer(_listen_when_free(config.health_port), [*LOOPBACK, *config.allowed])
     while True:
-        server.step()
+        keep_alive()
+        until = time.monotonic() + IDLE_SECONDS
+        while time.monotonic() < until:
+            server.step()

@@ -24,6 +24,10 @@ def _backup(read: Callable[[BackupState], float | None]) -> Callable[[Snapshot],
     return lambda state: read(state.backup) if state.backup else None
 
 
+def _free(name: str) -> Callable[[Snapshot], float | None]:
+    return lambda state: state.vitals.space.get(name, {}).get("free_bytes")
+
+
 GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
     "pgha_is_primary": ("1 if the node answers /primary.", lambda state: state.role == PRIMARY),
     "pgha_is_standby": ("1 if the node answers /replica.", lambda state: state.role == STANDBY),
@@ -66,6 +70,28 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         _backup(lambda one: one.has(Code.ARCHIVE_LAGGING)),
     ),
     "pgha_archive_gap": ("1 if WAL after the latest backup is missing.", _backup(lambda one: bool(one.gap))),
+    "pgha_backup_failed": ("1 if the last backup job failed.", _backup(lambda one: bool(one.job_error))),
+    "pgha_backup_damaged": ("1 if the latest backup has bad page checksums.", _backup(lambda one: bool(one.damage))),
+    "pgha_data_damaged": ("1 if the node has known damage.", lambda state: state.vitals.damaged),
+    "pgha_checksum_failures": (
+        "The checksum failures since the last verification without damage.",
+        lambda state: state.vitals.checksum_failures,
+    ),
+    "pgha_replay_paused": ("1 if WAL replay is paused on this standby.", lambda state: state.vitals.replay_paused),
+    "pgha_replay_lag_seconds": (
+        "How far the replay of the slowest standby of this primary is behind.",
+        lambda state: max(state.vitals.replay_seconds.values(), default=None),
+    ),
+    "pgha_certificate_expiry_seconds": (
+        "The time until the first certificate of this node, or on a primary of a proxy, expires.",
+        lambda state: min(state.vitals.certificates.values(), default=None),
+    ),
+    "pgha_proxies_down": (
+        "The ports of proxies that do not answer this primary.",
+        lambda state: list(state.vitals.proxies.values()).count(False) if state.vitals.proxies else None,
+    ),
+    "pgha_data_free_bytes": ("The free space for the data directory.", _free("data")),
+    "pgha_wal_free_bytes": ("The free space for WAL.", _free("wal")),
 }
 
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..agent.control.nagios import CRITICAL, LEVEL_NAMES, OK, UNKNOWN, WARNING
+from ..model.codes import Severity
 from .rejoin import plan
 from .snapshot import PRIMARY, STOPPED, Snapshot
 
@@ -42,6 +43,8 @@ def findings(state: Snapshot, *, streaming: bool) -> Iterator[tuple[int, str]]:
         yield from ((WARNING, one.message) for one in state.backup.problems())
     if state.backup:
         yield from ((WARNING, one.message) for one in state.backup.verification_problems())
+    for problem in (*state.vitals.problems(state.name), *state.vitals.space_problems(state.name)):
+        yield CRITICAL if problem.severity is Severity.CRITICAL else WARNING, problem.message
     if manager.paused:
         yield WARNING, "maintenance mode is on: there is no automatic failover"
     elif manager.primary and not state.redundant:

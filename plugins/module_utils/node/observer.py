@@ -22,8 +22,9 @@ from typing import Protocol
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, run
+from ..common.sd_notify import keep_alive
 from ..model.backups import BackupState
-from . import alerts, backup_watch, events, failover_slots, promotion_slots
+from . import alerts, backup_watch, events, failover_slots, promotion_slots, vitals
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .detector import Detector, Memory
 from .events import Event
@@ -111,6 +112,7 @@ class Observer:
         self._was_primary, self._housekeeping = False, Poll()
         self._backup: BackupState | None = None
         self._stalled_since: float | None = None
+        self._watch = vitals.Watch(config, clock)
 
     def _complain(self, what: str, error: Exception | None) -> None:
         """Log an error once, until it changes or ends."""
@@ -177,6 +179,7 @@ class Observer:
             redundant=is_redundant(self._view, self._seen, streaming=config.streaming),
             events=self._detector.memory.counts,
             backup=self._backup,
+            vitals=self._watch.vitals,
             unmanaged=self._detector.memory.paused and not self._view.quorum and self._seen.state in (PRIMARY, STANDBY),
             valid_until=self._clock() + POLL_SECONDS + config.tolerance,
         )
@@ -239,6 +242,13 @@ class Observer:
         except (PghaError, OSError) as error:
             self._complain("replication slots", error)
 
+    def _poll_vitals(self, *, primary: bool) -> None:
+        service, runs = self._service, self._seen.state in (PRIMARY, STANDBY)
+        try:
+            self._watch.poll(service.ask if runs and isinstance(service, PostgresProbe) else None, primary=primary)
+        except (PghaError, OSError) as error:
+            self._complain("vitals", error)
+
     def _report(self, found: list[Event]) -> None:
         """Send the events before storing them: the disk may be the problem."""
         memory, config, recorded = self._detector.memory, self._config, []
@@ -287,6 +297,7 @@ class Observer:
             reported = self._detector.fencing_result(node, result, detail)
             found += reported if min(others, default=state.name) == state.name else []
         found += self._detector.events(replace(state, manager=self._view), self._clock())
+        found += self._watch.events(self._detector.memory.vitals)
         try:
             self._report(found)
         except OSError as error:
@@ -294,6 +305,7 @@ class Observer:
         if due:
             self._maintain_slots()
             self._catch_up()
+            self._poll_vitals(primary=state.role == PRIMARY)
 
 
 def _shape(service: ServiceView) -> object:
@@ -320,5 +332,6 @@ def main(_arguments: Sequence[str]) -> int:
         config, manager_of(config), UnitProbe(config) if config.unit else PostgresProbe(config), dispatcher
     )
     while True:
+        keep_alive()
         observer.step()
         time.sleep(TICK_SECONDS)

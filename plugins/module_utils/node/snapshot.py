@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ..model.backups import BackupState
+from ..model.vitals import Vitals
 from .config import RUN_DIRECTORY
 
 PATH = RUN_DIRECTORY / "state.json"
@@ -100,6 +101,7 @@ class Snapshot:
     valid_until: float = 0.0
     backup: BackupState | None = None
     unmanaged: bool = False
+    vitals: Vitals = field(default_factory=Vitals)
 
     @property
     def role(self) -> str:
@@ -138,6 +140,7 @@ def parse(text: str) -> Snapshot:
     data = _known(Snapshot, json.loads(text))
     for name, kind in (("manager", ManagerView), ("service", ServiceView), ("rejoin", RejoinView)):
         data[name] = kind(**_known(kind, data[name]))
+    data["vitals"] = Vitals.of(data.get("vitals", {}))
     return Snapshot(**data | {"backup": BackupState.of(data["backup"]) if data.get("backup") else None})
 
 

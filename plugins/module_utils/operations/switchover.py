@@ -4,8 +4,8 @@
 """Preconditions of ``switchover.yml``: which standby may take over from the primary, and why the others may not.
 
 A switchover is never urgent, so anything that would make it slow, lossy or incomplete blocks it. The operator can
-accept four things by their code: aborting long transactions, interrupting a base backup, leaving replication slots
-behind on the old primary, and a gap in the WAL archive.
+accept five things by their code: aborting long transactions, interrupting a base backup, leaving replication slots
+behind on the old primary, a gap in the WAL archive, and known damage on the target.
 
 This module util is private to the collection.
 """
@@ -24,7 +24,7 @@ from ..postgres.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
 from .reasons import NO_QUORUM, SEE_STATUS, no_such_node
 
 LONG_TRANSACTION_SECONDS = 30.0
-ACCEPTABLE = frozenset({"long_transaction", "backup_running", "slot_left_behind", "not_archived"})
+ACCEPTABLE = frozenset({"long_transaction", "backup_running", "slot_left_behind", "not_archived", "data_damaged"})
 
 
 def _lag(target: NodeState, primary: NodeState, behind: int | None) -> Reason:
@@ -99,6 +99,8 @@ def _side_effects(cluster: ClusterState, primary: NodeState, target: NodeState) 
         yield unsafe(
             "slot_left_behind", f"the replication slots {', '.join(left)} exist on {name} only and would be lost."
         )
+    if target.name in cluster.damaged:
+        yield unsafe("data_damaged", f"{target.name} has damaged data; clone it first.")
     if service.archive_backlog:
         # A standby treats the WAL that it receives as archived, and a shutdown waits for the archiver.
         yield unsafe(
@@ -162,7 +164,7 @@ def choose(cluster: ClusterState) -> str:
         for node in cluster.others(primary.name)
         if not switchover_verdict(cluster, node.name, ACCEPTABLE).blocks
     ]
-    return min(eligible, key=lambda name: cluster.replica(name).lag_bytes or 0, default="")
+    return min(eligible, key=lambda name: (name in cluster.damaged, cluster.replica(name).lag_bytes or 0), default="")
 
 
 def refusal(operation: str, reasons: Iterable[Reason]) -> PghaError:

@@ -22,6 +22,7 @@ import contextlib
 import fcntl
 import json
 import os
+import re
 import shutil
 import subprocess
 import time
@@ -40,6 +41,8 @@ from .wal_directory import STAGING
 
 TABLESPACE_COPY = "pgha-clone"
 STOP_SECONDS = 10
+STALL_SECONDS = 3600.0
+"""The tools are silent during the checkpoint at the start and the sync at the end."""
 
 
 @dataclass(frozen=True)
@@ -128,6 +131,23 @@ def locked(data_directory: Path) -> Iterator[TextIO]:
         yield progress
 
 
+def warnings_in(output: str) -> dict[str, list[str]]:
+    """Return a tool's warnings as part of a module's result."""
+    found = dict.fromkeys(line.strip() for line in output.splitlines() if re.search("(?i)\\bwarn(ing)?:", line))
+    return {"warnings": list(found)} if found else {}
+
+
+def _wait_while_advancing(copy: subprocess.Popen[bytes], timeout: float, progress: TextIO) -> int:
+    deadline, written = time.monotonic() + timeout, -1
+    while (size := os.fstat(progress.fileno()).st_size) != written:
+        written, left = size, deadline - time.monotonic()
+        if left <= STALL_SECONDS:
+            return copy.wait(left)
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            return copy.wait(STALL_SECONDS)
+    raise PghaError(f"The copy has not advanced for {STALL_SECONDS:g} seconds.", next_step="run this again")
+
+
 def run_copy(call: list[str], password: str | None, timeout: float, progress: TextIO) -> None:
     """Run a long copy and write its output to the progress file."""
     progress.truncate(0)
@@ -137,7 +157,7 @@ def run_copy(call: list[str], password: str | None, timeout: float, progress: Te
     except FileNotFoundError as missing:
         raise PghaError(f"{call[0]} is not installed.", ran=call) from missing
     try:
-        status = copy.wait(timeout)
+        status = _wait_while_advancing(copy, timeout, progress)
     except subprocess.TimeoutExpired as expired:
         raise PghaError(f"The copy took longer than {timeout:g} seconds.", ran=call) from expired
     finally:

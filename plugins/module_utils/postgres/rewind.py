@@ -7,7 +7,8 @@ Working names next to the data directory:
 
 - ``<data>.pgha-rewind.json``: exists while pg_rewind modifies the data directory, and holds its inode. A directory that
   it names is inconsistent and is never started; the next run clones.
-- ``<data>.pgha-diverged-<UTC time>``: the WAL of the undone changes, so that no write vanishes without a trace (S4).
+- ``<data>.pgha-diverged-<UTC time>``: the WAL of the undone changes, so that no write vanishes without a trace (S4),
+  and in ``log`` the server log, if that was in the data directory.
 - ``<data>.pgha-common-wal``: exists during a rewind, with the WAL that its replay needs and pg_rewind would delete.
 
 This module util is private to the collection.
@@ -18,8 +19,10 @@ from __future__ import annotations
 import contextlib
 import functools
 import hashlib
+import re
 import shutil
 import tempfile
+import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -28,8 +31,8 @@ from typing import Any, TextIO
 from ..common.errors import PghaError
 from ..common.files import sync
 from ..common.runner import Completed, Runner, run
-from . import gateway, parse, pgdata, tablespace_isolation, wal_supply
-from .clone import conninfo, run_copy, write_json
+from . import file_access, gateway, parse, pgdata, tablespace_isolation, wal_supply
+from .clone import conninfo, run_copy, warnings_in, write_json
 from .model import Control, History, Lsn, Position, State
 from .pgdata_swap import mark_standby
 from .plan import Source
@@ -40,11 +43,30 @@ from .wal_supply import WalArchive
 
 ALL_WAL = 2**31 - 1
 """The maximum of wal_keep_size, in megabytes."""
+RETRY_SECONDS = (1.0, 5.0)
+_PASSING = re.compile(
+    "(?i)connection (refused|reset|timed out)|timeout expired|no route to host|network is unreachable|does not respond"
+    "|too many (clients|connections)|connection slots|database system is|closed the connection|terminating connection"
+    "|EOF detected|unexpected eof|has been closed unexpectedly"
+)
 CLEAN_SHUTDOWN = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
 
 
 class WalGoneError(PghaError):
     """A rewind needs WAL that no longer exists anywhere. pg_rewind has not run. The message is the reason."""
+
+
+class RewindRefusedError(PghaError):
+    """pg_rewind cannot rewind this data, and has not changed it. The message is the reason."""
+
+
+class InaccessibleFileError(PghaError):
+    """A rewind has to wait until the operator has removed a file. Nothing was changed."""
+
+
+def is_passing(error: PghaError) -> bool:
+    """Return whether a failure is that of a connection, and so no reason for a clone."""
+    return _PASSING.search(f"{error.message} {error.said or ''}") is not None
 
 
 @dataclass(frozen=True)
@@ -81,6 +103,21 @@ class Rewinder:
             return f"the primary no longer has the WAL from {divergence.lsn} on: {gone}"
         if not self._same_wal(control, divergence, source):
             return f"its WAL before {divergence} is not provably the primary's"
+        return self._check_files()
+
+    def _check_files(self) -> str:
+        """Return what rules out only a rewind: a clone copies nothing that lies beside the live data in a tablespace.
+
+        :raises InaccessibleFileError: one that would fail both.
+        """
+        step = "move it out of the data directory, or give it to postgres"
+        if name := file_access.unreadable_on(self.login):
+            if re.match(r"pg_tblspc/\d+/(?!PG_)", name):
+                return f"pg_rewind cannot read {name} on the primary"
+            raise InaccessibleFileError(f"PostgreSQL on the primary cannot read {name}; {step}")
+        own = file_access.inaccessible(self.data, self.data.owner())
+        if own and (own := file_access.on_both(self.login, self.data, own)):
+            raise InaccessibleFileError(f"PostgreSQL cannot write {own[0]} on this node; {step}")
         return ""
 
     def _same_wal(self, control: Control, divergence: Position, source: Source) -> bool:
@@ -254,15 +291,13 @@ class Rewinder:
         common = self._common_wal(control, history, divergence.lsn)
         gateway.checkpoint(dict(self.login))
         kept = self.keep_diverged(control, divergence, stamp)
+        self._keep_logs(kept)
         journal = pgdata.beside(self.data, "rewind.json")
         with self._preserved(common):
             complete = gateway.flushed(dict(self.login))
-            # The data is intact up to here. Writing the journal earlier would force a needless clone after a failure.
-            write_json(journal, {"inode": self.data.stat().st_ino, "stamp": stamp})
-            with tablespace_isolation.isolated(self.data):
-                run_copy(self._argv(), self.login.get("password"), self.timeout, progress)
+            self._run(journal, stamp, progress)
         progress.seek(0)
-        cost = _cost(progress.read())
+        cost = _cost(said := progress.read())
         if cost is None:
             raise PghaError("pg_rewind found no divergence, although the timelines have diverged.")
         # It describes the clone that this directory once was, and would be mistaken for its current state.
@@ -272,7 +307,40 @@ class Rewinder:
         mark_standby(self.data)
         journal.unlink()
         sync(self.data.parent)
-        return {"copied_bytes": cost, "diverged_wal": str(kept), "progress_file": progress.name}
+        return {"copied_bytes": cost, "diverged_wal": str(kept), "progress_file": progress.name, **warnings_in(said)}
+
+    def _run(self, journal: Path, stamp: str, progress: TextIO) -> None:
+        """Run pg_rewind, and again after a failed connection. It prints the size before it changes a file."""
+        for pause in (*RETRY_SECONDS, None):
+            # The data is intact up to here. Writing the journal earlier would force a needless clone after a failure.
+            write_json(journal, {"inode": self.data.stat().st_ino, "stamp": stamp})
+            try:
+                with tablespace_isolation.isolated(self.data):
+                    run_copy(self._argv(), self.login.get("password"), self.timeout, progress)
+            except PghaError as failed:
+                progress.seek(0)
+                # Without its own error message the output may be incomplete, as on a full disk.
+                if "need to copy" in (said := progress.read()) or "pg_rewind: error" not in said:
+                    raise
+                journal.unlink()
+                if not is_passing(failed) and "connection to server" not in said:
+                    raise RewindRefusedError(" ".join((failed.said or "").split())) from failed
+                if pause is None:
+                    raise
+                time.sleep(pause)
+            else:
+                return
+
+    def _keep_logs(self, kept: Path) -> None:
+        """Move the logging collector's files out of the data directory, where pg_rewind would delete them."""
+        call = [str(self.binaries / "postgres"), "-D", str(self.data), "-C", "log_directory"]
+        call += ["-c", f"config_file={self.config_file}"] if self.config_file else []
+        logs = (self.data / (self.runner(call, timeout=self.timeout).stdout.strip() or "log")).resolve()
+        if logs.is_dir() and logs.is_relative_to(self.data):
+            for file in sorted(logs.iterdir()):
+                if file.is_file() and (logs != self.data or file.suffix in (".log", ".csv", ".json")):
+                    (kept / "log").mkdir(mode=0o700, exist_ok=True)
+                    shutil.move(file, kept / "log" / file.name)
 
     def _drop_segments_after(self, complete: Lsn, segment_bytes: int) -> None:
         """Remove what the primary wrote during the copy, so that only the last segment can be incomplete."""

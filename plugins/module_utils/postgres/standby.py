@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import re
 import time
@@ -17,13 +18,15 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, TextIO
 
+from ..common import detached
 from ..common.errors import PghaError
+from ..common.progress import last_line
 from . import auto_conf, gateway, pgdata, tablespace_isolation, wal_directory, wal_supply
-from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers, utc_stamp
+from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers, utc_stamp, warnings_in
 from .model import Control, Position, State
 from .pgdata_swap import drop_older, mark_standby, put_in_place
 from .plan import CloneStep, Decision, Source, Target, clone_plan, position_of, refuse_source
-from .rewind import CLEAN_SHUTDOWN, Rewinder, WalGoneError
+from .rewind import CLEAN_SHUTDOWN, InaccessibleFileError, Rewinder, RewindRefusedError, WalGoneError, is_passing
 from .wal_supply import WalArchive
 
 CONNECTION = ("host", "port", "user", "sslmode", "sslrootcert")
@@ -172,6 +175,8 @@ class Job:
             measurable = self.estimate and not blocker and control.state in CLEAN_SHUTDOWN
             return blocker, self.rewinder.cost() if measurable else None
         except PghaError as failed:
+            if isinstance(failed, InaccessibleFileError) or is_passing(failed):
+                raise
             return str(failed.said or failed), None
 
     @property
@@ -206,7 +211,14 @@ class Job:
         origin = {"stamp": utc_stamp(), "source": given["host"], "system_identifier": source.system_identifier}
         if self.restorer:
             label = self.restorer(origin, progress)
-            return {"backup": label, "moved_aside": put_in_place(self.data), "progress_file": progress.name}
+            progress.seek(0)
+            moved = put_in_place(self.data)
+            return {
+                "backup": label,
+                "moved_aside": moved,
+                "progress_file": progress.name,
+                **warnings_in(progress.read()),
+            }
         self.log(f"cloning {given['host']} for {self.data}; progress in {progress.name}")
         options = CloneOptions(
             connection={**gateway.KEEPALIVE, **self.connection},
@@ -221,7 +233,13 @@ class Job:
         copied = clone(self.data, self.binaries, options, origin, progress)
         moved = put_in_place(self.data)
         self.log(f"cloned {copied} bytes from {given['host']}; the old data directory is {moved or 'none'}")
-        return {"copied_bytes": copied, "moved_aside": moved, "progress_file": progress.name}
+        progress.seek(0)
+        return {
+            "copied_bytes": copied,
+            "moved_aside": moved,
+            "progress_file": progress.name,
+            **warnings_in(progress.read()),
+        }
 
     def rewind(self, source: Source, target: Target, progress: TextIO) -> dict[str, Any]:
         """Rewind. Lost WAL or a failure inside pg_rewind is returned as a result, and the next plan chooses a clone.
@@ -233,7 +251,7 @@ class Job:
         self.log(f"rewinding {self.data} to {self.given['host']}; progress in {progress.name}")
         try:
             done = self.rewinder.rewind(target.control, source.history, utc_stamp(), progress)
-        except WalGoneError as gone:
+        except (WalGoneError, RewindRefusedError) as gone:
             self.log(f"rewinding is impossible, cloning instead: {gone.message}")
             return {"rewind_failed": gone.message}
         except (PghaError, OSError) as failed:
@@ -322,6 +340,20 @@ def _with_rewind_failure(step: CloneStep, failed: str) -> CloneStep:
     return replace(step, reason=f"a rewind failed ({failed.splitlines()[-1]})") if failed else step
 
 
+def _followed(job: Job, converge: detached.Work) -> dict[str, Any]:
+    """Run detached. The result of an interrupted run is taken over only if the primary has the same history."""
+    base = pgdata.beside(job.data, "job")
+    found = None
+    if detached.wait_for_end(base, job.given["wait"]):
+        source = gateway.source(job.login, "", "")
+        request = {name: value for name, value in job.given.items() if name not in ("password", "wait")}
+        key = json.dumps([request, source.system_identifier, source.history.timeline], sort_keys=True, default=str)
+        found = detached.follow(base, key, converge, job.given["wait"])
+    if found is None:
+        return {"changed": True, "finished": False, "progress": last_line(pgdata.beside(job.data, "progress"))}
+    return {**found, "finished": True}
+
+
 def work(
     given: Mapping[str, Any],
     *,
@@ -339,6 +371,10 @@ def work(
         data, binaries = Path(given["data_directory"]).resolve(), Path(given["bin_directory"])
         check_options(given, data)
         job = Job(given, data, binaries, log, estimate=check_mode, restorer=restorer, archive=archive)
+        if given.get("wait") and not check_mode:
+            return _followed(
+                job, lambda: work({**given, "wait": 0}, check_mode=False, log=log, restorer=restorer, archive=archive)
+            )
         step, source, _target = job.plan(force=given["force"])
         announced = job.result(step, source)
         if check_mode or not announced["changed"]:

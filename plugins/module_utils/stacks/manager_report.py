@@ -136,7 +136,7 @@ class ManagerReportStack(Stack):
                 "reached": bool(one),
                 **{key: one.get(key) or {} for key in ("postgres", "crm", "disk", "fencing")},
                 **{key: one.get(key) or [] for key in ("addresses", "unheard")},
-                **{key: one[key] for key in ("watchdog", "rejoin", "backup") if key in one},
+                **{key: one[key] for key in ("watchdog", "rejoin", "backup", "vitals") if key in one},
             }
             for name, one in answers.items()
         ]
@@ -154,7 +154,7 @@ class ManagerReportStack(Stack):
                 **{key: one.get(key) or {} for key in ("postgres", "settings", "disk")},
                 "version": str(one.get("version") or ""),
                 "updates": bool(one.get("updates")),
-                **({"backup": one["backup"]} if "backup" in one else {}),
+                **{key: one[key] for key in ("backup", "vitals") if key in one},
                 "resources": (one.get("crm") or {}).get("configured_resources") or [],
                 "attributes": attributes.get(name, {}),
                 "member": membership(known.get(name)).value,

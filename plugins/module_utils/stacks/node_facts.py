@@ -27,6 +27,7 @@ from ..model.service import (
     StoredObjects,
 )
 from ..model.settings import Assignment, Origin, Settings
+from ..model.vitals import Vitals
 from ..model.wal import Position, Wal
 from ..node.rejoin import plan
 from ..postgres.model import HALF_REWOUND, REPLAYS, UPDATE, Lsn, State
@@ -193,4 +194,5 @@ def read_node(server: Facts, member: Member) -> NodeState:
         package_version=str(server.get("version") or ""),
         updates_available=bool(server.get("updates")),
         backup=BackupState.of(server["backup"]) if server.get("backup") else None,
+        vitals=Vitals.of(server.get("vitals") or {}),
     )

@@ -44,6 +44,8 @@ def read_observed(servers: Sequence[Mapping[str, Any]], expected: Mapping[str, A
         fenced=frozenset(expected["fenced"]),
         accept_split_brain=bool(expected["accept_split_brain"]),
         command=expected["command"],
+        hba_bypasses=tuple(expected.get("hba_bypasses", ())),
+        accept_hba_bypass=bool(expected.get("accept_hba_bypass")),
     )
     return stack_named(expected["stack"]).read_observed(servers, config)
 

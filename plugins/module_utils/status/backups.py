@@ -15,6 +15,7 @@ from ..model.backups import BackupState, age
 from ..model.cluster import ClusterState
 from ..model.codes import Code
 from ..model.findings import Finding
+from . import vitals
 from .units import size
 
 
@@ -29,6 +30,8 @@ def state_of(cluster: ClusterState) -> BackupState | None:
         states[0],
         verified_age=min((one.verified_age for one in states if one.verified_age is not None), default=None),
         verify_error=min(attempts)[1] if attempts else "",
+        # Without a repository host, the job may have run on a former primary.
+        job_error=max(one.job_error for one in states if one.label == states[0].label),
         restoring=max(one.restoring for one in states),
     )
 
@@ -44,6 +47,9 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     repair = 'repair the repository: docs/runbooks/status.md, "Backups are failing"'
     actions = {Code.ARCHIVE_GAP: play("backup"), Code.BACKUP_OVERDUE: play("backup")}
     actions[Code.BACKUP_VERIFY_FAILED] = f"fix the cause or take a full backup; then {play('verify_backup')}"
+    actions[Code.BACKUP_FAILED] = f"fix the cause; then {play('backup')}"
+    first = vitals.repair(cluster, state.damaged_node) if state.damaged_node else play("verify_data")
+    actions[Code.BACKUP_DAMAGED] = f"{first}; then {play('backup')} -e pgha_backup_type=full"
     for one in (*state.problems(), *state.verification_problems()):
         yield replace(one, action=actions.get(one.code, repair))
     unverified = state.oldest_age if state.verified_age is None else state.verified_age

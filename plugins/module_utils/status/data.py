@@ -13,10 +13,8 @@ from collections.abc import Iterator
 from ..model.cluster import ClusterState
 from ..model.codes import Code
 from ..model.findings import Finding
+from ..model.vitals import is_nearly_full
 from .units import size
-
-LOW_SHARE, LOW_BYTES = 0.05, 10 * 2**30
-"""Free space is low when it is below both. On a large disk, 5 % can last for weeks."""
 
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:
@@ -39,7 +37,7 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             )
     for node in cluster.nodes:
         for usage in node.data.file_systems:
-            if usage.free_bytes < min(usage.total_bytes * LOW_SHARE, LOW_BYTES):
+            if is_nearly_full(usage.total_bytes, usage.free_bytes):
                 yield Finding(
                     Code.DISK_NEARLY_FULL,
                     f"the file system of {usage.directory} on {node.name} is nearly full: {size(usage.free_bytes)} of "

@@ -45,6 +45,7 @@ def _node(cluster: ClusterState, node: NodeState) -> dict[str, object]:
         "timeline": node.data.timeline,
         "lsn": node.data.lsn,
         "lag_bytes": replica.lag_bytes,
+        "replay_lag_bytes": node.replication.replay_lag_bytes,
         "lag_seconds": replica.lag_seconds,
         "sync_state": replica.sync_state,
         "fencing": check_of(cluster, node.name).verdict.value,

@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code, Topic
 from ..model.findings import Finding, actions, problems
-from . import backups, data, fencing, manager, nodes, quorum, recovery_advice, replication, settings, vips
+from . import backups, data, fencing, manager, nodes, quorum, recovery_advice, replication, settings, vips, vitals
 from . import primary as primaries
 
 
@@ -63,6 +63,7 @@ def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Find
     yield from fencing.findings(cluster)
     yield from vips.findings(cluster)
     yield from backups.findings(cluster)
+    yield from vitals.findings(cluster)
 
 
 def _health(cluster: ClusterState, primary: NodeState | None, findings: Sequence[Finding]) -> Health:

@@ -51,13 +51,14 @@ def headline(status: Status) -> str:
 def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
     """Return the cells of a node, in the order of :data:`COLUMNS`."""
     replica, fencing = cluster.replica(node.name), check_of(cluster, node.name).verdict
+    behind = (replica.lag_bytes or 0) + node.replication.replay_lag_bytes
     return (
         node.name,
         node.member.membership.value + ("" if node.reached else ", unreachable"),
         node.role.value,
         str(node.data.timeline or "-"),
         node.data.lsn or "-",
-        "-" if replica.lag_bytes is None else f"{size(replica.lag_bytes)}, {replica.lag_seconds or 0:.1f} s",
+        "-" if replica.lag_bytes is None else f"{size(behind)}, {replica.lag_seconds or 0:.1f} s",
         replica.sync_state or "-",
         "lease" if cluster.capabilities.lease else "verified" if fencing is Value.SAFE else fencing.value,
     )

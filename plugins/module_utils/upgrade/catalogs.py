@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import itertools
 from collections.abc import Iterator
 from typing import Any
 
@@ -33,6 +34,11 @@ SUBSCRIPTIONS = """
 SELECT quote_ident(subname) || ' in the database ' || quote_ident(datname)
 FROM pg_subscription JOIN pg_database ON pg_database.oid = subdbid ORDER BY 1
 """
+TABLES = "SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p')"
+OBJECTS = """
+SELECT (SELECT count(*) FROM pg_class WHERE oid >= 16384), (SELECT count(*) FROM pg_largeobject_metadata)
+"""
+PARTITIONED = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'p' AND NOT relispartition"
 OUTDATED = "SELECT name FROM pg_available_extensions WHERE installed_version <> default_version ORDER BY name"
 
 
@@ -53,7 +59,10 @@ def survey(places: Places) -> dict[str, Any]:
     extensions = {name for _database, name in everywhere(places, "SELECT extname FROM pg_extension")}
     slots = ask(places, "SELECT slot_name, slot_type FROM pg_replication_slots WHERE NOT temporary")
     streaming = ask(places, "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'")
+    counts = list(everywhere(places, OBJECTS))
     return {
+        "relations": sum(row[1] for row in counts),
+        "large_objects": sum(row[2] for row in counts),
         "extensions": sorted(extensions),
         "slots": dict(slots),
         "streaming": [name for (name,) in streaming],
@@ -81,6 +90,17 @@ def make_slots(places: Places, names: list[str]) -> None:
         ask(places, SLOT, (name, name))
 
 
+def _analyze_partitioned(places: Places, environment: dict[str, str]) -> str:
+    """vacuumdb and autovacuum leave out the parents of partitions. Return the errors."""
+    said = ""
+    for database, tables in itertools.groupby(everywhere(places, PARTITIONED), key=lambda row: row[0]):
+        script = "".join(f"ANALYZE {table};\n" for _database, table in tables)
+        argv = [places.program("psql"), "-Xq", "-v", "ON_ERROR_STOP=1"]
+        done = run(argv, timeout=ANALYZE_SECONDS, stdin=script, env={**environment, "PGDATABASE": database})
+        said += done.stderr if done.rc != 0 else ""
+    return said
+
+
 def analyze(places: Places, rough: bool) -> list[str]:
     """Collect the statistics that pg_upgrade has not kept.
 
@@ -88,15 +108,16 @@ def analyze(places: Places, rough: bool) -> list[str]:
     :return: what is left for the operator.
     """
     argv = [places.program("vacuumdb"), "--all", "--analyze-only", "--jobs=2", "--quiet"]
-    environment = private_instance.environment("/var/run/postgresql", places.port, places.version)
+    environment = private_instance.environment(str(places.login["host"]), places.port, places.version)
     if places.version >= 18:
         if rough:
             return []
         argv.append("--missing-stats-only")
     environment["PGOPTIONS"] += " -c default_statistics_target=1" * rough
     done = run(argv, timeout=ANALYZE_SECONDS, env=environment)
-    if done.rc != 0:
-        failed = PghaError("The statistics could not be collected.", ran=argv, said=done.stderr)
+    said = done.stderr if done.rc != 0 else _analyze_partitioned(places, environment)
+    if done.rc != 0 or said:
+        failed = PghaError("The statistics could not be collected.", ran=argv, said=said)
         # The cluster manager must be resumed in any case.
         return [] if rough else failed.as_result()["msg"].splitlines()
     outdated = [] if rough else everywhere(places, OUTDATED)

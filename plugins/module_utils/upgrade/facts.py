@@ -39,6 +39,8 @@ class NodeFacts:
     streaming: Sequence[str] = ()
     extensions: Sequence[str] = ()
     subscriptions: Sequence[str] = ()
+    relations: int = 0
+    large_objects: int = 0
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> NodeFacts:

@@ -68,7 +68,27 @@ def _reports(staging: Path) -> str:
     return "\n".join([*texts, *dict.fromkeys(re.findall(r"(?m)^.*(?:FATAL|ERROR|unrecognized).*$", "".join(logs)))])
 
 
-def _pg_upgrade(upgrade: Upgrade, *words: str) -> None:
+def _lock_room(old: Places) -> str:
+    """Return the option that lets pg_dump lock all tables.
+
+    The lock table grows with the number of backends. Of the settings that count, only this one is not recorded in WAL,
+    where a higher value would stop the standbys after a rollback.
+    """
+    tables = sum(count for _database, count in catalogs.everywhere(old, catalogs.TABLES))
+    ((locks,),) = catalogs.ask(old, "SELECT current_setting('max_locks_per_transaction')::int")
+    name = "autovacuum_worker_slots" if old.version >= 18 else "autovacuum_max_workers"
+    return f"-c {name}={tables // locks + 3}"
+
+
+def _notices(output: str) -> list[str]:
+    """Return each check that pg_upgrade has ended with a warning or a notice, with its explanation."""
+    blocks = re.split(r"(?m)^(?=\S.*  (?:ok|warning|notice)$|Upgrade Complete|\*Clusters are)", output)
+    found = (block for block in blocks if re.search(r"(?mi)  (warning|notice)$|^(\S+ )?warning:", block))
+    return [f"pg_upgrade: {' '.join(block.split())}" for block in found]
+
+
+def _pg_upgrade(upgrade: Upgrade, *words: str, for_dump: str = "") -> list[str]:
+    """Run it, and return its warnings."""
     old, new = upgrade.old, upgrade.new
     with private_instance.directory(old.config) as for_old, private_instance.directory(old.config) as for_new:
         argv = [new.program("pg_upgrade"), "--link", f"--jobs={os.cpu_count()}", f"--socketdir={for_new}", *words]
@@ -78,7 +98,7 @@ def _pg_upgrade(upgrade: Upgrade, *words: str) -> None:
             settings = private_instance.settings(own, {"shared_buffers": "128MB", "huge_pages": "off"}, data)
             file = Path(settings.pop("config_file"))
             file.write_text(auto_conf.assigned(file.read_text(encoding="utf-8"), settings), encoding="utf-8")
-            argv += [option, f"-c config_file={file} {NO_WORKERS}"]
+            argv += [option, f"-c config_file={file} {NO_WORKERS} {for_dump if option == '-o' else ''}"]
         # It writes scripts to its working directory.
         os.chdir(for_new)
         try:
@@ -89,6 +109,7 @@ def _pg_upgrade(upgrade: Upgrade, *words: str) -> None:
         said = [line for line in (done.stdout + done.stderr).splitlines() if line.strip() and not line.endswith("ok")]
         outcome = "refuses the upgrade. The cluster is unchanged" if words else "failed"
         raise PghaError(f"pg_upgrade {outcome}.", said="\n".join([*said[-15:], _reports(upgrade.staging)]))
+    return _notices(done.stdout + done.stderr)
 
 
 def _icu_version(upgrade: Upgrade) -> str:
@@ -99,17 +120,17 @@ def _icu_version(upgrade: Upgrade) -> str:
     return found[1] if found else "none"
 
 
-def check(upgrade: Upgrade) -> list[str]:
-    """Create the new data directory, and run the checks against the running server; return the changed collations."""
+def check(upgrade: Upgrade) -> tuple[list[str], list[str]]:
+    """Create the new data directory, and check the running server; return the changed collations, and the warnings."""
     try:
         _initdb(upgrade)
         used = list(catalogs.everywhere(upgrade.old, catalogs.COLLATIONS))
         icu = _icu_version(upgrade) if any(row[2] == "i" for row in used) else ""
-        _pg_upgrade(upgrade, "--check", f"--old-port={upgrade.old.port}", f"--new-port={private_instance.PORT}")
+        said = _pg_upgrade(upgrade, "--check", f"--old-port={upgrade.old.port}", f"--new-port={private_instance.PORT}")
     except PghaError:
         shutil.rmtree(upgrade.staging, ignore_errors=True)
         raise
-    return catalogs.changed_collations(used, str(os.confstr("CS_GNU_LIBC_VERSION")).split()[-1], icu)
+    return catalogs.changed_collations(used, str(os.confstr("CS_GNU_LIBC_VERSION")).split()[-1], icu), said
 
 
 def stop(places: Places, standbys: list[str]) -> None:
@@ -133,16 +154,16 @@ def flush(places: Places) -> None:
     checkpoint(places.login)
 
 
-def link(upgrade: Upgrade, standbys: list[str]) -> str:
-    """Stop the primary and upgrade its data; return the LSN of the checkpoint that the standbys must have."""
+def link(upgrade: Upgrade, standbys: list[str]) -> tuple[str, list[str]]:
+    """Stop the primary and upgrade its data; return the checkpoint that the standbys must have, and the warnings."""
     if catalogs.ask(upgrade.old, "SELECT pg_is_in_recovery()")[0][0]:
         raise PghaError("This node is no longer the primary.")
+    room = _lock_room(upgrade.old)
     stop(upgrade.old, standbys)
     control = control_of(upgrade.old)
     if control.state is not State.PRIMARY_STOPPED:
         raise PghaError(f"PostgreSQL did not shut down cleanly: it is {control.state.value}.")
-    _pg_upgrade(upgrade)
-    return str(control.checkpoint_lsn)
+    return str(control.checkpoint_lsn), _pg_upgrade(upgrade, for_dump=room)
 
 
 def undo(upgrade: Upgrade) -> None:

@@ -18,7 +18,7 @@ from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.users import OWNER, as_owner
 from ..postgres import pgdata, wal_directory
-from . import catalogs, link
+from . import catalogs, link, trial
 from .places import Places, Upgrade
 
 UNCHANGED = "The cluster is unchanged."
@@ -74,17 +74,22 @@ def check(upgrade: Upgrade, role: str, extensions: Iterable[str], *, accept_coll
             f"{new.config} holds the configuration of another instance. {UNCHANGED}",
             next_step="move it away; or, if you have set postgresql_config_directory, give the new version its own",
         )
+    if obstacles := as_owner(trial.obstacles, upgrade):
+        raise PghaError(
+            f"PostgreSQL {new.version} would not start on this node: {'; '.join(obstacles)}. {UNCHANGED}",
+            next_step="install the library, or remove the setting from the inventory or with ALTER SYSTEM RESET",
+        )
     if role == "passive":
         return []
     _refuse_layout(upgrade)
     if not new.data.parent.exists():
         new.data.parent.mkdir(mode=0o755, parents=True)
         shutil.chown(new.data.parent, OWNER, OWNER)
-    changed = as_owner(link.check, upgrade) if role == "primary" else []
+    changed, said = as_owner(link.check, upgrade) if role == "primary" else ([], [])
     if changed and not accept_collations:
         as_owner(link.undo, upgrade)
         raise PghaError(
             f"Text indexes would be corrupt, because the sorting rules change for {'; '.join(changed)}. {UNCHANGED}",
             next_step="add -e pgha_accept=collation_mismatch, and REINDEX before the application writes again",
         )
-    return [f"After the upgrade, REINDEX what uses {one}, and refresh its version." for one in changed]
+    return [f"After the upgrade, REINDEX what uses {one}, and refresh its version." for one in changed] + said

@@ -82,12 +82,12 @@ class Node:
         if self.role != PASSIVE:
             as_owner(link.flush, self.upgrade.old)
 
-    def link(self) -> str:
-        """Stop and upgrade the primary; return its last checkpoint."""
-        checkpoint = as_owner(link.link, self.upgrade, self.standbys)
+    def link(self) -> dict[str, Any]:
+        """Stop and upgrade the primary; return its last ``checkpoint``, and ``warnings``."""
+        checkpoint, warnings = as_owner(link.link, self.upgrade, self.standbys)
         if self.standbys:
             as_owner(standby.pack, self.upgrade, self.bundle)
-        return checkpoint
+        return {"checkpoint": checkpoint, "warnings": warnings}
 
     def receive(self, checkpoint: str) -> None:
         """Stop and upgrade a standby."""

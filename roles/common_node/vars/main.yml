@@ -43,6 +43,8 @@ __common_node_config:
   health_port: "{{ __common_node_input_health_port }}"
   allowed: "{{ pgha_health_sources }}"
   peers: "{{ __common_node_topology.peers }}"
+  config_directory: "{{ '' if __common_node_input_service else postgresql_config_directory }}"
+  proxies: "{{ __pgha_proxies.ports | default([]) }}"
   hook_user: "{{ __common_node_hook_user }}"
   failover_slots: "{{ __postgresql_syncs_slots | default(false) }}"
 __common_node_files:

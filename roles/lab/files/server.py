@@ -50,7 +50,7 @@ class Server:
         self.name = name
         self.directory = os.path.join(LAB, name)
         self.container = f"pgha-{LAB_NAME}-{name}"
-        if not re.fullmatch(r"[a-z][a-z0-9-]*", name) or not os.path.isdir(self.directory):
+        if not re.fullmatch(r"[A-Za-z][A-Za-z0-9.-]*", name) or not os.path.isdir(self.directory):
             raise RefusedError(f"the lab {LAB_NAME} has no server {name}")
 
     @contextlib.contextmanager

@@ -149,6 +149,54 @@ groups:
           summary: "The verification of a backup of {{ $labels.cluster }} has failed."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
 
+      - alert: PghaBackupFailed
+        expr: pgha_backup_failed == 1 and pgha_is_primary == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The last backup of {{ $labels.cluster }} has failed."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaBackupDamaged
+        expr: pgha_backup_damaged == 1 and pgha_is_primary == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The latest backup of {{ $labels.cluster }} has pages with bad checksums."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaDataDamaged
+        expr: pgha_data_damaged == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has damaged data."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaReplayLagging
+        expr: pgha_replay_paused == 1 or pgha_replay_lag_seconds > 300
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "WAL replay on a standby of {{ $labels.cluster }} is paused or far behind."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaCertificateExpiring
+        expr: pgha_certificate_expiry_seconds < 30 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate that {{ $labels.node }} of {{ $labels.cluster }} checks expires within 30 days."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaProxyDown
+        expr: pgha_proxies_down > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A proxy of {{ $labels.cluster }} does not answer."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
       - alert: PghaExporterDown
         expr: up{job=~"pgha-.+"} == 0 unless on (cluster, node) up{job="pgha"} == 0
         for: 5m

@@ -14,6 +14,9 @@
 - name: Write the configuration of pgBackRest
   pgha.cluster.place:
     files:
+      - {path: "{{ __pgbackrest_state | dirname }}", state: directory, mode: "0755"}
+      - {path: "{{ __pgbackrest_state }}", state: directory, owner: postgres, group: postgres, mode: "0755"}
+      - {path: "{{ __pgbackrest_state }}/lock", state: directory, owner: postgres, group: postgres, mode: "0770"}
       - {path: "{{ __pgbackrest_config | dirname }}", state: directory, mode: "0755"}
       - path: "{{ __pgbackrest_config }}"
         group: postgres
@@ -27,8 +30,7 @@
   vars:
     __pgbackrest_everywhere:
       - {path: "{{ __pgbackrest_files | dirname }}", state: directory, mode: "0755"}
-      - {path: /var/lib/pgha-backup, state: directory, mode: "0755"}
-      - {path: "/var/lib/pgha-backup/{{ pgbackrest_cluster }}", state: directory, owner: postgres, group: postgres, mode: "0755"}
+      - {path: /usr/local/sbin/pgbackrest, mode: "0755", force: false, content: "{{ lookup('ansible.builtin.file', 'pgbackrest', rstrip=false) }}"}
       - {path: "{{ __pgbackrest_files }}-ca.crt", mode: "0644", content: "{{ pgbackrest_tls_ca_certificate }}"}
       - {path: "{{ __pgbackrest_files }}.json", mode: "0644", content: "{{ __pgbackrest_settings | to_nice_json }}\n"}
       - path: "{{ __pgbackrest_files }}-server.conf"
@@ -57,10 +59,9 @@
       renew: "{{ pgbackrest_tls_renew }}"
       notify: []
 
+# A restart would end the connections of a running backup.
 - name: Run the TLS server, now and at boot
   pgha.cluster.daemon:
     name: "{{ __pgbackrest_unit }}-server.service"
-    files:
-      - "{{ __pgbackrest_files }}-server.conf"
-      - "{{ __pgbackrest_files }}.crt"
-      - "/etc/systemd/system/{{ __pgbackrest_unit }}-server.service"
+    files: ["{{ __pgbackrest_files }}-server.conf", "{{ __pgbackrest_files }}.crt"]
+    on_change: reloaded

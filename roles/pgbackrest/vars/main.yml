@@ -3,6 +3,7 @@
 # A repository host may serve several clusters, so every name contains the cluster's.
 __pgbackrest_files: "/etc/pgha/backup/{{ pgbackrest_cluster }}"
 __pgbackrest_config: "/etc/pgbackrest/conf.d/pgha-{{ pgbackrest_cluster }}.conf"
+__pgbackrest_state: "/var/lib/pgha-backup/{{ pgbackrest_cluster }}"
 __pgbackrest_unit: "pgha-backup-{{ pgbackrest_cluster }}"
 __pgbackrest_commands:
   full: backup --type=full --scheduled

@@ -36,9 +36,14 @@
     replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
     wal_of: "{{ __stack_pacemaker_input_cluster_name }}"
     backups_of: "{{ __stack_pacemaker_input_cluster_name if __stack_pacemaker_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
+    wait: 10
   become: true
   become_user: postgres
   register: __stack_pacemaker_clone
+  # A failure has no such key.
+  until: __stack_pacemaker_clone.finished | default(true)
+  retries: 1000000
+  delay: 0
 
 - name: Show how the standby was built
   ansible.builtin.debug:
@@ -55,31 +60,6 @@
       pgha-data: ready
       pgha-leaving:
     wait: "{{ stack_pacemaker_wait_seconds }}"
-
-# A clone that took hours has hours of WAL to replay. Pacemaker does not wait for that.
-- name: Wait until the standby has replayed the WAL of the clone
-  pgha.cluster.postgres_info:
-    data_directory: "{{ postgresql_data_directory }}"
-    bin_directory: "{{ postgresql_bin_directory }}"
-    port: "{{ postgresql_port }}"
-    owner: postgres
-  register: __stack_pacemaker_replaying
-  until:
-    - __stack_pacemaker_replaying.postgres.role != 'not answering'
-    - __stack_pacemaker_replaying.postgres.problem != 'it replays its log'
-  retries: 17280
-  delay: 5
-  when: not ansible_check_mode
-
-# The next wait has a fixed limit, and reports a standby that has stopped advancing.
-- name: Wait while the standby catches up
-  pgha.cluster.pg_standby_wait:
-    data_directory: "{{ postgresql_data_directory }}"
-    bin_directory: "{{ postgresql_bin_directory }}"
-    port: "{{ postgresql_port }}"
-  become: true
-  become_user: postgres
-  when: not ansible_check_mode
 
 - name: Wait for the standby
   ansible.builtin.include_tasks: joined.yml

@@ -1,6 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Does not require this standby to be synchronous: only one standby needs to have each commit.
+- name: Wait while the standby catches up
+  ansible.builtin.import_tasks: ../../common/tasks/catch_up.yml
+
 - name: Wait for the standby
   when: not ansible_check_mode
   block:

@@ -38,6 +38,9 @@
         lifetime: reboot
         wait: "{{ stack_pacemaker_wait_seconds }}"
 
+- name: Wait while the standby catches up
+  ansible.builtin.import_tasks: ../../common/tasks/catch_up.yml
+
 - name: Wait for the standby
   ansible.builtin.include_tasks: wait_for_standby.yml
   vars:

@@ -28,9 +28,14 @@
     replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
     wal_of: "{{ __stack_patroni_input_cluster_name }}"
     backups_of: "{{ __stack_patroni_input_cluster_name if __stack_patroni_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
+    wait: 10
   become: true
   become_user: postgres
   register: __stack_patroni_clone
+  # A failure has no such key.
+  until: __stack_patroni_clone.finished | default(true)
+  retries: 1000000
+  delay: 0
 
 - name: Show how the standby was built
   ansible.builtin.debug:
@@ -41,16 +46,6 @@
   ansible.builtin.include_role:
     name: pgha.cluster.patroni
     tasks_from: admit
-
-# The next wait has a fixed limit, and reports a standby that has stopped advancing.
-- name: Wait while the standby catches up
-  pgha.cluster.pg_standby_wait:
-    data_directory: "{{ postgresql_data_directory }}"
-    bin_directory: "{{ postgresql_bin_directory }}"
-    port: "{{ postgresql_port }}"
-  become: true
-  become_user: postgres
-  when: not ansible_check_mode
 
 - name: Wait for the standby
   ansible.builtin.import_tasks: joined.yml

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ...common.runner import Runner
 from ...common.runner import run as run_command
+from ...common.sd_notify import SystemdNotifier
 from .. import state_files
 from ..actions.executor import ActionExecutor
 from ..actions.hooks import Alerts
@@ -32,7 +33,6 @@ from ..monitor.processes import Processes, require_visible_processes
 from ..monitor.sessions import connector, pid_file_of
 from .events import INFO, WARNING, EventLog, JournalWriter, format_line
 from .loop import Collector, Service, VipPlacement
-from .sd_notify import SystemdNotifier
 
 STACK_BYTES = 512 * 1024
 

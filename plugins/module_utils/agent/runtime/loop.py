@@ -23,6 +23,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Protocol
 
+from ...common.sd_notify import SystemdNotifier
 from .. import state_files
 from ..actions.scheduler import Executor, Scheduler
 from ..config import Config
@@ -33,7 +34,6 @@ from ..peer.transport import Transport
 from .control_socket import ControlSocket
 from .events import ERROR, EventLog
 from .handlers import Handlers
-from .sd_notify import SystemdNotifier
 
 TICK_SECONDS = 0.3
 """The interval between ticks when idle. A shorter one would cost CPU time permanently."""

@@ -18,6 +18,7 @@ from ...common.errors import PghaError
 from ...postgres import gateway, standby
 from ...postgres.disk_space import spare_bytes
 from ...postgres.plan import Decision, Source, Target
+from ...postgres.rewind import InaccessibleFileError
 from ..catch_up import archive_of
 
 LOG = logging.getLogger("pgha-rejoin")
@@ -58,7 +59,7 @@ def check(given: Mapping[str, Any]) -> str:
     """Return what the data directory needs, without changing anything.
 
     :param given: the arguments of pg_standby, and whether a ``clone`` is allowed.
-    :raises NeedsOperatorError: it needs a clone that is not allowed, or more disk space.
+    :raises NeedsOperatorError: it needs a clone that is not allowed, more disk space, or a file to be removed.
     """
     job = _job(given)
     try:
@@ -66,6 +67,8 @@ def check(given: Mapping[str, Any]) -> str:
     except standby.CloneNotAllowedError as error:
         advice = "run rebuild_standby.yml, or set pgha_rejoin: clone"
         raise NeedsOperatorError(f"a full clone is needed, because {error}; {advice}") from error
+    except InaccessibleFileError as error:
+        raise NeedsOperatorError(error.message) from error
     copies = step.decision in (Decision.REWIND, Decision.CLONE)
     if copies and (missing := _needed_bytes(job, step.decision, source, target) - spare_bytes(job.data.parent)) > 0:
         raise NeedsOperatorError(
@@ -80,6 +83,10 @@ def check(given: Mapping[str, Any]) -> str:
 def converge(given: Mapping[str, Any]) -> str:
     """Rewind or clone, and return what was done and what was kept."""
     result = _job(given).converge()
+    return "; ".join([_outcome(result), *result.get("warnings", ())])
+
+
+def _outcome(result: Mapping[str, Any]) -> str:
     if result.get("moved_aside"):
         return f"it was cloned, and its old data is in {result['moved_aside']}"
     if result.get("diverged_wal"):

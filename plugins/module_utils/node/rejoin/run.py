@@ -56,6 +56,7 @@ def attempt(
             ledger.write(attempts, plan.FAILED, message)
             return False
         else:
+            LOG.warning("%s", done)
             ledger.write(attempts, plan.DONE, done)
     return True
 

@@ -25,8 +25,8 @@ class Systemd:
             self.report(progress="10 %")
         return Completed(0, "active" if self.active else "inactive", "")
 
-    def follow(self):
-        return job.Job(self.config, ["--value=$HOME"], "now", self).follow(0)
+    def follow(self, token="now"):
+        return job.Job(self.config, ["--value=$HOME"], token, self).follow(0)
 
 
 def test_a_job_starts_once_after_that_of_an_earlier_run_and_never_returns_its_result(tmp_path):
@@ -38,7 +38,7 @@ def test_a_job_starts_once_after_that_of_an_earlier_run_and_never_returns_its_re
     assert [systemd.follow()["progress"] for _call in range(2)] == ["10 %"] * 2
     assert systemd.started == ["--value=$$HOME"]
     systemd.report(lines=["done"])
-    assert systemd.follow() == {"finished": True, "lines": ["done"]}
+    assert systemd.follow() == {"finished": True, "lines": ["done"], "warnings": []}
 
 
 @pytest.mark.parametrize(
@@ -53,3 +53,13 @@ def test_a_failure_is_raised(tmp_path, report, why):
 
 def test_check_mode_starts_nothing():
     assert work({}, check_mode=True)["finished"]
+
+
+def test_the_same_job_of_an_interrupted_run_is_taken_over_once(tmp_path):
+    systemd = Systemd(tmp_path)
+    systemd.follow()
+    assert systemd.follow("second")["progress"] == "10 %"
+    systemd.report(lines=["done"], warnings=["a warning"])
+    result = systemd.follow("third")
+    assert (result["lines"][-1], result["warnings"], len(systemd.started)) == ("done", ["a warning"], 1)
+    assert "earlier run" in systemd.follow("fourth")["progress"]

@@ -104,4 +104,4 @@ def test_a_recovery_that_ends_before_the_last_segment_is_refused(tmp_path):
 
 def test_tablespaces_are_read_from_a_manifest():
     manifest = '[backup:target]\npg_tblspc/16384={"path":"/far away","tablespace-id":"16384","type":"link"}\n'
-    assert catalog.tablespaces_in(manifest + '[target:path]\npg_tblspc/16384={"mode":"0700"}\n') == ["/far away"]
+    assert catalog.tablespaces_in(manifest + '[target:path]\npg_tblspc/16384={"mode":"0700"}\n') == {"/far away": 0}

@@ -87,7 +87,7 @@ def test_the_backup_after_a_gap_is_full_and_falls_back_to_the_primary(node, arch
 
     tool.copy = copy
     assert "no standby was available" in take.take(replace(node, standbys=True), tool, "incremental", print)[-1]
-    assert ran == [[kind, "--backup-standby"], [kind]]
+    assert ran == [[kind, "--no-expire-auto", "--backup-standby"], [kind, "--no-expire-auto"], []]
 
 
 def test_a_failed_verification_is_recorded(node):
@@ -108,7 +108,7 @@ def test_a_copy_that_does_not_fit_is_refused_before_anything_is_written(node):
 
 def test_a_standby_is_not_built_from_the_backups_of_another_database(node, monkeypatch):
     tool = Repository([backup("A", 2)], segments(1, [2])).tool
-    monkeypatch.setattr(standby_copy, "PgBackRest", lambda _stanza: tool)
+    monkeypatch.setattr(standby_copy, "PgBackRest", lambda _stanza, **_more: tool)
     with pytest.raises(PghaError, match="not of the primary's database"):
         standby_copy.from_repository(node, {"system_identifier": "8"}, None)
 

@@ -32,7 +32,11 @@ def problems(written, keeper="", settings=None, **values):
     [
         ("yes", {"repository": "host"}),
         ("{Repository: ' Host', encrypt: 'on', port: '8432'}", {"repository": "host", "encrypt": True}),
-        ({**DIRECTORY, "path": " /mnt/backup/ ", "archive_queue_max": "4096 MiB"}, DIRECTORY),
+        (
+            {**DIRECTORY, "path": " /mnt/backup/ ", "archive_queue_max": "4096 MiB"},
+            {**DIRECTORY, "archive_queue_max": "4GB"},
+        ),
+        ({**DIRECTORY, "archive_queue_max": "Auto"}, DIRECTORY),
         ({**DIRECTORY, "verify": False, "full": "Sun  01:00 "}, {**DIRECTORY, "verify": "never"}),
         ({**S3, "s3_endpoint": "HTTPS://s3.example.org:9000/", "s3_bucket": "s3://b/"}, S3),
         ("off", {}),
@@ -53,6 +57,7 @@ def test_spellings_give_the_same_settings(written, clean):
         ({**DIRECTORY, "path": "/x\nrepo1-type=s3"}, "path: must be an absolute"),
         ({**DIRECTORY, "retention": 3}, "did you mean retention_full"),
         ({**DIRECTORY, "retention_full": 0}, "from 1 to"),
+        ({"repository": "s3", "s3_key": "k", "s3_secret": 342391}, "s3_secret: is not a string"),
         ({**DIRECTORY, "archive_queue_max": 4}, "64MB or more"),
         ({**DIRECTORY, "port": 8008}, "used by another service"),
         ({**DIRECTORY, "s3_bucket": "b"}, "only to the repository s3"),

@@ -151,3 +151,12 @@ def test_the_refusal_explains_how_to_change_the_synchronous_standby() -> None:
     several = primary(replica("n2"), replica("n3", sync_state="async"))
     refused = judged(several, standby("n2"), standby("n3"), target="n3")
     assert "crm node standby n2" in str(refused.reasons)
+
+
+def test_a_node_with_known_damage_takes_over_only_if_that_is_accepted():
+    by_check = (primary(), standby(found={"vitals": {"damage": ["bad checksum"]}}))
+    by_backup = (primary() | {"backup": {"damage": ["base/5/1"], "damaged_node": "n2"}}, standby())
+    for servers in (by_check, by_backup):
+        assert "n2 has damaged data" in str(judged(*servers).objections)
+        assert judged(*servers, accepted=["data_damaged"]).value is Value.SAFE
+    assert choose(situation(primary(replica("n2"), replica("n3", lag_bytes=9)), by_check[1], standby("n3"))) == "n3"

@@ -10,7 +10,7 @@ import uuid
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.sd_notify import SystemdNotifier
+from ansible_collections.pgha.cluster.plugins.module_utils.common.sd_notify import SystemdNotifier
 
 
 def listener(address: str) -> socket.socket:

@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import socket
 from collections.abc import Mapping
@@ -57,3 +58,16 @@ class SystemdNotifier:
         """Close the socket."""
         if self._socket is not None:
             self._socket.close()
+
+
+@functools.cache
+def _own() -> SystemdNotifier:
+    notifier = SystemdNotifier()
+    # systemctl and other children would write to it too, which systemd logs.
+    os.environ.pop("NOTIFY_SOCKET", None)
+    return notifier
+
+
+def keep_alive() -> None:
+    """Reset the watchdog of a service that reports nothing else."""
+    _own().alive()

@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs long work in a process of its own, which outlives the module and its SSH session.
+
+The process locks ``<base>.lock``, which holds its PID, and leaves its result in ``<base>.json`` for a caller.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, NoReturn, TextIO
+
+from .errors import PghaError
+from .files import write_atomically
+
+FRESH_SECONDS = 3600.0
+"""An older result that no caller has collected is not taken for that of a new request."""
+POLL_SECONDS = 0.05
+Work = Callable[[], dict[str, Any]]
+
+
+def _outcome(work: Work) -> dict[str, Any]:
+    try:
+        return {"result": work()}
+    except PghaError as error:
+        return {"error": error.as_result()["error"]}
+    except Exception as error:  # pylint: disable=broad-exception-caught
+        return {"error": {"message": f"The job has failed: {error!r}."}}
+
+
+def _detach(lock: TextIO, path: Path, key: str, work: Work) -> NoReturn:
+    """Leave the caller's session, and the pipes that Ansible waits for. The lock is inherited."""
+    try:
+        os.setsid()
+        if not os.fork():
+            os.chdir("/")
+            nowhere = os.open(os.devnull, os.O_RDWR)
+            for stream in range(3):
+                os.dup2(nowhere, stream)
+            lock.truncate(0)
+            os.write(lock.fileno(), f"{os.getpid()}\n".encode())
+            outcome = _outcome(work)
+            lock.truncate(0)
+            write_atomically(path, json.dumps({"key": key, "ended": time.time(), **outcome}), 0o600)
+    finally:
+        os._exit(0)
+
+
+def _acquire(lock: TextIO, deadline: float) -> bool:
+    while True:
+        with contextlib.suppress(BlockingIOError):
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            return True
+        if time.monotonic() >= deadline:
+            return False
+        time.sleep(POLL_SECONDS)
+
+
+def _lock(base: Path) -> TextIO:
+    return base.with_name(f"{base.name}.lock").open("a", encoding="utf-8")
+
+
+def wait_for_end(base: Path, seconds: float) -> bool:
+    """Return whether no job runs, after waiting at most this long."""
+    with _lock(base) as lock:
+        return _acquire(lock, time.monotonic() + seconds)
+
+
+def follow(base: Path, key: str, work: Work, seconds: float) -> dict[str, Any] | None:
+    """Start the work or wait for it, at most this long; return its result, or None while it or an earlier job runs.
+
+    :param key: identifies the request. A run that asks for the same takes over the job of one that was interrupted.
+    :raises PghaError: the work has failed, or was killed. The next call starts it again.
+    """
+    path, deadline = base.with_name(f"{base.name}.json"), time.monotonic() + seconds
+    while True:
+        with _lock(base) as lock:
+            if not _acquire(lock, deadline):
+                return None
+            state = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
+            if state.get("key") == key and time.time() - state.get("ended", path.stat().st_mtime) < FRESH_SECONDS:
+                path.unlink()
+                if "result" in state:
+                    return dict(state["result"])
+                raise PghaError(**state.get("error", {"message": "The job was killed.", "next_step": "run this again"}))
+            write_atomically(path, json.dumps({"key": key}), 0o600)
+            if not (child := os.fork()):
+                _detach(lock, path, key, work)
+            os.waitpid(child, 0)

@@ -1,0 +1,100 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What can go wrong on a node without any failover: certificates, space, damage, replay and the proxies.
+
+Pure. The status, the metrics and the node's alerts share these rules.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, fields
+from typing import Any
+
+from .backups import age
+from .codes import Code
+from .findings import Finding
+
+EXPIRY_SECONDS = 30 * 86400
+REPLAY_SECONDS = 300
+LOW_SHARE, LOW_BYTES = 0.05, 10 * 2**30
+"""Free space is low when it is below both. On a large disk, 5 % can last for weeks."""
+
+
+def is_nearly_full(total_bytes: int, free_bytes: int) -> bool:
+    """Return whether a file system is."""
+    return free_bytes < min(total_bytes * LOW_SHARE, LOW_BYTES)
+
+
+@dataclass(frozen=True)
+class Vitals:
+    """One node's view.
+
+    :ivar certificates: the seconds until each expires, by its file or the proxy that presents it.
+    :ivar space: the ``bytes`` and ``free_bytes`` of the file systems of ``data``, of ``wal`` and of each tablespace.
+    :ivar proxies: on a primary, whether each port of a proxy answers.
+    :ivar replay_seconds: on a primary, how far the replay of each standby is behind.
+    :ivar checksum_failures: those that PostgreSQL has counted since the last verification without damage.
+    :ivar damage: what the last verification has found.
+    :ivar inaccessible: files in the data that postgres cannot read or write.
+    :ivar observer_stale: pgha-observer is installed, and publishes no state.
+    """
+
+    certificates: dict[str, int] = field(default_factory=dict)
+    space: dict[str, dict[str, int]] = field(default_factory=dict)
+    proxies: dict[str, bool] = field(default_factory=dict)
+    replay_paused: bool = False
+    replay_seconds: dict[str, float] = field(default_factory=dict)
+    checksum_failures: int = 0
+    damage: list[str] = field(default_factory=list)
+    inaccessible: list[str] = field(default_factory=list)
+    observer_stale: bool = False
+
+    @classmethod
+    def of(cls, data: Mapping[str, Any]) -> Vitals:
+        """Read plain data, which a newer release may have written."""
+        return cls(**{one.name: data[one.name] for one in fields(cls) if one.name in data})
+
+    @property
+    def damaged(self) -> bool:
+        """Whether the node is known to have damaged data."""
+        return bool(self.damage or self.checksum_failures)
+
+    def problems(self, node: str) -> Iterator[Finding]:
+        """Yield what is wrong on the node of that name."""
+        if self.damaged:
+            more = f"; and {len(self.damage) - 3} more" * (len(self.damage) > 3)
+            what = (
+                "; ".join(self.damage[:3]) + more or f"{self.checksum_failures} checksum failures, see its server log"
+            )
+            yield Finding(Code.DATA_DAMAGED, f"{node} has damaged data: {what}")
+        for name, seconds in self.certificates.items():
+            where = f"{name} on {node}" if name.startswith("/") else f"of {name}"
+            if seconds <= 0:
+                yield Finding(Code.CERTIFICATE_EXPIRED, f"the certificate {where} has expired")
+            elif seconds < EXPIRY_SECONDS:
+                yield Finding(Code.CERTIFICATE_EXPIRING, f"the certificate {where} expires in {age(seconds)}")
+        if down := [name for name, answers in self.proxies.items() if not answers]:
+            yield Finding(Code.PROXY_DOWN, f"no answer from {', '.join(down)}")
+        if self.replay_paused:
+            yield Finding(Code.REPLAY_LAGGING, f"WAL replay is paused on {node}, so its reads are stale")
+        for standby, behind in self.replay_seconds.items():
+            if behind > REPLAY_SECONDS:
+                yield Finding(Code.REPLAY_LAGGING, f"WAL replay on {standby} is {age(behind)} behind")
+        if self.inaccessible:
+            files = ", ".join(self.inaccessible)
+            yield Finding(
+                Code.FILE_INACCESSIBLE, f"postgres cannot read or write {files} on {node}; a rewind would wait"
+            )
+        if self.observer_stale:
+            yield Finding(Code.OBSERVER_STALE, f"pgha-observer on {node} publishes no state, so it sends no alerts")
+
+    def space_problems(self, node: str) -> Iterator[Finding]:
+        """Yield each file system that is nearly full."""
+        for name, usage in self.space.items():
+            if is_nearly_full(usage["bytes"], usage["free_bytes"]):
+                message = f"the file system of {name} on {node} has only {usage['free_bytes'] // 2**20} MB left"
+                yield Finding(Code.DISK_NEARLY_FULL, message)

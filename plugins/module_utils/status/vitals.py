@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings from the nodes' vitals and about the proxies' rules, with what to do.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ..model.cluster import ClusterState, NodeState
+from ..model.codes import Code
+from ..model.findings import Finding
+
+
+def repair(cluster: ClusterState, name: str) -> str:
+    """Return how to get rid of the damage on a node. A clone is only as good as the primary."""
+    play, primary, damaged = cluster.config.play, cluster.primary, cluster.damaged
+    rebuild = f"{play('rebuild_standby', name)} -e pgha_rebuild=clone"
+    sound = [node.name for node in cluster.nodes if node.is_standby and node.name not in damaged]
+    if cluster.capabilities.streaming and primary and primary.name not in damaged:
+        return rebuild
+    if cluster.capabilities.streaming and sound:
+        return f"check the other nodes: {play('verify_data')}; then {play('switchover', sound[0])}; then {rebuild}"
+    return 'no node has a sound copy: docs/runbooks/status.md, "Data is damaged"'
+
+
+def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
+    rotate = f"{cluster.config.play('rotate_secrets')} -e pgha_rotate=certificates"
+    renew = f"replace it in pgha_tls and deploy; or else {rotate}"
+    return {
+        Code.DATA_DAMAGED: repair(cluster, node.name),
+        Code.CERTIFICATE_EXPIRING: renew,
+        Code.CERTIFICATE_EXPIRED: renew,
+        Code.PROXY_DOWN: "on that host: systemctl status 'pgha-*' keepalived",
+        Code.REPLAY_LAGGING: "on the standby: SELECT pg_wal_replay_resume(), or cancel the queries that delay it",
+        Code.FILE_INACCESSIBLE: f"on {node.name}: move it out of the data directory, or give it to postgres",
+        Code.OBSERVER_STALE: f"on {node.name}: systemctl restart pgha-observer",
+    }[code]
+
+
+def findings(cluster: ClusterState) -> Iterator[Finding]:
+    """Report each node's problems, and the rules that a proxy cannot enforce."""
+    for node in cluster.nodes:
+        for finding in node.vitals.problems(node.name):
+            yield replace(finding, action=_action(cluster, node, finding.code))
+    for bypass in cluster.config.hba_bypasses:
+        if cluster.config.accept_hba_bypass:
+            yield Finding(Code.HBA_BYPASS_ACCEPTED, f"{bypass}; pgha_accept_hba_bypass is set")
+        else:
+            action = 'change postgresql_hba (docs/guides/proxies.md, "Who may connect"), or set pgha_accept_hba_bypass'
+            yield Finding(Code.HBA_BYPASSED, bypass, action)

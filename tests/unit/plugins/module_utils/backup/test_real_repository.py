@@ -1,0 +1,191 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups, their verification and restores with the real pgBackRest and PostgreSQL."""
+
+import contextlib
+import shutil
+from dataclasses import replace
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.backup import (
+    health,
+    job_state,
+    pgbackrest,
+    restore,
+    restore_points,
+    scratch,
+    take,
+    verify,
+)
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
+from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import NAME, Target
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.local_postgres import OWNER
+
+
+@contextlib.contextmanager
+def archiving(monkeypatch, *settings):
+    """Yield a primary with a repository that keeps one full backup, and the settings of pgha-backup."""
+    with busy.small_segments(*settings) as primary:
+        path = busy.archive_to_repository(primary)
+        path.write_text(path.read_text() + "repo1-retention-full=1\nrepo1-bundle=y\n")
+        monkeypatch.setenv("PGBACKREST_CONFIG", str(path))
+        primary.must("/bin/mkdir", "main", "conf.d")
+        (primary.directory / "conf.d/own.conf").write_text("\n".join([*settings, "fsync = off"]))
+        place = str(primary.directory)
+        yield (
+            primary,
+            BackupConfig("main", str(primary.data), str(primary.bin), place, state_directory=place, max_age=3600),
+        )
+
+
+def quiet(_text):
+    pass
+
+
+def back_up(config, kind="full"):
+    tool = PgBackRest("main")
+    with job_state.recording(config, quiet) as progress:
+        return take.take(config, tool, kind, progress), tool.warnings
+
+
+def state(config):
+    as_owner(health.check, config, PgBackRest("main"))
+    return {finding.code: finding.message for finding in health.read(config).problems()}
+
+
+def labels():
+    return [backup.label for backup in as_owner(PgBackRest("main").catalog).backups]
+
+
+def with_standby(primary, config):
+    standby, path = primary.standby(), primary.directory / "pgbackrest.conf"
+    more = f"pg2-path={standby.data}\npg2-port={standby.port}\npg2-socket-path={primary.directory}\narchive-timeout=3\n"
+    path.write_text(path.read_text() + more)
+    return standby, replace(config, standbys=True, nodes={"": "n2"})
+
+
+def test_a_bad_page_is_reported_with_its_node_and_the_last_clean_backup_stays(monkeypatch):
+    with archiving(monkeypatch) as (primary, alone):
+        primary.sql("CREATE TABLE t AS SELECT generate_series(1, 1000) AS n", "CREATE INDEX i ON t (n)")
+        file = primary.sql("SELECT pg_relation_filepath('i')")
+        standby, config = with_standby(primary, alone)
+        as_owner(back_up, config)
+        (clean,) = labels()
+        assert not state(config)
+
+        busy.damage_page(standby, file)
+        _lines, warnings = as_owner(back_up, config)
+        assert any("invalid page checksum" in warning for warning in warnings)
+        assert clean in labels()
+        assert f"on n2: {file}" in state(config)[Code.BACKUP_DAMAGED]
+        as_owner(back_up, config, "incremental")
+        assert f"on n2: {file}" in state(config)[Code.BACKUP_DAMAGED]
+        with pytest.raises(PghaError, match=f"bad checksums, in {file}"):
+            as_owner(verify.verify, config, PgBackRest("main"), quiet)
+
+        # A standby that does not replay is no source, and the primary's pages are sound.
+        standby.sql("SELECT pg_wal_replay_pause()")
+        (line,), _warnings = as_owner(back_up, config)
+        assert "from the primary" in line
+        assert len(labels()) == 1
+        assert not state(config)
+
+        primary.stop()
+        with pytest.raises(PghaError):
+            as_owner(back_up, config)
+        assert "pgbackrest backup failed" in state(config)[Code.BACKUP_FAILED]
+
+
+def test_nothing_in_a_database_fails_its_verification(monkeypatch):
+    with archiving(monkeypatch, "max_prepared_transactions = 2") as (primary, config):
+        primary.sql(
+            "CREATE EXTENSION amcheck VERSION '1.0'",
+            "BEGIN; LOCK ledger; PREPARE TRANSACTION 'it''s forgotten'",
+            "CREATE FUNCTION no_ddl() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''no DDL''; END'",
+            "CREATE EVENT TRIGGER no_ddl ON ddl_command_start EXECUTE FUNCTION no_ddl()",
+            "ALTER EVENT TRIGGER no_ddl ENABLE ALWAYS",
+            "ALTER DATABASE template1 SET session_preload_libraries = gone",
+        )
+        as_owner(back_up, config)
+        monkeypatch.setattr(verify, "CHECK_SECONDS", 60)
+        (line,) = as_owner(verify.verify, config, PgBackRest("main"), quiet)
+        assert "checked" in line
+
+
+@pytest.mark.parametrize(
+    ("output", "damage"),
+    [
+        ('heap table "shop.public.t", block 0, offset 3:\n    line pointer is not aligned\n', True),
+        ('btree index "shop.public.i":\n    ERROR:  item order invariant violated for index "i"\n', True),
+        ('btree index "shop.public.i":\n    ERROR:  out of memory\n', False),
+        ("", False),
+    ],
+)
+def test_a_failed_tool_is_not_called_damage(output, damage):
+    assert verify.reports_damage(output) == damage
+
+
+def recover(config, name):
+    said = []
+    try:
+        restore.recover(config, PgBackRest("main"), Target(NAME, name), said.append)
+    except PghaError as error:
+        said.append(error.message)
+    return [text for text in said if "%" not in text and ("restoring" in text or "did not reach" in text)]
+
+
+def test_a_restore_point_is_searched_for_and_not_tried_on_every_backup(monkeypatch):
+    with archiving(monkeypatch) as (primary, config):
+        path = primary.directory / "pgbackrest.conf"
+        path.write_text(path.read_text().replace("retention-full=1", "retention-full=9"))
+        as_owner(back_up, config)
+        primary.sql("SELECT pg_create_restore_point('early')")
+        for _backup in range(2):
+            as_owner(back_up, config, "incremental")
+        first, _second, last = labels()
+        tried, refusal = as_owner(recover, config, "earyl")
+        assert (tried, "did not reach" in refusal) == (f"restoring {last}", True)
+        assert as_owner(recover, config, "early") == [f"restoring {last}", f"restoring {first}"]
+        assert pgdata.beside(config.data, "checked").exists()
+
+
+@pytest.mark.parametrize("cut", [1, 12, 21])
+def test_a_restore_point_is_found_across_pages_and_segments(cut):
+    record = b"\x70\0\0\0crc!\xff\x48sometimeearly\0"
+    page = (b"h" * 40).ljust(8192 - cut, b"x") + record[:cut]
+    assert [name for _at, name in restore_points.in_segment(page + b"h" * 24 + record[cut:])[0]] == ["early"]
+    found, end = restore_points.in_segment(page)
+    assert (found, restore_points.in_segment(b"h" * 40 + record[cut:], end)[0][0][1]) == ([], "early")
+
+
+def test_each_file_system_is_budgeted_and_watched(monkeypatch, tmp_path):
+    with archiving(monkeypatch) as (primary, config):
+        space = primary.directory / "space"
+        space.mkdir()
+        shutil.chown(space, OWNER)
+        primary.sql(f"CREATE TABLESPACE space LOCATION '{space}'")
+        primary.sql("CREATE TABLE t TABLESPACE space AS SELECT generate_series(1, 10000)")
+        as_owner(back_up, config)
+        tool = PgBackRest("main")
+        (backup,) = as_owner(tool.catalog).backups
+        assert as_owner(tool.tablespaces, backup)[str(space)] >= int(primary.sql("SELECT pg_relation_size('t')"))
+
+        # /dev is another file system, with any amount of room.
+        other = type(space)("/dev")
+        monkeypatch.setattr(scratch, "spare_bytes", lambda path: 2**50 if path == other else 23 * 2**30)
+        large = replace(backup, size=50 * 2**30)
+        with pytest.raises(PghaError, match=f"Not enough disk space in {space}"):
+            scratch.refuse_without_space(large, space, {other: 2**30})
+        scratch.refuse_without_space(large, space, {other: 30 * 2**30})
+
+        monkeypatch.setattr(pgbackrest, "spare_bytes", lambda _path: -1)
+        monkeypatch.setattr(pgbackrest, "WATCH_SECONDS", 0.001)
+        with pytest.raises(PghaError, match="The copy was ended because the disk"):
+            as_owner(verify.verify, config, tool, quiet)
