@@ -26,8 +26,9 @@ files:
   <config>/pgha-start-guard.conf: the start guard
   <config>/pgha-ca.crt: the cluster's CA certificate, for clients that verify the server
   <data>.pgha-old-<time>: the data directory before a clone; a playbook's next clone deletes it
-  <data>.pgha-diverged-<time>: the WAL that a rewind undid; a playbook's next rewind deletes it
+  <data>.pgha-diverged-<time>: the WAL that a rewind undid, and a server log from the data directory; a playbook's next rewind deletes it
   <data>.pgha-progress: the progress of a running clone
+  <data>.pgha-damage.json: what `verify_data.yml` has last found
   /etc/pgha/agent.json: the configuration and key of `pgha-agent`
   /etc/pgha/node.json: the configuration of `pgha`, the observer, the health service and the rejoin
   /etc/pgha/hooks.json: "`pgha_hooks`, readable only by root"
@@ -52,6 +53,7 @@ files:
   /etc/sudoers.d/pgha-agent: the privileged actions of `pgha-agent`
   /usr/bin/pgha-agent: the [command](cli.md) and daemon
   /usr/local/bin/pgha: the [command](node-services.md) on every node
+  /usr/local/sbin/pgbackrest: runs pgBackRest as `postgres` if root calls it for a stanza of the collection
   /usr/local/sbin/pgha-start-permit: permits one manual start of PostgreSQL
   /usr/lib/ocf/resource.d/pgha: the resource agent wrapper
   /usr/lib/pgha/releases: the collection's Python code, one directory per version

@@ -16,6 +16,7 @@ from ansible_collections.pgha.cluster.tests.support.application import must_depl
 from ansible_collections.pgha.cluster.tests.support.examples import SHOP, Example
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.proxies import PORTS
+from ansible_collections.pgha.cluster.tests.support.users import add_sudo_user
 
 PREFIX = "10.158"
 ADDITION = """
@@ -58,6 +59,8 @@ def events(server):
 
 
 def test_deploy(cluster, application):
+    for server in cluster.lab:
+        add_sudo_user(server)
     must_deploy_and_start(application)
     certificate = "openssl x509 -text -in /etc/postgresql/*/main/pgha-server.crt"
     assert "DNS:db.example.com" in cluster.primary().must(certificate)

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A busy cluster that the last release has deployed, with proxies and backups, takes this tree without interruption."""
 
+import psycopg
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
 from ansible_collections.pgha.cluster.tests.support import faults, releases, steps
@@ -43,6 +44,12 @@ def test_another_deploy_changes_nothing(cluster):
     assert not again.changed, again.changes
 
 
+def test_pgbouncer_stays_in_transaction_mode_without_its_schema_and_shares_no_statement(application):
+    assert application.ask("SELECT to_regnamespace('pgha_proxy') IS NULL") == "t"
+    with pytest.raises(psycopg.errors.InvalidSqlStatementName):
+        steps.must_serve_driver(application, "psycopg", "PgBouncer")
+
+
 def test_the_backup_of_the_release_is_restorable(application):
     steps.must_not_interrupt(application, "verify_backup")
 
@@ -51,7 +58,7 @@ def test_crash(application):
     steps.must_survive_crash(application)
 
 
-@pytest.mark.parametrize("entry", steps.ENTRIES)
+@pytest.mark.parametrize("entry", [entry for entry in steps.ENTRIES if entry != "PgBouncer"])
 def test_every_port_leads_to_the_new_roles(application, entry):
     steps.must_serve_driver(application, "psycopg", entry)
 
