@@ -89,6 +89,16 @@
   vars_files: [vars/cluster.yml, vars/proxies.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
+    - name: Skip a node that has nothing to remove
+      ansible.builtin.meta: end_host
+      when: __pgbouncer_former | default([]) | length == 0
+
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+
     - name: Drop the former schema of auth_query
       ansible.builtin.include_role:
         name: pgha.cluster.pgbouncer
@@ -96,4 +106,3 @@
       vars:
         pgbouncer_postgresql_port: "{{ postgresql_port }}"
         pgbouncer_postgresql_version: "{{ postgresql_version }}"
-      when: __pgbouncer_former | default([]) | length > 0

@@ -57,6 +57,7 @@
         - name: Check the page checksums and the structure
           pgha.cluster.pg_verify:
             state: verified
+            token: "{{ now(utc=true).isoformat() }}"
           register: __pgha_verified
           # A failure has no such key.
           until: __pgha_verified.finished | default(true)

@@ -21,6 +21,6 @@
       pgha.cluster.cluster_access_check:
         bypasses: "{{ __pgha_access.bypasses }}"
         layout: "{{ __pgha_proxies }}"
-        networks: "{{ __pgha_client_networks }}"
+        networks: "{{ __pgha_access.networks }}"
         deployed: "{{ ansible_play_hosts | map('extract', hostvars, '__pgha_deployed_access') }}"
       run_once: true

@@ -74,7 +74,7 @@ __pgha_trusted: "{{ pgha_secrets.tls_ca_certificate ~ __pgha_authorities }}"
 
 # The proxies. The values are those of a node, because the port of PostgreSQL may be set only for that group.
 __pgha_proxies: "{{ pgha_topology | pgha.cluster.proxies(hostvars[groups['pgha_database'] | first]) }}"
-__pgha_access: "{{ __pgha_proxies | pgha.cluster.proxy_access(hostvars, pgha_topology) }}"
+__pgha_access: "{{ __pgha_proxies | pgha.cluster.proxy_access(hostvars, pgha_topology, inventory_hostname) }}"
 __pgha_all_poolers: >-
   {{ __pgha_poolers + (__pgha_proxies | pgha.cluster.poolers(hostvars['localhost']['secrets_values']['proxy_password'] | default(''))) }}
 stack_pacemaker_proxy_vip: "{{ {'address': __pgha_proxies.vip, 'prefix': __pgha_proxies.prefix} if __pgha_proxies.mover == 'pacemaker' else {} }}"

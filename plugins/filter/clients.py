@@ -38,15 +38,17 @@ def connection_strings(layout: Mapping[str, Any], variables: Mapping[str, Any], 
 
 
 def proxy_access(
-    layout: Mapping[str, Any], hostvars: Mapping[str, Any], topology: Mapping[str, Any]
+    layout: Mapping[str, Any], hostvars: Mapping[str, Any], topology: Mapping[str, Any], host: str = ""
 ) -> dict[str, list[str]]:
     """Return who may use the proxies, and the rules of ``postgresql_hba`` that they cannot enforce."""
     nodes = [hostvars[name] for name in topology["database"]]
     with filter_errors():
         rules = [access.rules_of(entries(node.get("postgresql_hba"))) for node in nodes]
-    networks = _values(nodes[0], "client_networks")["client_networks"]
+    # The proxies may admit other networks than the nodes do.
+    proxy = hostvars[host if host in layout["hosts"] else next(iter(layout["hosts"]), topology["database"][0])]
+    networks = _values(proxy, "client_networks")["client_networks"]
     found = access.access(layout, rules, networks, topology["all_addresses"])
-    return {**vars(found), "bypasses": list(dict.fromkeys(map(str, found.bypasses)))}
+    return {**vars(found), "networks": networks, "bypasses": list(dict.fromkeys(map(str, found.bypasses)))}
 
 
 def hba_bypasses(hostvars: Mapping[str, Any], topology: Mapping[str, Any]) -> list[str]:

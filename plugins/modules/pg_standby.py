@@ -34,6 +34,11 @@ options:
     type: float
     default: 0
     version_added: 0.3.0
+  token:
+    description: A value of this run alone. The failure of a job that only an earlier run has followed is not reported.
+    type: str
+    default: ""
+    version_added: 0.3.0
   config_file:
     description: The path of C(postgresql.conf), if it is outside the data directory.
     type: path
@@ -152,7 +157,7 @@ def main() -> None:
     """Entry point."""
     cluster = {"type": "str", "default": ""}
     spec = {**ARGUMENTS, "config_file": {"type": "path"}, "backups_of": cluster, "wal_of": cluster}
-    spec["wait"] = {"type": "float", "default": 0}
+    spec |= {"wait": {"type": "float", "default": 0}, "token": {"type": "str", "default": "", "no_log": False}}
     module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
     given = {**module.params, "rewind": True}
 

@@ -40,6 +40,10 @@ options:
     description: The limit in kB/s, from 32 to 1048576; 0 for none.
     type: int
     default: 0
+  token:
+    description: A value of this run alone. The failure of a job that only an earlier run has followed is not reported.
+    type: str
+    default: ""
   state:
     description: V(prepared) only creates the functions.
     type: str
@@ -112,7 +116,7 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
         check.install()
         return check.run(data)
 
-    found = detached.follow(beside(data, "check"), str(data.stat().st_ino), verify, WAIT_SECONDS)
+    found = detached.follow(beside(data, "check"), str(data.stat().st_ino), verify, WAIT_SECONDS, params["token"])
     return {"changed": False, "finished": found is not None, **(found or {"progress": last_line(progress)})}
 
 
@@ -125,6 +129,7 @@ def main() -> None:
             "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
             "port": {"type": "int", "default": 5432},
             "max_rate": {"type": "int", "default": 0},
+            "token": {"type": "str", "default": "", "no_log": False},
             "state": {"type": "str", "choices": ["prepared", "verified"], "default": "verified"},
         },
         supports_check_mode=True,

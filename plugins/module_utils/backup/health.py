@@ -68,14 +68,13 @@ def _query(config: BackupConfig, tool: PgBackRest) -> dict[str, Any]:
 
 
 def limit_queue(config: BackupConfig) -> None:
-    """Tell the archive command how much WAL may wait: by default half of what the disk could hold."""
+    """Tell the archive command how much WAL may wait, unless that is configured: half of what the disk could hold."""
     wal, path = config.data / "pg_wal", config.state_file(QUEUE_LIMIT)
-    if config.queue_bytes or wal.is_dir():
-        limit = config.queue_bytes or (shutil.disk_usage(wal).free + _lag(config.data, 0)["lag_bytes"]) // 2
-        text = f"{max(limit // QUEUE_STEP, 1) * QUEUE_STEP if not config.queue_bytes else limit}\n"
-        if not path.exists() or path.read_text(encoding="utf-8") != text:
+    if not config.queue_bytes and wal.is_dir():
+        room = shutil.disk_usage(wal).free + _lag(config.data, 0)["lag_bytes"]
+        if (limit := max(room // 2 // QUEUE_STEP, 1) * QUEUE_STEP) != _queue_bytes(config):
             with contextlib.suppress(OSError):
-                write_atomically(path, text, 0o644)
+                write_atomically(path, f"{limit}\n", 0o644)
 
 
 def _queue_bytes(config: BackupConfig) -> int:

@@ -65,33 +65,50 @@ def _acquire(lock: TextIO, deadline: float) -> bool:
         time.sleep(POLL_SECONDS)
 
 
+def _beside(base: Path, suffix: str) -> Path:
+    return base.with_name(f"{base.name}.{suffix}")
+
+
 def _lock(base: Path) -> TextIO:
-    return base.with_name(f"{base.name}.lock").open("a", encoding="utf-8")
+    return _beside(base, "lock").open("a", encoding="utf-8")
 
 
-def wait_for_end(base: Path, seconds: float) -> bool:
+def _end(base: Path, lock: TextIO, deadline: float, token: str) -> bool:
+    """Wait for the lock. A run that has to wait for a job follows it."""
+    if _acquire(lock, 0):
+        return True
+    write_atomically(_beside(base, "follower"), token, 0o600)
+    return _acquire(lock, deadline)
+
+
+def wait_for_end(base: Path, seconds: float, token: str = "") -> bool:
     """Return whether no job runs, after waiting at most this long."""
     with _lock(base) as lock:
-        return _acquire(lock, time.monotonic() + seconds)
+        return _end(base, lock, time.monotonic() + seconds, token)
 
 
-def follow(base: Path, key: str, work: Work, seconds: float) -> dict[str, Any] | None:
+def follow(base: Path, key: str, work: Work, seconds: float, token: str = "") -> dict[str, Any] | None:
     """Start the work or wait for it, at most this long; return its result, or None while it or an earlier job runs.
 
     :param key: identifies the request. A run that asks for the same takes over the job of one that was interrupted.
-    :raises PghaError: the work has failed, or was killed. The next call starts it again.
+    :param token: identifies the run. A job that failed before this run followed it is started again.
+    :raises PghaError: the work has failed, or was killed.
     """
-    path, deadline = base.with_name(f"{base.name}.json"), time.monotonic() + seconds
+    path, follower, deadline = _beside(base, "json"), _beside(base, "follower"), time.monotonic() + seconds
     while True:
         with _lock(base) as lock:
-            if not _acquire(lock, deadline):
+            if not _end(base, lock, deadline, token):
                 return None
             state = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
-            if state.get("key") == key and time.time() - state.get("ended", path.stat().st_mtime) < FRESH_SECONDS:
+            if state.get("key") == key:
                 path.unlink()
-                if "result" in state:
+                if "result" in state and time.time() - state["ended"] < FRESH_SECONDS:
                     return dict(state["result"])
-                raise PghaError(**state.get("error", {"message": "The job was killed.", "next_step": "run this again"}))
+                if "result" not in state and follower.read_text(encoding="utf-8") == token:
+                    raise PghaError(
+                        **state.get("error", {"message": "The job was killed.", "next_step": "run this again"})
+                    )
+            write_atomically(follower, token, 0o600)
             write_atomically(path, json.dumps({"key": key}), 0o600)
             if not (child := os.fork()):
                 _detach(lock, path, key, work)

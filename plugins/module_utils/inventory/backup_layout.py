@@ -78,7 +78,7 @@ def backup_layout(
     jobs = ["full", "incremental"] * (not keeper or not is_node) + ["verify"] * is_node
     address = hosts[name]["address"]
     return {
-        "options": options | ({"archive-push-queue-max": queue} if is_node and queue else {}),
+        "options": options,
         "address": address,
         "port": port,
         "clients": [keeper] if keeper and is_node else [one for one in topology["database"] if one != name],

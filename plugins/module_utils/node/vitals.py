@@ -34,8 +34,8 @@ from .events import Event, Kind
 INTERVAL_SECONDS = 15.0
 ANSWER_SECONDS = 3.0
 DEPLOY_SECONDS = 3600.0
-"""A deploy starts the observer before it installs the proxies."""
 SSL_REQUEST = struct.pack("!II", 8, 80877103)
+CANCEL_NOTHING = struct.pack("!IIii", 16, 80877102, -1, -1)
 SERVER = """
 SELECT pg_is_in_recovery(), CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
        coalesce(sum(checksum_failures), 0)::bigint, extract(epoch FROM max(checksum_last_failure))::float8,
@@ -56,10 +56,10 @@ def expiry(pem: str) -> float:
     return min((ssl.cert_time_to_seconds(end.strip().partition("=")[2]) for end in ends), default=float(2**40))
 
 
-def greet(host: str, port: int) -> str | None:
+def greet(host: str, port: int, *, pooler: bool) -> str | None:
     """Return the certificate that a port presents; None without an answer. HAProxy answers only through a node."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    # Nothing is sent, and a certificate that is no longer valid is what this looks for.
+    # No login follows, and a certificate that is no longer valid is what this looks for.
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     with contextlib.suppress(OSError), socket.create_connection((host, port), ANSWER_SECONDS) as plain:
         plain.sendall(SSL_REQUEST)
@@ -67,9 +67,13 @@ def greet(host: str, port: int) -> str | None:
             return "" if answer else None
         with context.wrap_socket(plain) as secured:
             found = ssl.DER_cert_to_PEM_cert(secured.getpeercert(binary_form=True) or b"")
-            # Otherwise the server logs a reset connection.
+            # Each is the way to leave that the server logs no warning for.
             with contextlib.suppress(OSError):
-                secured.unwrap().close()
+                if pooler:
+                    secured.sendall(CANCEL_NOTHING)
+                    secured.recv(1)
+                else:
+                    secured.unwrap().close()
             return found
     return None
 
@@ -107,7 +111,7 @@ def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
     """Return the fields that take files and the network, and so may take long."""
     proxies = config.proxies if primary else []
     with ThreadPoolExecutor(16) as pool:
-        answers = list(pool.map(lambda proxy: greet(proxy["host"], proxy["port"]), proxies))
+        answers = list(pool.map(lambda proxy: greet(proxy["host"], proxy["port"], pooler=proxy["tls"]), proxies))
     presented = [(proxy["name"], pem) for proxy, pem in zip(proxies, answers, strict=True) if proxy["tls"] and pem]
     seconds = {}
     for name, pem in (*_certificates(config), *presented):
@@ -120,15 +124,22 @@ def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
     }
 
 
+def is_deploying(config: NodeConfig, settings: Path = PATH, records: Path = Path("/var/lib")) -> bool:
+    """Return whether a deploy has lately written the node's settings, and has not ended. It installs proxies last."""
+    record = records / f"pgha-deploy-{config.cluster}.json"
+    written, ended = (path.stat().st_mtime if path.exists() else 0.0 for path in (settings, record))
+    return ended < written and time.time() - written < DEPLOY_SECONDS
+
+
 class Watch:
     """Keeps the vitals current without delaying the observer, and reports what lasts for two polls."""
 
     def __init__(self, config: NodeConfig, clock: Callable[[], float]) -> None:
         self.vitals = Vitals()
         self._config, self._clock = config, clock
-        self._started = self._asked = clock()
+        self._asked = clock()
         self._thread = threading.Thread()
-        self._before, self._seen_up = set[str](), False
+        self._before = set[str]()
         self._fresh = False
 
     def _collect(self, server: Vitals, primary: bool) -> None:
@@ -152,8 +163,7 @@ class Watch:
         if not self._fresh:
             return
         vitals, name, self._fresh = self.vitals, self._config.name, False
-        self._seen_up |= bool(vitals.proxies) and all(vitals.proxies.values())
-        installing = not self._seen_up and self._clock() - self._started < DEPLOY_SECONDS
+        installing = is_deploying(self._config)
         problems = [*vitals.problems(name), *vitals.space_problems(name)]
         codes = {problem.code.code for problem in problems}
         for code in sorted((codes & self._before) - set(reported) - ({Code.PROXY_DOWN.code} if installing else set())):

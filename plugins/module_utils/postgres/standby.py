@@ -343,12 +343,12 @@ def _with_rewind_failure(step: CloneStep, failed: str) -> CloneStep:
 def _followed(job: Job, converge: detached.Work) -> dict[str, Any]:
     """Run detached. The result of an interrupted run is taken over only if the primary has the same history."""
     base = pgdata.beside(job.data, "job")
-    found = None
-    if detached.wait_for_end(base, job.given["wait"]):
+    found, token = None, job.given.get("token", "")
+    if detached.wait_for_end(base, job.given["wait"], token):
         source = gateway.source(job.login, "", "")
-        request = {name: value for name, value in job.given.items() if name not in ("password", "wait")}
+        request = {name: value for name, value in job.given.items() if name not in ("password", "wait", "token")}
         key = json.dumps([request, source.system_identifier, source.history.timeline], sort_keys=True, default=str)
-        found = detached.follow(base, key, converge, job.given["wait"])
+        found = detached.follow(base, key, converge, job.given["wait"], token)
     if found is None:
         return {"changed": True, "finished": False, "progress": last_line(pgdata.beside(job.data, "progress"))}
     return {**found, "finished": True}

@@ -39,20 +39,23 @@ class Progress:
     near: bool = False
 
 
-def _replayed_segment(data: Path) -> set[str]:
-    """Return the title of the startup process, which names a segment unless update_process_title is off."""
-    titles = set()
-    for pid in pgdata.processes(data):
+def _startup_marks(data: Path) -> set[str]:
+    """Return the title of the startup process and its open files, which also change while it syncs the data."""
+    marks = set()
+    for process in (Path(f"/proc/{pid}") for pid in pgdata.processes(data)):
         with contextlib.suppress(OSError):
-            titles.add(Path(f"/proc/{pid}/cmdline").read_text(encoding="utf-8", errors="replace"))
-    return {title for title in titles if "startup recovering" in title}
+            if ": startup" in (title := (process / "cmdline").read_text(encoding="utf-8", errors="replace")):
+                marks.add(title)
+                files = (str(link.readlink()) for link in (process / "fd").iterdir())
+                marks.update(file for file in files if file.startswith("/"))
+    return marks
 
 
 def poll(data: Path, binaries: Path, login: Mapping[str, Any]) -> Progress:
     """Look at the standby, which accepts no connections until it is consistent."""
     if pgdata.replays(data):
         control = pgdata.control(data, binaries)
-        return Progress(frozenset({f"redo {control and control.redo_lsn}", *_replayed_segment(data)}))
+        return Progress(frozenset({f"redo {control and control.redo_lsn}", *_startup_marks(data)}))
     try:
         row = gateway.query(dict(login), [STATE], gateway.QUERY_SECONDS)[0][0]
     except PghaError:

@@ -42,6 +42,7 @@
     wal_of: "{{ __common_agent_input_cluster_name }}"
     backups_of: "{{ __common_agent_input_cluster_name if __common_agent_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
     wait: 10
+    token: "{{ now(utc=true).isoformat() }}"
   become: true
   become_user: postgres
   register: __common_agent_clone

@@ -12,7 +12,7 @@ __pgbouncer_service:
     # Lets running transactions finish.
     - KillSignal=SIGINT
 __pgbouncer_pooling: >-
-  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__pgbouncer_found', 'defined')
+  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__pgbouncer_found.proxies', 'defined')
   | map(attribute='__pgbouncer_found.proxies.pgbouncer') | pgha.cluster.pooling(pgbouncer_settings) }}
 # pg_dump leaves this schema out, so the owner of a database can restore its own dump.
 __pgbouncer_function: information_schema.pgha_verifier

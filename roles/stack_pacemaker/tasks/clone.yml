@@ -37,6 +37,7 @@
     wal_of: "{{ __stack_pacemaker_input_cluster_name }}"
     backups_of: "{{ __stack_pacemaker_input_cluster_name if __stack_pacemaker_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
     wait: 10
+    token: "{{ now(utc=true).isoformat() }}"
   become: true
   become_user: postgres
   register: __stack_pacemaker_clone

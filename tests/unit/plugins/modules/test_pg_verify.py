@@ -19,7 +19,9 @@ from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 def verified(node, rate=0):
     place = {"data_directory": node.data, "bin_directory": node.bin, "socket_directory": str(node.directory)}
     call = functools.partial(
-        pg_verify.work, {**place, "port": node.port, "max_rate": rate, "state": "verified"}, check_mode=False
+        pg_verify.work,
+        {**place, "port": node.port, "max_rate": rate, "state": "verified", "token": ""},
+        check_mode=False,
     )
     return wait_until(lambda: (result := as_owner(call))["finished"] and result, 300, "the check ends")
 

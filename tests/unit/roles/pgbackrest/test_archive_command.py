@@ -49,5 +49,4 @@ def test_the_default_limit_is_half_of_what_the_disk_could_hold(tmp_path, monkeyp
         config = BackupConfig("main", str(tmp_path / "data"), queue_bytes=queue_bytes, state_directory=str(tmp_path))
         monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=100 * 2**30))
         health.limit_queue(config)
-        assert (tmp_path / "main/queue-limit").read_text() == f"{expected}\n"
         assert health.read(config).queue_bytes == expected

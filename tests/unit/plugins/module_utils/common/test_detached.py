@@ -42,3 +42,14 @@ def test_a_failure_is_reported_once_and_the_next_call_starts_again(tmp_path, wor
     with pytest.raises(PghaError, match=message):
         detached.follow(tmp_path / "job", "same", work, 60)
     assert detached.follow(tmp_path / "job", "same", dict, 60) == {}
+
+
+def test_a_job_that_failed_after_its_run_was_interrupted_is_started_again(tmp_path):
+    def fail_later():
+        wait_until((tmp_path / "go").exists, 60, "the test lets it end")
+        refuse()
+
+    assert detached.follow(tmp_path / "job", "same", fail_later, 0, "first") is None
+    (tmp_path / "go").touch()
+    assert detached.wait_for_end(tmp_path / "job", 60, "first")
+    assert detached.follow(tmp_path / "job", "same", dict, 60, "second") == {}

@@ -43,8 +43,11 @@ def test_the_primary_sees_which_proxies_answer_and_their_certificates():
     with local_proxies() as proxies:
         proxies.render()
         proxies.start(*PORTS)
+        logs = [proxies.directory / name for name in ("pgha-pgpool/log", "pgha-pgbouncer/log")]
+        before = [log.read_text().count("WARNING") for log in logs]
         found = vitals.of_host(config, primary=True)
         assert found["proxies"] == dict.fromkeys(PORTS, True)
+        assert [log.read_text().count("WARNING") for log in logs] == before
         assert {name: left // DAY for name, left in found["certificates"].items() if name in PORTS} == {
             "pgbouncer": 29,
             "pgpool": 29,
@@ -69,7 +72,9 @@ def test_a_problem_is_reported_once_if_it_lasts_and_so_is_its_end(monkeypatch):
         return [event.kind.code for event in watch.events(reported)]
 
     down, full = {"proxies": {"p": False}}, {"space": {"wal": {"bytes": 100, "free_bytes": 1}}}
+    monkeypatch.setattr(vitals, "is_deploying", lambda _config: True)
     assert [poll(**down), poll(**down)] == [[], []], "the deploy has not installed it yet"
+    monkeypatch.setattr(vitals, "is_deploying", lambda _config: False)
     assert [poll(proxies={"p": True}), poll(**full), poll(**down)] == [[], [], []]
     assert [poll(**down, **full), poll(**down, **full), poll(**down, **full)] == [
         ["proxy_down"],
@@ -101,3 +106,11 @@ def test_the_status_names_the_node_to_rebuild_and_the_rules_that_are_bypassed():
 def test_a_backup_that_advances_is_not_overdue(job, expected):
     state = BackupState(checked=True, backup_age=9000, max_age=10, **job_state.judge(job, 1000, 10000))
     assert [finding.code for finding in state.problems()] == expected
+
+
+def test_a_deploy_is_in_progress_from_the_settings_to_its_record(tmp_path):
+    config, settings = NodeConfig("shop", "n1", "vote"), tmp_path / "node.json"
+    settings.touch()
+    assert vitals.is_deploying(config, settings, tmp_path)
+    (tmp_path / "pgha-deploy-shop.json").touch()
+    assert not vitals.is_deploying(config, settings, tmp_path)
