@@ -92,6 +92,20 @@ def test_a_hanging_observer_reaches_no_client_and_is_restarted(cluster):
         assert session.execute("SELECT 1").fetchall()
 
 
+def test_a_cluster_manager_that_is_stopped_in_maintenance_mode_reaches_no_client(cluster):
+    cluster.playbooks.must("maintenance", pgha_maintenance="on")
+    primary = cluster.primary()
+    with connect(cluster, PORTS["haproxy"]) as session, faults.service_stopped(primary, "pacemaker"):
+        wait_until(
+            lambda: json.loads(primary.must("cat /run/pgha-node/state.json"))["unmanaged"], 60, "it is unmanaged"
+        )
+        must_stay(lambda: session.execute("SELECT 1") and admits(cluster, PORTS["haproxy"]), 10, "clients are served")
+    wait_until(lambda: json.loads(primary.must("cat /run/pgha-node/state.json"))["manager"]["quorum"], 60, "it is back")
+    cluster.playbooks.must("maintenance", pgha_maintenance="off")
+    cluster.wait_healthy()
+    assert cluster.primary().name == primary.name
+
+
 def test_the_status_reports_what_a_failover_would_not(cluster):
     primary, proxy = cluster.primary(), cluster.lab["proxy1"]
     standby = cluster.other(primary)

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_vote with proxies and backups, a busy application and real drivers: a power cut, and a restore to a time."""
 
+import re
 import time
 
 import pytest
@@ -10,6 +11,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
 from ansible_collections.pgha.cluster.tests.support import drivers, steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
 EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS))
 
@@ -31,6 +34,17 @@ def test_power_cut(application):
 @pytest.mark.parametrize("entry", steps.ENTRIES)
 def test_every_port_leads_to_the_new_roles(application, entry):
     steps.must_serve_driver(application, "psycopg", entry)
+
+
+def test_a_tablespace_is_dropped_as_the_manual_says(cluster, application):
+    primary, manual = cluster.primary(), (PROJECT / "docs/guides/maintenance.md").read_text()
+    for server in cluster.servers():
+        server.must("install -d -o postgres -m 700 /var/lib/postgresql/scratch")
+    application.ask("CREATE TABLESPACE scratch LOCATION '/var/lib/postgresql/scratch'")
+    probed = "SELECT count(*) FROM pg_tables WHERE tablespace = 'scratch'"
+    wait_until(lambda: cluster.must_sql(primary, probed, "pgha") == "1", 30, "the write probe uses it")
+    primary.must("cd / && " + re.search("runuser.*pgha.spare.*", manual)[0].replace("documents", "scratch"))
+    assert application.ask("SELECT count(*) FROM pg_tablespace WHERE spcname = 'scratch'") == "0"
 
 
 def test_backup(application):

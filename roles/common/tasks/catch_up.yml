@@ -13,6 +13,7 @@
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"
     port: "{{ postgresql_port }}"
+    patience: "{{ __common_patience | default(omit) }}"
   become: true
   become_user: postgres
   when: not ansible_check_mode

@@ -8,6 +8,11 @@
   changed_when: true
   when: not ansible_check_mode
 
+- name: Wait while it replays the WAL that it has received
+  ansible.builtin.import_tasks: ../../common/tasks/catch_up.yml
+  vars:
+    __common_patience: 10
+
 - name: Wait until the node is promoted
   pgha.cluster.agent_info:
     name: "{{ inventory_hostname }}"

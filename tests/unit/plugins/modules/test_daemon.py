@@ -5,11 +5,14 @@
 
 from __future__ import annotations
 
+import socket
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
@@ -93,3 +96,14 @@ def test_a_unit_that_exits_immediately_is_an_error(systemd: Systemd) -> None:
 def test_a_systemctl_failure_is_an_error(systemd: Systemd) -> None:
     systemd.runs(active="inactive", start="x; echo masked >&2; exit 1")
     assert "Output: masked" in str(systemd.result()["msg"])
+
+
+def test_a_restart_ends_only_when_the_port_is_open(systemd: Systemd) -> None:
+    systemd.runs(active="inactive")
+    with socket.socket() as server, ThreadPoolExecutor() as pool:
+        server.bind(("127.0.0.1", 0))
+        result = pool.submit(systemd.result, port=str(server.getsockname()[1]))
+        wait_until(lambda: "start pgha-agent.service" in systemd.done(), 60, "it is started")
+        must_stay(lambda: not result.done(), 1, "the module waits")
+        server.listen()
+        assert result.result(60)["changed"]

@@ -4,6 +4,9 @@
 """Real drivers through the real proxies: their own results, the printed connection strings, and who may connect."""
 
 import asyncio
+import re
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 import asyncpg
 import psycopg
@@ -21,6 +24,7 @@ from ansible_collections.pgha.cluster.tests.support.local_proxies import (
     READ_PORT,
     local_proxies,
 )
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
 STATEMENTS = ("SELECT 'account ' || ?::int", "SELECT 'document ' || ?::int")
 POOLERS = (PORTS["pgbouncer"], PORTS["pgpool"])
@@ -61,9 +65,26 @@ def test_each_printed_connection_string_works_in_its_driver(proxies):
     )
 
 
+@pytest.mark.parametrize("number", [0, 1], ids=["psycopg", "asyncpg"])
+def test_the_example_of_the_manual_retries_a_lost_connection(proxies, number):
+    code = re.findall(r"(?s)```python\n(.*?)```", (PROJECT / "docs/guides/drivers.md").read_text())[number]
+    names = {"psycopg": psycopg, "asyncpg": asyncpg, "asyncio": asyncio, "time": time, "PASSWORD": PASSWORD}
+    exec(code, names := {**names, "URI": f"postgresql://app@{CLIENT}:{PORTS['haproxy']}/shop?sslmode=require"})
+    with proxies.connect(5432) as blocker, ThreadPoolExecutor() as pool:
+        blocker.execute("DROP TABLE IF EXISTS orders; CREATE TABLE orders (id bigint PRIMARY KEY)")
+        blocker.commit()
+        blocker.execute("LOCK orders")
+        placed = pool.submit(lambda: asyncio.run(names["place_order"](7)) if number else names["place_order"](7))
+        waiting = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+        wait_until(lambda: proxies.server.sql(waiting), 30, "its first attempt is ended")
+        blocker.commit()
+        placed.result(60)
+        assert blocker.execute("SELECT id FROM orders").fetchall() == [(7,)]
+
+
 def test_the_owner_restores_its_own_dump_and_can_still_log_in(proxies):
     dump, login = proxies.directory / "shop.dump", {"PGUSER": "app", "PGDATABASE": "shop"}
-    proxies.server.must("psql", "-c", "CREATE TABLE orders ()", **login)
+    proxies.server.must("psql", "-c", "CREATE TABLE customers ()", **login)
     proxies.server.must("pg_dump", "-Fc", "-f", dump, **login)
     proxies.server.must("pg_restore", "-1", "-c", "-d", "shop", dump, **login)
     assert proxies.admits(PORTS["pgbouncer"], user="report")
@@ -118,3 +139,20 @@ def test_a_cluster_in_transaction_mode_keeps_it_and_returns_no_result_of_another
             first.rollback()
         else:
             assert first.execute("SELECT 'first'", prepare=True).fetchone() == ("first",)
+
+
+def test_the_settings_of_the_manual_avoid_prepared_statements(proxies):
+    async def with_asyncpg():
+        place = {"host": CLIENT, "port": PORTS["pgbouncer"], "database": "shop", "user": "app", "password": PASSWORD}
+        connection = await asyncpg.connect(**place, statement_cache_size=0)
+        for value in range(drivers.ROUNDS):
+            async with connection.transaction():
+                assert await connection.fetchval("SELECT $1::int", value) == value
+        await connection.close()
+
+    assert "pool_mode = transaction" in (proxies.directory / "pgha-pgbouncer/pgbouncer.ini").read_text()
+    asyncio.run(with_asyncpg())
+    with proxies.connect(PORTS["pgbouncer"], prepare_threshold=None, autocommit=True) as session:
+        assert [session.execute("SELECT %s::int", [7]).fetchone() for _round in range(drivers.ROUNDS)][-1] == (7,)
+    url = f"jdbc:postgresql://{CLIENT}:{PORTS['pgbouncer']}/shop?prepareThreshold=0"
+    assert drivers.with_jdbc_url(url, {"PGUSER": "app", "PGPASSWORD": PASSWORD}, STATEMENTS) == drivers.EXPECTED
