@@ -5,9 +5,9 @@
 
 from ansible_collections.pgha.cluster.tests.support import steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
+from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, COMPANY_NAMES, Example
 
-EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,))
+EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,), COMPANY_NAMES)
 OLD_PACKAGES = (
     "cd /etc/apt && sed -n '1s/trixie/bookworm/w sources.list.d/previous.list' sources.list && apt-get -qq update"
 )
@@ -20,12 +20,22 @@ def test_deploy(cluster, application):
     must_deploy_and_start(application)
 
 
-def test_upgrade(cluster, application):
+def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, application):
     cluster.declare("version", {"postgresql_version": 17})
+    standby = cluster.other(cluster.primary())
+    application.ask("ALTER SYSTEM SET vacuum_defer_cleanup_age = 0", standby)
+    refused = cluster.playbooks.run("upgrade", pgha_confirm=cluster.cluster_name)
+    application.ask("ALTER SYSTEM RESET vacuum_defer_cleanup_age", standby)
+    assert "vacuum_defer_cleanup_age" in refused.errors, refused.output[-3000:]
+    assert application.ask("SHOW server_version_num").startswith("15")
+
+
+def test_upgrade(cluster, application):
     with application.step("upgrade") as run:
         output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
         run.primary_is(run.primary)
     assert application.ask("SHOW server_version_num").startswith("17")
+    assert application.ask("SELECT count(*) > 0 FROM pg_stats WHERE tablename = 'orders'") == "t"
     assert "Delete /var/lib/postgresql/15/main.pgha-v15" in output
     for server in cluster.servers():
         assert [name[:6] for name in server.must(f"ls {application.tablespace}").split()] == ["PG_17_"]

@@ -13,7 +13,7 @@ import psycopg
 import pytest
 from ansible_collections.pgha.cluster.tests.support import drivers, faults, steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import SHOP, Example
+from ansible_collections.pgha.cluster.tests.support.examples import COMPANY_NAMES, SHOP, Example
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.proxies import PORTS
 from ansible_collections.pgha.cluster.tests.support.users import add_sudo_user
@@ -34,8 +34,7 @@ pgha_backup:
   hosts:
     proxy1:
 """
-NAMES = {"db1": "DB1.example.com", "db2": "DB2.example.com"}
-EXAMPLE = Example("minimal", "jordinary", PREFIX, "trixie", (ADDITION,), NAMES)
+EXAMPLE = Example("minimal", "jordinary", PREFIX, "trixie", (ADDITION,), COMPANY_NAMES)
 CLIENT = f"{PREFIX}.0.1"
 
 

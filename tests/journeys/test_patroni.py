@@ -5,9 +5,9 @@
 
 from ansible_collections.pgha.cluster.tests.support import steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import Example
+from ansible_collections.pgha.cluster.tests.support.examples import COMPANY_NAMES, Example
 
-EXAMPLE = Example("patroni", "jpatroni", "10.154")
+EXAMPLE = Example("patroni", "jpatroni", "10.154", renamed=COMPANY_NAMES)
 
 
 def test_deploy(application):

@@ -55,6 +55,9 @@ pgha_proxy:
 """An addition to an example: a host with every proxy."""
 
 
+COMPANY_NAMES = {"db1": "DB1.example.com", "db2": "DB2.example.com"}
+
+
 @dataclass(frozen=True)
 class Example:
     """What to build.
@@ -106,6 +109,7 @@ class ExampleCluster(Cluster):
 
     def __init__(self, example: Example, work: Path) -> None:
         self.inventory = work / "inventory"
+        self._original = {name: original for original, name in example.renamed.items()}
         source = example.tree / "inventories" / f"example_{example.inventory}"
         shutil.copytree(source, self.inventory)
         texts = {path: path.read_text(encoding="utf-8") for path in self.inventory.rglob("*.yml")}
@@ -172,7 +176,7 @@ class ExampleCluster(Cluster):
 
     def fill_in_secrets(self, bmc_password: str) -> None:
         """Give each ``vault_*`` variable of the inventory its value."""
-        values = {f"vault_fence_{node}_password": bmc_password for node in self.database}
+        values = {f"vault_fence_{self._original.get(node, node)}_password": bmc_password for node in self.database}
         values |= {"vault_bmc_password": bmc_password, "vault_shop_password": self.password}
         for path in (self.inventory / "group_vars").glob("*.yml"):
             text = path.read_text(encoding="utf-8")
