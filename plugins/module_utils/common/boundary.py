@@ -34,4 +34,7 @@ def finish(module: AnsibleModule, work: Callable[[], dict[str, Any]]) -> None:
         module.fail_json(**error.as_result())
     except OSError as refused:
         module.fail_json(**system_refused(refused).as_result())
+    # Ansible has deprecated them as a key of the result.
+    for warning in result.pop("warnings", ()):
+        module.warn(warning)
     module.exit_json(**result)

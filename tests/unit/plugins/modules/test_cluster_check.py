@@ -9,7 +9,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.pgha.cluster.plugins.modules import cluster_check
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.module_process import run_module, start_module
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
 
 
@@ -33,8 +33,9 @@ def test_the_message_lists_every_problem() -> None:
 def test_a_risky_but_valid_inventory_gives_a_warning() -> None:
     servers, values = good()
     values["replication_mode"] = "async"
-    result = run_module("cluster_check", {"servers": servers, "values": values})
+    result = start_module("cluster_check", {"servers": servers, "values": values})
     assert "may lose the last commits" in str(result["warnings"])
+    assert "deprecations" not in result
 
 
 def test_no_password_reaches_the_controllers_log(
