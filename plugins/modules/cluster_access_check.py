@@ -81,7 +81,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
 
 
 ARGUMENTS: dict[str, Any] = {
-    "bypasses": {"type": "list", "elements": "str", "required": True},
+    "bypasses": {"type": "list", "elements": "str", "required": True, "no_log": False},
     "layout": {"type": "dict", "required": True},
     "networks": {"type": "list", "elements": "str", "required": True},
     "deployed": {"type": "list", "elements": "dict", "required": True},

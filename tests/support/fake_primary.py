@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, standby
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import file_access, gateway, parse, standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, Position
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
 
@@ -68,6 +68,7 @@ def patch_gateway(monkeypatch: pytest.MonkeyPatch) -> Primary:
     monkeypatch.setattr(gateway, "flushed", lambda _login: Lsn.parse("0/9000000"))
     monkeypatch.setattr(gateway, "wal_segments", lambda _login: set())
     monkeypatch.setattr(gateway, "fetch_wal", lambda _login, _name, _path: False)
+    monkeypatch.setattr(file_access, "unreadable_on", lambda _login: "")
     return primary
 
 

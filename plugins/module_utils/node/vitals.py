@@ -138,7 +138,7 @@ class Watch:
         self.vitals = Vitals()
         self._config, self._clock = config, clock
         self._asked = clock()
-        self._thread = threading.Thread()
+        self._thread: threading.Thread | None = None
         self._before = set[str]()
         self._fresh = False
 
@@ -148,7 +148,7 @@ class Watch:
 
     def poll(self, ask: Ask | None, *, primary: bool) -> None:
         """Start the next collection if it is due."""
-        if self._clock() - self._asked >= INTERVAL_SECONDS and not self._thread.is_alive():
+        if self._clock() - self._asked >= INTERVAL_SECONDS and not (self._thread and self._thread.is_alive()):
             self._asked = self._clock()
             self._thread = threading.Thread(
                 target=self._collect, args=(of_server(self._config, ask), primary), daemon=True

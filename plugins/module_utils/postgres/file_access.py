@@ -71,7 +71,7 @@ def unreadable_on(login: Mapping[str, Any]) -> str:
             session.ask(OPEN_ALL, seconds=COPY_QUERY_SECONDS)
         except PghaError as error:
             # Without a path, it is a privilege of the role that is missing. The quotes depend on lc_messages.
-            named = re.search(r'["«»„] ?(?:\./)?(.+?) ?["«»“]', error.said or "")
+            named = re.search(r'["\xab\xbb\u201e] ?(?:\./)?(.+?) ?["\xab\xbb\u201c]', error.said or "")
             if getattr(error.__cause__, "pgcode", None) != "42501" or named is None:
                 raise
             return named[1]

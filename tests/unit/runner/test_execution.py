@@ -44,7 +44,7 @@ def _programs(tmp_path, monkeypatch):
     monkeypatch.setattr(runner, "LATEST", tmp_path / "latest")
     monkeypatch.setattr(runner, "HISTORY", tmp_path / "history")
     monkeypatch.setattr(runner, "revision", lambda: "r")
-    monkeypatch.setattr(runner, "git", lambda *_arguments: b"8")
+    monkeypatch.setattr(runner, "git", lambda *_arguments: b"%d" % (len(parts.ROTATION) + 2))
     monkeypatch.setattr(runner, "collect", lambda: [ServerTest("molecule/tests/service/test_web.py::t", ("web",))])
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(signal, "signal", lambda _number, _handler: None)
@@ -78,7 +78,7 @@ def last_line(project):
         ([], {"checks", "minimal", "vote", "patroni"}, 7),
         (["--journey", "vote"], {"checks", "minimal", "vote"}, 5),
         (["--only", "core"], {"minimal", "vote"}, 4),
-        (["--only", "slice", "--slice", "7"], {"drbd"}, 2),
+        (["--only", "slice", "--slice", str(len(parts.ROTATION) + 1)], {"drbd"}, 2),
     ],
 )
 def test_the_default_run_has_the_checks_and_the_journeys(tmp_path, programs, options, expected, passed) -> None:

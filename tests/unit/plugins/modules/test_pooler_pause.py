@@ -26,7 +26,7 @@ class World:
             if self.steps.count("probe") == 1:
                 raise PghaError("no primary yet")
         return SimpleNamespace(
-            ask=lambda statement, **_options: self.steps.append(statement) or [(False,)], close=lambda: None
+            ask=lambda statement, **_options: self.steps.append(statement) or [(False, None)], close=lambda: None
         )
 
     def runner(self, rc):
@@ -38,7 +38,7 @@ class World:
 def test_clients_wait_only_for_the_command_and_for_the_way_to_the_new_primary():
     world = World()
     assert pooler_pause.switch_over(world.poolers, world.connect, world.runner(0), ["switch"], 5) == ["done"]
-    assert world.steps == ["SHOW VERSION", "CHECKPOINT", "CHECKPOINT", "PAUSE", "command", "probe", "probe", "RESUME"]
+    assert world.steps == ["SHOW CONFIG", "CHECKPOINT", "CHECKPOINT", "PAUSE", "command", "probe", "probe", "RESUME"]
 
 
 def test_a_failed_command_resumes_the_pools():

@@ -251,7 +251,7 @@ def test_poolers_pause_just_before_the_stop_and_resume_after_an_abort(
     connect(monkeypatch, local, Session({}))
     with pytest.raises(PghaError, match="not a synchronous standby"):
         switchover.run_old_primary(pooled(options, said), Cluster("LATEST"))
-    assert said == ["SHOW VERSION", "PAUSE", "RESUME"]
+    assert said == ["SHOW CONFIG", "PAUSE", "RESUME"]
 
 
 def test_the_old_primary_resumes_poolers_if_the_new_one_dies(
@@ -269,7 +269,7 @@ def test_the_old_primary_resumes_poolers_if_the_new_one_dies(
     monkeypatch.setattr("os.kill", lambda *_given: None)
     with pytest.raises(PghaError, match="until pm-t2 was promoted"):
         switchover.run_old_primary(pooled(options, said), Cluster("LATEST"))
-    assert said == ["SHOW VERSION", "PAUSE", "RESUME"]
+    assert said == ["SHOW CONFIG", "PAUSE", "RESUME"]
 
 
 @pytest.mark.parametrize("printed", [SHUTDOWN, COMMIT])
@@ -287,7 +287,7 @@ def test_the_standby_resumes_poolers_whether_or_not_it_was_promoted(
     connect(monkeypatch, local, Session({}))
     with contextlib.suppress(PghaError):
         switchover.run_candidate(pooled(options, said), cluster)
-    assert said == ["SHOW VERSION", "RESUME"]
+    assert said == ["SHOW CONFIG", "RESUME"]
 
 
 def test_interrupted_streaming_is_not_a_shutdown(options: switchover.Options, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, parse, pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import file_access, gateway, parse, pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import (
     Control,
     History,
@@ -96,6 +96,7 @@ def _primary(monkeypatch: pytest.MonkeyPatch, wal: bytes) -> dict[str, Any]:
     monkeypatch.setattr(gateway, "flushed", lambda _login: PRIMARY.position)
     monkeypatch.setattr(gateway, "wal_segments", lambda _login: set())
     monkeypatch.setattr(gateway, "fetch_wal", lambda _login, _name, _path: False)
+    monkeypatch.setattr(file_access, "unreadable_on", lambda _login: "")
     for function in (checkpoint, digests, missing_wal):
         monkeypatch.setattr(gateway, function.__name__, function)
     return state

@@ -116,6 +116,7 @@ PYTHON = {
         "postgres/clone.py",
         "postgres/rewind.py",
         "postgres/privileges.py",
+        "postgres/verification.py",
     ),
 }
 """Patterns that open a session, and the files that may contain them."""
