@@ -4,10 +4,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/add_standby.yml -e pgha_target=n3 [--check --diff]
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Check that the node can be added
   hosts: localhost
@@ -18,19 +18,23 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_add_check:
-        target: "{{ __pgha_target }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
-        vote: "{{ pgha_expected.vote }}"
-        fenced: "{{ pgha_expected.fenced }}"
-        accept_split_brain: "{{ pgha_expected.accept_split_brain }}"
+        target: "{{ pgha_config.target }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+        vote: "{{ pgha_config.expected.vote }}"
+        fenced: "{{ pgha_config.expected.fenced }}"
+        accept_split_brain: "{{ pgha_config.expected.accept_split_brain }}"
       register: pgha_addition
 
     - name: Show the plan
       ansible.builtin.debug:
         msg: "{{ pgha_addition.lines }}"
 
+- name: Inspect the hosts
+  ansible.builtin.import_playbook: _inspect.yml
+  when: hostvars['localhost']['pgha_addition']['needed']
+
 - name: Add the node
-  ansible.builtin.import_playbook: deploy.yml
+  ansible.builtin.import_playbook: set_up.yml
   when: hostvars['localhost']['pgha_addition']['needed']
 
 - name: Verify the new standby
@@ -42,11 +46,13 @@
   tasks:
     - name: Wait until the standby streams from the primary
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: joined
-      when: inventory_hostname == __pgha_target
+      when: inventory_hostname == pgha_config.target
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
-  # Otherwise deploy.yml has already shown it.
-  when: not hostvars['localhost']['pgha_addition']['needed']
+  ansible.builtin.import_playbook: _status.yml
+
+- name: Show how to connect
+  ansible.builtin.import_playbook: _connect.yml
+  when: hostvars['localhost']['pgha_addition']['needed']

@@ -3,8 +3,11 @@
 # Takes a backup now, from a standby if there is one, and expires the backups beyond the retention.
 #
 #   ansible-playbook -i <inventory> playbooks/backup.yml [-e pgha_backup_type=full|differential|incremental]
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Check that a backup can be taken
   hosts: localhost
@@ -16,7 +19,7 @@
     - name: Check the preconditions
       pgha.cluster.cluster_backup_check:
         operation: backup
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_backup_order
 
 - name: Take the backup
@@ -30,4 +33,4 @@
       ansible.builtin.import_tasks: tasks/take_backup.yml
       vars:
         __pgha_backup_primary: "{{ hostvars['localhost']['pgha_backup_order']['node'] }}"
-        __pgha_backup_kind: "{{ __pgha_backup_type }}"
+        __pgha_backup_kind: "{{ pgha_config.backup_type }}"

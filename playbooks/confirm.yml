@@ -1,20 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Asks for the name of the cluster. Imported by the playbooks that cannot be undone.
+# Internal: asks for the name of the cluster.
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Ask for confirmation
-  hosts: localhost
-  become: false
-  any_errors_fatal: true
-  gather_facts: false
-  vars_files: [vars/cluster.yml]
-  vars_prompt:
-    - name: pgha_confirm
-      prompt: Type the name of the cluster to proceed
-      private: false
-  tasks:
-    - name: Check the confirmation
-      ansible.builtin.assert:
-        that: __pgha_confirm == __pgha_cluster_name
-        fail_msg: "It was not confirmed, and the data is unchanged. Type {{ __pgha_cluster_name }}, or add -e pgha_confirm={{ __pgha_cluster_name }}."
-        quiet: true
-      when: not ansible_check_mode
+  ansible.builtin.import_playbook: _confirm.yml

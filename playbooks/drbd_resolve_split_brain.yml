@@ -6,6 +6,9 @@
 #   ansible-playbook -i <inventory> playbooks/drbd_resolve_split_brain.yml -e pgha_victim=n2
 #
 # It refuses if there is no space for the image. To skip the image: -e pgha_keep_copy=false
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Read the cluster state
   hosts: pgha_database
   gather_facts: true
@@ -14,12 +17,9 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require all hosts
-      ansible.builtin.import_tasks: tasks/all_servers.yml
-
     - name: Read the state of the database nodes
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: discover
 
 - name: Check that the split brain can be resolved
@@ -31,8 +31,8 @@
   tasks:
     - name: Check what the victim would lose
       pgha.cluster.cluster_split_brain_check:
-        victim: "{{ __pgha_victim }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        victim: "{{ pgha_config.victim }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_split_brain
 
     - name: Show the plan
@@ -58,4 +58,4 @@
         tasks_from: resolve
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml

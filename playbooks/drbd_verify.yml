@@ -7,6 +7,9 @@
 #
 # It changes no data. Differing blocks are marked, and rebuild_standby.yml copies them from the primary. If the playbook is
 # interrupted the verification continues, and a second run waits for it. The status shows its progress.
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Read the cluster state
   hosts: pgha_database
   gather_facts: true
@@ -15,12 +18,9 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require all hosts
-      ansible.builtin.import_tasks: tasks/all_servers.yml
-
     - name: Read the state of the database nodes
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: discover
 
 - name: Check that the disks can be verified
@@ -32,7 +32,7 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_verify_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_verify
 
     - name: Show the plan
@@ -56,7 +56,7 @@
         tasks_from: verify
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml
 
 - name: Report the result of the verification
   hosts: localhost

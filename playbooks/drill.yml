@@ -6,10 +6,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/drill.yml [-e pgha_confirm=<cluster>] [-e pgha_drill_faults=switchover,kill]
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml
 
 - name: Plan the drill
   hosts: localhost
@@ -20,17 +20,17 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_drill_check:
-        servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, __pgha_stack) }}"
-        expected: "{{ pgha_expected }}"
-        faults: "{{ __pgha_drill_faults }}"
-        accept: "{{ __pgha_accept }}"
-        client: "{{ __pgha_drill_client }}"
+        servers: "{{ hostvars | pgha.cluster.observed(pgha_topology.database, pgha_config.stack) }}"
+        expected: "{{ pgha_config.expected }}"
+        faults: "{{ pgha_config.drill_faults }}"
+        accept: "{{ pgha_config.accept }}"
+        client: "{{ pgha_config.drill_client }}"
       register: pgha_drill
 
     - name: Check that the client is known
       ansible.builtin.assert:
-        that: __pgha_drill_client == 'localhost' or __pgha_drill_client in groups['all']
-        fail_msg: "pgha_drill_client is {{ __pgha_drill_client }}, which is not a host of the inventory."
+        that: pgha_config.drill_client == 'localhost' or pgha_config.drill_client in groups['all']
+        fail_msg: "pgha_drill_client is {{ pgha_config.drill_client }}, which is not a host of the inventory."
         quiet: true
 
     - name: Show the plan
@@ -54,19 +54,19 @@
 
     - name: Check the confirmation
       ansible.builtin.assert:
-        that: __pgha_confirm == __pgha_cluster_name
-        fail_msg: "The drill was not confirmed, and nothing was changed. Type {{ __pgha_cluster_name }}, or add -e pgha_confirm={{ __pgha_cluster_name }}."
+        that: pgha_config.confirm == pgha_config.cluster_name
+        fail_msg: "The drill was not confirmed, and nothing was changed. Type {{ pgha_config.cluster_name }}, or add -e pgha_confirm={{ pgha_config.cluster_name }}."
         quiet: true
 
     # Now, so that a drill does not end without a place for its report.
     - name: Create the directory for the report
       ansible.builtin.file:  # noqa: risky-file-permissions - an existing directory keeps its mode
-        path: "{{ __pgha_output_path }}"
+        path: "{{ pgha_config.output_path }}"
         state: directory
 
     - name: Check that it is writable
       ansible.builtin.command:
-        argv: [test, -w, "{{ __pgha_output_path }}"]
+        argv: [test, -w, "{{ pgha_config.output_path }}"]
       changed_when: false
 
     - name: Generate the password of the drill's role
@@ -157,12 +157,12 @@
 
     - name: Write the reports
       pgha.cluster.cluster_drill_report:
-        expected: "{{ pgha_expected }}"
+        expected: "{{ pgha_config.expected }}"
         faults: "{{ pgha_drill.faults }}"
         figures: "{{ hostvars[groups['pgha_database'] | first]['__pgha_drill_traffic']['figures'] }}"
         events: "{{ groups['pgha_database'] | map('extract', hostvars, ['__pgha_drill_log', 'events']) | select('defined') | flatten }}"
         error: "{{ groups['pgha_database'] | map('extract', hostvars, '__pgha_drill_error') | select('defined') | unique | join('; ') }}"
-        directory: "{{ __pgha_output_path }}"
+        directory: "{{ pgha_config.output_path }}"
       register: __pgha_drill_report
 
     - name: Result of the drill

@@ -6,8 +6,11 @@
 #   ansible-playbook -i <inventory> playbooks/failover.yml -e pgha_target=n1
 #
 # Commits that exist only on another node are lost. Accept that by naming the node: -e pgha_accept_loss=n1
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Check that the node can be promoted
   hosts: localhost
@@ -18,9 +21,9 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_failover_check:
-        target: "{{ __pgha_target }}"
-        accept_loss: "{{ __pgha_accept_loss }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        target: "{{ pgha_config.target }}"
+        accept_loss: "{{ pgha_config.accept_loss }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_failover
 
     - name: Show the plan
@@ -36,12 +39,12 @@
   tasks:
     - name: Skip the other nodes
       ansible.builtin.meta: end_host
-      when: inventory_hostname != __pgha_target
+      when: inventory_hostname != pgha_config.target
 
     - name: Fail over
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: failover
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml

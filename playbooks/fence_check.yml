@@ -7,7 +7,7 @@
 # With -e pgha_fence_test=n2 the standby n2 is really power-cycled and must rejoin. A device that cannot identify its node also
 # needs -e pgha_fence_test_unproven=true: if it belongs to another node, that node is powered off, possibly the primary.
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Check that the stack uses fencing
   hosts: localhost
@@ -18,9 +18,9 @@
   tasks:
     - name: Refuse a stack without fencing
       ansible.builtin.assert:
-        that: not (__pgha_stack | pgha.cluster.capabilities).lease
+        that: not pgha_config.capabilities.lease
         fail_msg: >-
-          There is nothing to check: the stack {{ __pgha_stack }} has no fence devices. A primary that loses its lease demotes itself.
+          There is nothing to check: the stack {{ pgha_config.stack }} has no fence devices. A primary that loses its lease demotes itself.
         quiet: true
 
 - name: Query the fence devices
@@ -30,16 +30,13 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require all hosts
-      ansible.builtin.import_tasks: tasks/all_servers.yml
-
     - name: Gather platform facts
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", distribution]
 
     - name: Read the status of the node
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: observe
       when: ansible_facts['distribution'] is defined
 
@@ -51,8 +48,8 @@
   tasks:
     - name: Build the status report
       pgha.cluster.cluster_status:
-        servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], __pgha_stack) }}"
-        expected: "{{ pgha_expected }}"
+        servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], pgha_config.stack) }}"
+        expected: "{{ pgha_config.expected }}"
       register: pgha_status
 
     - name: Check that every node can be fenced
@@ -64,7 +61,7 @@
       loop_control:
         label: "{{ item.key }}"
       # A fence test has its own checks before and after. Other devices that are still unverified must not block it.
-      when: __pgha_fence_test == ''
+      when: pgha_config.fence_test == ''
 
     - name: Show the result
       ansible.builtin.debug:
@@ -72,7 +69,7 @@
           - "The fence device of {{ item }} responds to another node and belongs to {{ item }}."
           - "To test that it switches the power, add -e pgha_fence_test={{ item }}"
       loop: "{{ pgha_status.report.fencing | list }}"
-      when: __pgha_fence_test == ''
+      when: pgha_config.fence_test == ''
 
 - name: Run the fence test, if requested
   hosts: pgha_database
@@ -83,14 +80,14 @@
   tasks:
     - name: Skip all nodes but the one that fences
       ansible.builtin.meta: end_host
-      when: __pgha_fence_test == '' or inventory_hostname != groups['pgha_database'] | difference([__pgha_fence_test]) | first
+      when: pgha_config.fence_test == '' or inventory_hostname != groups['pgha_database'] | difference([pgha_config.fence_test]) | first
 
     - name: Check that the target is a database node
       ansible.builtin.assert:
-        that: __pgha_fence_test in groups['pgha_database']
-        fail_msg: "{{ __pgha_fence_test }} is not a database node. Set pgha_fence_test to one of: {{ groups['pgha_database'] | join(', ') }}."
+        that: pgha_config.fence_test in groups['pgha_database']
+        fail_msg: "{{ pgha_config.fence_test }} is not a database node. Set pgha_fence_test to one of: {{ groups['pgha_database'] | join(', ') }}."
 
     - name: Fence the standby and wait until it rejoins
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: fence_test

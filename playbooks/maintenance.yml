@@ -4,6 +4,9 @@
 # they are. The pause survives a reboot, and the status reports it until you end it.
 #
 #   ansible-playbook -i <inventory> playbooks/maintenance.yml -e pgha_maintenance=on|off
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Check the request
   hosts: localhost
   become: false
@@ -13,7 +16,7 @@
   tasks:
     - name: Require pgha_maintenance
       ansible.builtin.assert:
-        that: __pgha_maintenance != ''
+        that: pgha_config.maintenance != ''
         fail_msg: Add -e pgha_maintenance=on to pause failover, or -e pgha_maintenance=off to resume it.
         quiet: true
 
@@ -23,16 +26,13 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require all hosts
-      ansible.builtin.import_tasks: tasks/all_servers.yml
-
     # A node that fails here makes the run fail, but does not keep the others from being changed.
     - name: Set maintenance mode
       pgha.cluster.maintenance_mode:
-        enabled: "{{ __pgha_maintenance == 'on' }}"
-        manager: "{{ __pgha_manager }}"
+        enabled: "{{ pgha_config.maintenance == 'on' }}"
+        manager: "{{ pgha_config.capabilities.manager }}"
         name: "{{ inventory_hostname }}"
       throttle: 1
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml

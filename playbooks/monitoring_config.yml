@@ -5,7 +5,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/monitoring_config.yml [-e pgha_output_directory=monitoring]
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Write the monitoring configuration
   hosts: localhost
@@ -18,10 +18,10 @@
         name: pgha.cluster.monitoring
         tasks_from: server_files
       vars:
-        monitoring_directory: "{{ __pgha_output_path }}"
-        monitoring_cluster: "{{ __pgha_cluster_name }}"
+        monitoring_directory: "{{ pgha_config.output_path }}"
+        monitoring_cluster: "{{ pgha_config.cluster_name }}"
         monitoring_nodes: "{{ pgha_topology.hosts | selectattr('name', 'in', pgha_topology.database) }}"
-        monitoring_health_port: "{{ __pgha_health_port }}"
-        monitoring_exporters: "{{ __pgha_monitoring }}"
-        monitoring_postgresql: "{{ not __pgha_service }}"
-        monitoring_pacemaker: "{{ __pgha_manager == 'pacemaker' }}"
+        monitoring_health_port: "{{ pgha_config.health_port }}"
+        monitoring_exporters: "{{ pgha_config.monitoring }}"
+        monitoring_postgresql: "{{ not pgha_config.service }}"
+        monitoring_pacemaker: "{{ pgha_config.capabilities.manager == 'pacemaker' }}"

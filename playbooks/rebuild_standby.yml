@@ -4,8 +4,11 @@
 # Without pgha_target it rebuilds every node that needs it, one at a time. Diverged data is kept next to the data directory.
 #
 #   ansible-playbook -i <inventory> playbooks/rebuild_standby.yml [-e pgha_target=n1] [-e pgha_rebuild=clone]
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Check that the standby can be rebuilt
   hosts: localhost
@@ -16,10 +19,10 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_rebuild_check:
-        target: "{{ __pgha_target }}"
-        how: "{{ __pgha_rebuild }}"
-        max_rate: "{{ __pgha_clone_max_rate }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        target: "{{ pgha_config.target }}"
+        how: "{{ pgha_config.rebuild }}"
+        max_rate: "{{ pgha_config.clone_max_rate }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_rebuild_order
 
     - name: Show the plan
@@ -40,8 +43,8 @@
 
     - name: Rebuild the standby
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: rebuild_standby
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml

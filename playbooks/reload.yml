@@ -5,10 +5,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/reload.yml [--check --diff]
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Check that PostgreSQL can be reloaded
   hosts: localhost
@@ -19,7 +19,7 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_reload_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_reload
 
     - name: Show the plan
@@ -42,7 +42,7 @@
   tasks:
     - name: Stop if there are none
       ansible.builtin.meta: end_play
-      when: not __pgha_proxies.hosts
+      when: not pgha_config.proxies.hosts
 
     - name: Check who could connect through the proxies
       ansible.builtin.include_tasks: tasks/check_access.yml
@@ -51,7 +51,7 @@
       ansible.builtin.include_role:
         name: "pgha.cluster.{{ __pgha_proxy }}"
         tasks_from: access
-      loop: "{{ __pgha_wanted }}"
+      loop: "{{ pgha_config.local_proxies }}"
       loop_control:
         loop_var: __pgha_proxy
 
@@ -64,12 +64,12 @@
   tasks:
     - name: Write the configuration and reload
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: reload
 
     - name: Read the state of the database nodes again
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: discover
 
 - name: Report pending restarts
@@ -81,8 +81,8 @@
   tasks:
     - name: Find the settings that need a restart
       pgha.cluster.cluster_reload_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
-        command: "{{ pgha_expected.command }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+        command: "{{ pgha_config.expected.command }}"
       register: pgha_reloaded
 
     - name: Show the pending settings and the next command

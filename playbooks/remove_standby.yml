@@ -5,12 +5,15 @@
 #
 #   ansible-playbook -i <inventory> playbooks/remove_standby.yml -e pgha_target=n3 [--check --diff]
 - name: Validate the inventory without the node
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
   vars:
-    pgha_leaving: "{{ __pgha_target }}"
+    pgha_leaving: "{{ pgha_config.target }}"
+
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Check that the node can be removed
   hosts: localhost
@@ -21,11 +24,11 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_remove_check:
-        target: "{{ __pgha_target }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
-        vote: "{{ pgha_expected.vote }}"
-        fenced: "{{ pgha_expected.fenced }}"
-        accept_split_brain: "{{ pgha_expected.accept_split_brain }}"
+        target: "{{ pgha_config.target }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+        vote: "{{ pgha_config.expected.vote }}"
+        fenced: "{{ pgha_config.expected.fenced }}"
+        accept_split_brain: "{{ pgha_config.expected.accept_split_brain }}"
       register: pgha_removal
 
     - name: Show the plan
@@ -51,11 +54,11 @@
   tasks:
     - name: Skip the other nodes
       ansible.builtin.meta: end_host
-      when: inventory_hostname not in [pgha_removal.primary, __pgha_target if pgha_removal.reached else '']
+      when: inventory_hostname not in [pgha_removal.primary, pgha_config.target if pgha_removal.reached else '']
 
     - name: Mark the node as being removed
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: release
       when: inventory_hostname == pgha_removal.primary
 
@@ -63,24 +66,53 @@
       ansible.builtin.include_role:
         name: pgha.cluster.common_node
         tasks_from: leave
-      when: inventory_hostname == __pgha_target
+      when: inventory_hostname == pgha_config.target
 
     - name: Stop its backup services
       ansible.builtin.include_role:
         name: pgha.cluster.pgbackrest
         tasks_from: disable
       vars:
-        pgbackrest_cluster: "{{ __pgha_cluster_name }}"
-      when: inventory_hostname == __pgha_target and __pgha_backup | length > 0
+        pgbackrest_cluster: "{{ pgha_config.cluster_name }}"
+      when: inventory_hostname == pgha_config.target and pgha_config.backup | length > 0
 
     - name: Take the node out of the cluster
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: leave
-      when: inventory_hostname == __pgha_target
+      when: inventory_hostname == pgha_config.target
 
-- name: Reconfigure the remaining nodes
-  ansible.builtin.import_playbook: deploy.yml
-  vars:
-    pgha_leaving: "{{ __pgha_target }}"
-    pgha_leaving_slot: "{{ hostvars['localhost']['pgha_removal']['slot'] }}"
+- name: Resolve the configuration without the node
+  ansible.builtin.import_playbook: validate.yml
+  vars: &without
+    pgha_leaving: "{{ hostvars['localhost']['pgha_removal']['target'] }}"
+
+- name: Inspect the hosts
+  ansible.builtin.import_playbook: _inspect.yml
+  vars: *without
+
+- name: Reconfigure the remaining hosts
+  ansible.builtin.import_playbook: set_up.yml
+  vars: *without
+
+- name: Delete the removed node
+  hosts: "{{ __pgha_nodes }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  vars: *without
+  tasks:
+    - name: Delete the node from the cluster configuration
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: forget
+      vars:
+        pgha_leaving_slot: "{{ hostvars['localhost']['pgha_removal']['slot'] }}"
+
+- name: Show the status
+  ansible.builtin.import_playbook: _status.yml
+  vars: *without
+
+- name: Show how to connect
+  ansible.builtin.import_playbook: _connect.yml

@@ -7,10 +7,10 @@
 #   ansible-playbook -i <inventory> playbooks/restore.yml -e pgha_restore_to=2026-01-31T11:59+01:00|<LSN>|latest [-e pgha_confirm=<cluster>]
 #   ansible-playbook -i <inventory> playbooks/restore.yml -e pgha_restore_point=<name>
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Check that the cluster can be restored
   hosts: localhost
@@ -22,7 +22,7 @@
     # New secrets would open neither an encrypted repository nor the connection to its host.
     - name: Require a repository and the secrets file
       ansible.builtin.assert:
-        that: __pgha_backup | length > 0 and pgha_secrets_file is file
+        that: pgha_config.backup | length > 0 and pgha_secrets_file is file
         fail_msg: "A restore needs pgha_backup, and the cluster's secrets file at {{ pgha_secrets_file }}. Nothing was changed."
         quiet: true
 
@@ -36,11 +36,11 @@
     - name: Check the preconditions
       pgha.cluster.cluster_backup_check:
         operation: restore
-        node: "{{ __pgha_primary }}"
-        restore_to: "{{ __pgha_restore_to | string }}"
-        restore_point: "{{ __pgha_restore_point | string }}"
-        restore_timeline: "{{ __pgha_restore_timeline }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        node: "{{ pgha_config.primary }}"
+        restore_to: "{{ pgha_config.restore_to | string }}"
+        restore_point: "{{ pgha_config.restore_point | string }}"
+        restore_timeline: "{{ pgha_config.restore_timeline }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_restore_order
 
     - name: Refuse check mode on servers without pgBackRest
@@ -49,12 +49,25 @@
         fail_msg: The repository cannot be read before the cluster is installed, which a run without --check does first.
         quiet: true
 
-- name: Install an empty cluster on new servers
-  ansible.builtin.import_playbook: converge.yml
+# Without the application's roles, so that nothing writes to the empty database, and without a backup of it.
+- name: Inspect new servers
+  ansible.builtin.import_playbook: _inspect.yml
+  when: hostvars['localhost']['pgha_restore_order']['bare']
+
+- name: Plan their installation
+  ansible.builtin.import_playbook: _compare.yml
   vars:
     pgha_thorough: true
-    __pgha_operation: bare_restore
   when: hostvars['localhost']['pgha_restore_order']['bare']
+
+- name: Prepare the hosts
+  ansible.builtin.import_playbook: _hosts.yml
+
+- name: Install an empty cluster
+  ansible.builtin.import_playbook: _nodes.yml
+
+- name: Set up the proxies
+  ansible.builtin.import_playbook: _proxies.yml
 
 - name: Plan the restore
   hosts: pgha_database
@@ -65,11 +78,11 @@
   tasks:
     - name: Skip the other nodes
       ansible.builtin.meta: end_host
-      when: not __pgha_restores
+      when: not pgha_restored
 
     - name: Check the target and the disk space
       pgha.cluster.pgbackrest_restore:
-        cluster: "{{ __pgha_cluster_name }}"
+        cluster: "{{ pgha_config.cluster_name }}"
         state: planned
         target: "{{ __pgha_restore.target }}"
       become: true
@@ -81,7 +94,7 @@
         msg: "{{ __pgha_restore_plan.lines }}"
 
 - name: Confirm the restore
-  ansible.builtin.import_playbook: confirm.yml
+  ansible.builtin.import_playbook: _confirm.yml
 
 - name: Restore the primary
   hosts: pgha_database
@@ -115,35 +128,86 @@
       block:
         - name: Let the cluster manager start it
           ansible.builtin.include_role:
-            name: "pgha.cluster.stack_{{ __pgha_stack }}"
+            name: "pgha.cluster.stack_{{ pgha_config.stack }}"
             tasks_from: start_restored
 
         - name: Record that it is started
           pgha.cluster.pgbackrest_restore:
-            cluster: "{{ __pgha_cluster_name }}"
+            cluster: "{{ pgha_config.cluster_name }}"
             state: started
           become: true
           become_user: postgres
-          when: __pgha_restores
+          when: pgha_restored
 
-# It also resets the passwords of the cluster's roles, which the backup may have from before a rotation.
-- name: Clone the standbys
-  ansible.builtin.import_playbook: converge.yml
-  vars:
-    pgha_thorough: true
-    __pgha_operation: restore
+- name: Read the state of the restored cluster
+  ansible.builtin.import_playbook: _discover.yml
   when: not ansible_check_mode
 
-- name: Complete the restore
-  hosts: "{{ ['pgha_database'] + groups['pgha_backup'] | default([]) }}"
+- name: Find the standbys to clone
+  ansible.builtin.import_playbook: _plan_data.yml
+  vars:
+    pgha_replace_data: true
+  when: not ansible_check_mode
+
+- name: Clone the standbys
+  hosts: pgha_database
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/restore.yml]
+  vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Stop in check mode
       ansible.builtin.meta: end_play
       when: ansible_check_mode
+
+    - name: Find the primary
+      ansible.builtin.import_tasks: tasks/find_primary.yml
+
+    # The backup may have them from before a rotation.
+    - name: Reset the passwords of the cluster's roles
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: users
+      when: __pgha_is_primary
+
+    - name: Clone the standby
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: rebuild_standby
+      vars:
+        pgha_replace_data: true
+      when: hostvars['localhost']['pgha_data_plan']['actions'][inventory_hostname] == 'clone' and pgha_config.capabilities.streaming
+
+- name: Set up the application's roles and databases
+  ansible.builtin.import_playbook: _application.yml
+  when: not ansible_check_mode
+
+- name: Complete the restore
+  hosts: "{{ __pgha_backup_hosts }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/backups.yml, vars/restore.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Point the stanza at the restored data
+      ansible.builtin.import_tasks: tasks/stanza.yml
+      vars:
+        __pgha_stanza_state: upgraded
+
+    # This run or an interrupted one has installed a host that has none.
+    - name: Look for the deploy record
+      ansible.builtin.stat:
+        path: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+        get_checksum: false
+      register: __pgha_record
+
+    - name: Start the timers on a new host
+      ansible.builtin.import_tasks: tasks/backup_timers.yml
+      when: not __pgha_record.stat.exists or 'backups' in __pgha_due
 
     - name: Back up the new timeline
       ansible.builtin.import_tasks: tasks/take_backup.yml
@@ -152,11 +216,14 @@
 
     - name: Remove the journal
       pgha.cluster.pgbackrest_restore:
-        cluster: "{{ __pgha_cluster_name }}"
+        cluster: "{{ pgha_config.cluster_name }}"
         state: complete
       become: true
       become_user: postgres
       when: inventory_hostname in groups['pgha_database']
 
+- name: Record the deploy
+  ansible.builtin.import_playbook: _record.yml
+
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml

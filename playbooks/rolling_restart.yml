@@ -6,7 +6,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/rolling_restart.yml [-e pgha_restart=updates|all|corosync]
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
   hosts: pgha_database
@@ -16,21 +16,18 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require all hosts
-      ansible.builtin.import_tasks: tasks/all_servers.yml
-
     - name: Read the state of the database nodes
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: discover
       # An unreachable node reports nothing, which does not fail this run.
       when: ansible_facts['distribution'] is defined
 
     - name: Check for PostgreSQL package updates
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: updates
-      when: ansible_facts['distribution'] is defined and __pgha_restart == 'updates'
+      when: ansible_facts['distribution'] is defined and pgha_config.restart == 'updates'
 
 - name: Plan the rolling restart
   hosts: localhost
@@ -41,11 +38,11 @@
   tasks:
     - name: Select the nodes and check the preconditions
       pgha.cluster.cluster_restart_check:
-        which: "{{ __pgha_restart }}"
-        target: "{{ __pgha_target }}"
-        mode: "{{ __pgha_replication_mode }}"
-        accept: "{{ __pgha_accept }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        which: "{{ pgha_config.restart }}"
+        target: "{{ pgha_config.target }}"
+        mode: "{{ pgha_config.replication_mode }}"
+        accept: "{{ pgha_config.accept }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_restart_order
 
     - name: Show the plan
@@ -62,12 +59,12 @@
   tasks:
     - name: Restart the standby
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: restart_standby
       when: inventory_hostname in hostvars['localhost']['pgha_restart_order']['standbys']
 
 - name: Switch over
-  ansible.builtin.import_playbook: switchover.yml
+  ansible.builtin.import_playbook: _switchover.yml
   vars:
     # Select the target again: with three nodes, the synchronous standby may have changed.
     pgha_target: ""
@@ -82,9 +79,9 @@
   tasks:
     - name: Restart the old primary, now a standby
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ __pgha_stack }}"
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: restart_standby
       when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml

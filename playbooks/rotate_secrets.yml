@@ -5,10 +5,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/rotate_secrets.yml [-e pgha_rotate=passwords|certificates] [--check]
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Generate new passwords
   hosts: localhost
@@ -22,14 +22,14 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_rotation_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
 
     - name: Read the cluster secrets
       ansible.builtin.include_role:
         name: pgha.cluster.secrets
 
     - name: Replace the passwords in the secrets file
-      when: "'passwords' in __pgha_rotate"
+      when: "'passwords' in pgha_config.rotate"
       block:
         - name: Write the new passwords
           pgha.cluster.secrets_rotation:
@@ -57,7 +57,7 @@
   tasks:
     - name: Stop if there are none to change
       ansible.builtin.meta: end_play
-      when: "'passwords' not in __pgha_rotate or __pgha_service | length > 0"
+      when: "'passwords' not in pgha_config.rotate or pgha_config.service | length > 0"
 
     - name: Find the primary
       ansible.builtin.import_tasks: tasks/find_primary.yml
@@ -73,8 +73,17 @@
         name: pgha.cluster.postgresql
         tasks_from: passwords
 
+- name: Inspect the hosts
+  ansible.builtin.import_playbook: _inspect.yml
+
 - name: Update the other services, and the certificates
-  ansible.builtin.import_playbook: deploy.yml
+  ansible.builtin.import_playbook: set_up.yml
   vars:
     pgha_thorough: true
-    __pgha_renew: "{{ 'certificates' in __pgha_rotate }}"
+    postgresql_tls_renew: &renew "{{ 'certificates' in pgha_config.rotate }}"
+    pgbackrest_tls_renew: *renew
+    pgbouncer_tls_renew: *renew
+    pgpool_tls_renew: *renew
+
+- name: Show the status
+  ansible.builtin.import_playbook: _status.yml

@@ -1,52 +1,28 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The part of deploy.yml that starts the backups. Do not run it alone.
+# Internal: the part of deploy.yml that starts the backups. Do not run it alone.
 - name: Start the backups
-  hosts: "{{ ['pgha_database'] + groups['pgha_backup'] | default([]) }}"
+  hosts: "{{ __pgha_backup_hosts }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml, vars/backups.yml]
   environment: "{{ pgha_module_environment }}"
-  vars:
-    __pgha_is_node: "{{ inventory_hostname in pgha_topology.database }}"
   tasks:
     # The deploy record does not cover the repository, so this play always runs.
     - name: Stop if there are none
       ansible.builtin.meta: end_play
-      when: not __pgha_backup or __pgha_deploy_for == 'bare_restore' or ansible_check_mode
-
-    - name: Skip a node that is being removed
-      ansible.builtin.meta: end_host
-      when: inventory_hostname == __pgha_leaving
-
-    - name: Find the primary
-      ansible.builtin.import_tasks: tasks/find_primary.yml
-      when: __pgha_is_node
+      when: not pgha_config.backup or ansible_check_mode
 
     - name: Create the stanza
-      pgha.cluster.pgbackrest_stanza:
-        cluster: "{{ __pgha_cluster_name }}"
-        state: "{{ 'upgraded' if __pgha_deploy_for else 'present' }}"
-      become: true
-      become_user: postgres
-      register: __pgha_stanza
-      when: inventory_hostname == __pgha_backup_primary
+      ansible.builtin.import_tasks: tasks/stanza.yml
+      vars:
+        __pgha_stanza_state: present
 
-    - name: Check that the other nodes see it
-      pgha.cluster.pgbackrest_stanza:
-        cluster: "{{ __pgha_cluster_name }}"
-        state: visible
-      become: true
-      become_user: postgres
-      when: __pgha_is_node and inventory_hostname != __pgha_backup_primary
-
-    # restore.yml and upgrade.yml take theirs when failover works again.
     - name: Take the first backup
       ansible.builtin.include_tasks: tasks/take_backup.yml
       vars:
         __pgha_backup_kind: full
       when:
-        - not __pgha_deploy_for
         - hostvars[__pgha_backup_primary]['__pgha_stanza'].backups == 0
         - "'archive_mode' not in hostvars[__pgha_backup_primary]['__pgha_postgres'].postgres.restart_pending"
 
@@ -62,14 +38,9 @@
       retries: 30
       delay: 3
       when:
-        - not __pgha_deploy_for
         - __pgha_stanza is changed
         - "'archive_mode' in __pgha_postgres.postgres.restart_pending"
 
     - name: Start the timers
-      ansible.builtin.include_role:
-        name: pgha.cluster.pgbackrest
-        tasks_from: timers
-      vars:
-        pgbackrest_postgresql: "{{ __pgha_backup_postgresql if __pgha_is_node else {} }}"
-      when: pgha_due.due
+      ansible.builtin.import_tasks: tasks/backup_timers.yml
+      when: "'backups' in __pgha_due"

@@ -6,7 +6,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/upgrade.yml [-e pgha_confirm=<cluster>] [-e pgha_accept=slot_left_behind,collation_mismatch,subscription_reset]
 - name: Validate the inventory
-  ansible.builtin.import_playbook: refuse.yml
+  ansible.builtin.import_playbook: validate.yml
 
 - name: Check that the stack can be upgraded
   hosts: localhost
@@ -17,10 +17,10 @@
   tasks:
     - name: Refuse an unsupported stack
       ansible.builtin.assert:
-        that: (__pgha_stack | pgha.cluster.capabilities).major_upgrade
+        that: pgha_config.capabilities.major_upgrade
         fail_msg: >-
-          The upgrade is refused: it starts and stops PostgreSQL through Pacemaker or pgha-agent, and the stack {{ __pgha_stack }} has neither.
-          Nothing was changed. See docs/guides/{{ __pgha_stack }}.md.
+          The upgrade is refused: it starts and stops PostgreSQL through Pacemaker or pgha-agent, and the stack {{ pgha_config.stack }} has neither.
+          Nothing was changed. See docs/guides/{{ pgha_config.stack }}.md.
         quiet: true
 
 - name: Read the state of the nodes
@@ -31,9 +31,6 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Require all hosts
-      ansible.builtin.import_tasks: tasks/all_servers.yml
-
     - name: Load the PostgreSQL paths of the new version
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
@@ -62,8 +59,8 @@
     - name: Check the preconditions
       pgha.cluster.cluster_upgrade_check:
         nodes: "{{ dict(groups['pgha_database'] | zip(groups['pgha_database'] | map('extract', hostvars, ['__pgha_inspected', 'node']))) }}"
-        streaming: "{{ (__pgha_stack | pgha.cluster.capabilities).streaming }}"
-        accept: "{{ __pgha_accept }}"
+        streaming: "{{ pgha_config.capabilities.streaming }}"
+        accept: "{{ pgha_config.accept }}"
       register: pgha_upgrade_order
 
     # The deploy that follows the point of no return needs it.
@@ -105,10 +102,10 @@
         state: checked
         order: "{{ __pgha_upgrade.orders[inventory_hostname] }}"
         extensions: "{{ __pgha_upgrade.extensions }}"
-        accept_collations: "{{ 'collation_mismatch' in __pgha_accept }}"
+        accept_collations: "{{ 'collation_mismatch' in pgha_config.accept }}"
 
 - name: Confirm the upgrade
-  ansible.builtin.import_playbook: confirm.yml
+  ansible.builtin.import_playbook: _confirm.yml
   when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none'
 
 - name: Upgrade the data
@@ -138,23 +135,52 @@
       ansible.builtin.debug:
         msg: The new version accepts writes. Failover stays paused until the deploy is complete; if that fails, run upgrade.yml again.
 
-- name: Deploy the new version
-  ansible.builtin.import_playbook: converge.yml
-  vars:
-    pgha_thorough: true
-    __pgha_operation: upgrade
+- name: Inspect the hosts
+  ansible.builtin.import_playbook: _inspect.yml
   when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
 
+- name: Plan the deploy of the new version
+  ansible.builtin.import_playbook: _compare.yml
+  vars:
+    pgha_thorough: true
+  when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
+
+- name: Prepare the hosts
+  ansible.builtin.import_playbook: _hosts.yml
+
+- name: Deploy the new version
+  ansible.builtin.import_playbook: _nodes.yml
+  vars:
+    pgha_new_paths: true
+
+- name: Set up the application's roles and databases
+  ansible.builtin.import_playbook: _application.yml
+  when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
+
+- name: Set up the proxies
+  ansible.builtin.import_playbook: _proxies.yml
+
 - name: Complete the upgrade
-  hosts: "{{ ['pgha_database'] + groups['pgha_backup'] | default([]) }}"
+  hosts: "{{ __pgha_backup_hosts }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/upgrade.yml]
+  vars_files: [vars/cluster.yml, vars/backups.yml, vars/upgrade.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Stop if there is nothing to do
       ansible.builtin.meta: end_play
       when: __pgha_upgrade.action == 'none' or ansible_check_mode
+
+    - name: Point the backups at the new version
+      when: pgha_config.backup | length > 0
+      block:
+        - name: Upgrade the stanza
+          ansible.builtin.import_tasks: tasks/stanza.yml
+          vars:
+            __pgha_stanza_state: upgraded
+
+        - name: Start the timers
+          ansible.builtin.import_tasks: tasks/backup_timers.yml
 
     - name: Finish on the nodes
       when: inventory_hostname in groups['pgha_database']
@@ -162,7 +188,7 @@
         - name: Resume failover
           pgha.cluster.maintenance_mode:
             enabled: false
-            manager: "{{ __pgha_manager }}"
+            manager: "{{ pgha_config.capabilities.manager }}"
             name: "{{ inventory_hostname }}"
           throttle: 1
 
@@ -177,7 +203,7 @@
 
         - name: Wait for the standbys
           ansible.builtin.include_role:
-            name: "pgha.cluster.stack_{{ __pgha_stack }}"
+            name: "pgha.cluster.stack_{{ pgha_config.stack }}"
             tasks_from: joined
           when: __pgha_finished.role == 'standby'
 
@@ -185,8 +211,11 @@
       ansible.builtin.include_tasks: tasks/take_backup.yml
       vars:
         __pgha_backup_kind: full
-      when: __pgha_backup | length > 0
+      when: pgha_config.backup | length > 0
+
+- name: Record the deploy
+  ansible.builtin.import_playbook: _record.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: status.yml
+  ansible.builtin.import_playbook: _status.yml
   when: not ansible_check_mode

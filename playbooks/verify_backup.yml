@@ -4,8 +4,11 @@
 # standby if there is one, and needs space for a second copy of the data there. The copy is removed afterwards.
 #
 #   ansible-playbook -i <inventory> playbooks/verify_backup.yml [-e pgha_target=n2]
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Choose the node
   hosts: localhost
@@ -17,8 +20,8 @@
     - name: Check the preconditions
       pgha.cluster.cluster_backup_check:
         operation: verify
-        node: "{{ __pgha_target }}"
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        node: "{{ pgha_config.target }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_backup_order
 
 - name: Verify the latest backup

@@ -4,8 +4,11 @@
 # node reads its data twice, at 50 MB/s by default. The check goes on if this run is interrupted, and the next run takes it over.
 #
 #   ansible-playbook -i <inventory> playbooks/verify_data.yml [-e pgha_verify_max_rate=200M]
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
 - name: Read the cluster state
-  ansible.builtin.import_playbook: discover.yml
+  ansible.builtin.import_playbook: _discover.yml
 
 - name: Choose the nodes
   hosts: localhost
@@ -16,7 +19,7 @@
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_data_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: __pgha_data_check
 
     - name: Show the plan
@@ -48,7 +51,7 @@
           data_directory: "{{ postgresql_data_directory }}"
           bin_directory: "{{ postgresql_bin_directory }}"
           port: "{{ postgresql_port }}"
-          max_rate: "{{ __pgha_verify_max_rate }}"
+          max_rate: "{{ pgha_config.verify_max_rate }}"
       block:
         - name: Create the functions of amcheck
           pgha.cluster.pg_verify:
@@ -79,9 +82,9 @@
 
     - name: Judge the results
       pgha.cluster.cluster_data_check:
-        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], __pgha_stack) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
         results: "{{ dict(__pgha_checked | map(attribute='inventory_hostname') | zip(__pgha_checked | map(attribute='__pgha_verified'))) }}"
-        command: "{{ pgha_expected.command }}"
+        command: "{{ pgha_config.expected.command }}"
       register: __pgha_data_result
 
     - name: Show the result

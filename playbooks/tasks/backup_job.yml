@@ -7,7 +7,7 @@
 
 - name: "Wait for pgha-backup {{ __pgha_job.arguments | first }}"
   pgha.cluster.pgbackrest_job:
-    cluster: "{{ __pgha_cluster_name }}"
+    cluster: "{{ pgha_config.cluster_name }}"
     arguments: "{{ __pgha_job.arguments }}"
     token: "{{ __pgha_job_token }}"
   register: __pgha_job_result

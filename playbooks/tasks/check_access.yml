@@ -3,7 +3,7 @@
 # Refuses a rule of postgresql_hba that a proxy cannot enforce, unless the cluster has that combination already. For a play on the
 # nodes and the proxy hosts.
 - name: Check that the proxies can enforce postgresql_hba
-  when: __pgha_access.bypasses | length > 0 and not __pgha_accept_hba_bypass
+  when: pgha_config.proxy_access.bypasses | length > 0 and not pgha_config.accept_hba_bypass
   block:
     - name: Load the PostgreSQL paths of this platform
       ansible.builtin.include_role:
@@ -19,8 +19,8 @@
 
     - name: Refuse a new way around the rules
       pgha.cluster.cluster_access_check:
-        bypasses: "{{ __pgha_access.bypasses }}"
-        layout: "{{ __pgha_proxies }}"
-        networks: "{{ __pgha_access.networks }}"
+        bypasses: "{{ pgha_config.proxy_access.bypasses }}"
+        layout: "{{ pgha_config.proxies }}"
+        networks: "{{ pgha_config.proxy_access.networks }}"
         deployed: "{{ ansible_play_hosts | map('extract', hostvars, '__pgha_deployed_access') }}"
       run_once: true

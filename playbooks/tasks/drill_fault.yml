@@ -21,7 +21,7 @@
 
 - name: Switch over
   ansible.builtin.include_role:
-    name: "pgha.cluster.stack_{{ __pgha_stack }}"
+    name: "pgha.cluster.stack_{{ pgha_config.stack }}"
     tasks_from: switchover
   when: __pgha_drill_fault == 'switchover' and inventory_hostname in pgha_switchover.values()
 
@@ -35,7 +35,7 @@
   pgha.cluster.fence_check:
     devices: "{{ fencing_primitives }}"
     self: "{{ inventory_hostname }}"
-    manager: "{{ __pgha_manager }}"
+    manager: "{{ pgha_config.capabilities.manager }}"
     test: "{{ __pgha_drill_victim }}"
     primary: "{{ __pgha_drill_fault == 'fence_primary' }}"
     wait: 900
@@ -57,7 +57,7 @@
 
 - name: Rebuild a former primary that does not rejoin by itself
   ansible.builtin.include_role:
-    name: "pgha.cluster.stack_{{ __pgha_stack }}"
+    name: "pgha.cluster.stack_{{ pgha_config.stack }}"
     tasks_from: rebuild_standby
   when: __pgha_drill_member.needs_rebuild
 

@@ -15,7 +15,7 @@
     owner: postgres
   register: __pgha_postgres
   # In check mode before the first deploy there is no PostgreSQL.
-  when: not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ __pgha_stack ~ '_discovered'].postgres.running | default(false)
+  when: not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].postgres.running | default(false)
 
 - name: Record the role
   ansible.builtin.set_fact:

@@ -3,15 +3,15 @@
 # The outage of a restore begins here.
 - name: Check that the copy is still valid, and record that the cluster is being stopped
   pgha.cluster.pgbackrest_restore:
-    cluster: "{{ __pgha_cluster_name }}"
+    cluster: "{{ pgha_config.cluster_name }}"
     state: stopping
   become: true
   become_user: postgres
-  when: __pgha_restores
+  when: pgha_restored
 
 - name: Stop PostgreSQL on all nodes, and keep it stopped
   ansible.builtin.include_role:
-    name: "pgha.cluster.stack_{{ __pgha_stack }}"
+    name: "pgha.cluster.stack_{{ pgha_config.stack }}"
     tasks_from: halt
 
 - name: Load the PostgreSQL paths of this platform
@@ -32,14 +32,14 @@
 
 - name: Move the live data aside and the copy into its place
   pgha.cluster.pgbackrest_restore:
-    cluster: "{{ __pgha_cluster_name }}"
+    cluster: "{{ pgha_config.cluster_name }}"
     state: swapped
   become: true
   become_user: postgres
   register: __pgha_swapped
-  when: __pgha_restores
+  when: pgha_restored
 
 - name: Show where the previous data is
   ansible.builtin.debug:
     msg: "{{ __pgha_swapped.lines }}"
-  when: __pgha_restores
+  when: pgha_restored

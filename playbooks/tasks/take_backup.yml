@@ -10,6 +10,6 @@
 
 - name: Update the status of the backups
   ansible.builtin.command:
-    argv: [/usr/local/sbin/pgha-backup, "{{ __pgha_cluster_name }}", check]
+    argv: [/usr/local/sbin/pgha-backup, "{{ pgha_config.cluster_name }}", check]
   changed_when: false
   when: inventory_hostname == __pgha_backup_primary

@@ -27,7 +27,7 @@
     - name: Pause failover
       pgha.cluster.maintenance_mode:
         enabled: true
-        manager: "{{ __pgha_manager }}"
+        manager: "{{ pgha_config.capabilities.manager }}"
         name: "{{ inventory_hostname }}"
       throttle: 1
       register: __pgha_paused
@@ -82,7 +82,7 @@
     - name: Resume failover
       pgha.cluster.maintenance_mode:
         enabled: false
-        manager: "{{ __pgha_manager }}"
+        manager: "{{ pgha_config.capabilities.manager }}"
         name: "{{ inventory_hostname }}"
       throttle: 1
 

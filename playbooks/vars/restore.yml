@@ -2,5 +2,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What restore.yml has decided.
 __pgha_restore: "{{ hostvars['localhost']['pgha_restore_order'] }}"
-__pgha_restores: "{{ inventory_hostname == __pgha_restore.node }}"
+pgha_restored: "{{ inventory_hostname == __pgha_restore.node }}"
 __pgha_restore_phase: "{{ hostvars[__pgha_restore.node]['__pgha_restore_plan']['phase'] }}"

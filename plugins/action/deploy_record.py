@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
+import hmac
 import json
 import os
 import re
@@ -25,11 +26,11 @@ from ..module_utils.inventory.variables import canonical
 
 HERE = Path(__file__).resolve().parents[2]
 WORD = re.compile(r"[A-Za-z_]\w*")
-MAGIC = frozenset({"ansible_facts", "environment", "groups", "hostvars", "omit", "vars"})
+MAGIC = frozenset({"ansible_facts", "environment", "groups", "hostvars", "omit", "pgha_config", "vars"})
 """Variables that contain all others, or that change with every run."""
 PARTS = ("playbooks", "plugins", "roles")
-DERIVED = ("pgha_topology", "pgha_secrets", "__pgha_own_tls", "__pgha_authorities")
-"""Inputs that are derived from all hosts, or read from a file."""
+DERIVED = ("pgha_topology", "pgha_secrets")
+"""Inputs that are derived from all hosts, or read from a file, and are not the argument of a role."""
 
 
 def _files() -> list[Path]:
@@ -73,6 +74,10 @@ def written(given: Any, variables: Mapping[str, Any]) -> dict[str, str]:
     return found
 
 
+def _json(value: Any) -> bytes:
+    return json.dumps(value, sort_keys=True, default=str).encode()
+
+
 class ActionModule(ActionBase):  # type: ignore[misc]
     """Runs on the controller."""
 
@@ -82,8 +87,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         variables = task_vars or {}
         asked = {name: self._value(variables[name], variables) for name in names() if name in variables}
         asked |= {PREFIX + name: canonical(name, asked[PREFIX + name]) for name in INVENTORY if PREFIX + name in asked}
-        text = json.dumps([own_digest(), asked], sort_keys=True, default=str)
-        arguments = {**self._task.args, "asked": hashlib.sha256(text.encode()).hexdigest()}
+        # With the secrets as the key, so that a host cannot guess a password from its hash.
+        key = _json(asked.get("pgha_secrets"))
+        inputs = {name: hmac.digest(key, _json(value), "sha256").hex()[:24] for name, value in asked.items()}
+        arguments = {**self._task.args, "asked": own_digest(), "inputs": inputs}
         return dict(self._execute_module(module_args=arguments, task_vars=variables))
 
     def _value(self, given: Any, variables: dict[str, Any]) -> Any:

@@ -51,3 +51,15 @@ attributes:
     support: none
     description: It changes no configuration.
 """
+
+    INTERNAL = r"""
+options: {}
+notes:
+  - Internal. It is a step of the collection's playbooks, and keeps working for playbooks that already call it.
+"""
+
+    PRIVATE = r"""
+options: {}
+notes:
+  - Private to the collection. It may change in any release.
+"""

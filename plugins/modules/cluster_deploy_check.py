@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_deploy_check
-short_description: Decide whether a deploy needs a full run
+short_description: Decide which phases a deploy needs
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
   - A deploy has nothing to do if the cluster has verified the data of every node, exactly one node is primary, and no
-    host has changed since the last complete deploy. Anything else, including an unknown state, needs a full run.
+    host has changed since the last complete deploy. An unknown state needs a full run.
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
@@ -27,6 +27,11 @@ options:
     description: For each node, the witness too, what has changed according to M(pgha.cluster.deploy_record).
     type: dict
     required: true
+  phases:
+    description: The phases that those changes need. Without it, any change needs all.
+    type: list
+    elements: str
+    version_added: 0.3.0
   thorough:
     description: Always do a full run.
     type: bool
@@ -44,9 +49,25 @@ EXAMPLES = r"""
 
 RETURN = r"""
 due:
-  description: Whether a full run is needed.
+  description: Whether there is anything to do.
   returned: success
   type: bool
+phases:
+  description: The phases to run.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.3.0
+full:
+  description: Whether those are all.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+needs_facts:
+  description: Whether they need the facts of the role C(host), which is not among them.
+  returned: success
+  type: bool
+  version_added: 0.3.0
 lines:
   description: Why, as text.
   returned: success
@@ -59,6 +80,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
+from ..module_utils.common.deploy_phases import PHASES, needs_facts, ordered
 from ..module_utils.operations.deploy import reasons_for_full_run
 from ..module_utils.stacks.registry import read_discovered
 
@@ -71,14 +93,26 @@ NOTHING = (
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     reasons = list(reasons_for_full_run(read_discovered(params["servers"]), params["actions"], params["since"]))
-    due = bool(reasons) or params["thorough"]
-    return {"changed": False, "due": due, "lines": reasons if due else [NOTHING]}
+    changes = [f"{host}: {change}" for host, changed in params["since"].items() for change in changed or ()]
+    everything = reasons or params["thorough"] or (changes and params.get("phases") is None)
+    phases = ordered(PHASES if everything else params.get("phases") or ())
+    full, due = len(phases) == len(PHASES), bool(phases or changes)
+    partly = [] if full else [f"Only these phases run: {', '.join([*phases, 'roles and databases'])}."]
+    return {
+        "changed": False,
+        "due": due,
+        "full": full,
+        "phases": phases,
+        "needs_facts": needs_facts(phases),
+        "lines": [*reasons, *changes, *partly] if due else [NOTHING],
+    }
 
 
 ARGUMENTS: dict[str, Any] = {
     "servers": {"type": "list", "elements": "dict", "required": True},
     "actions": {"type": "dict", "required": True},
     "since": {"type": "dict", "required": True},
+    "phases": {"type": "list", "elements": "str"},
     "thorough": {"type": "bool", "default": False},
 }
 

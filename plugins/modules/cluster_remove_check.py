@@ -41,6 +41,11 @@ reached:
   description: Whether the node is reachable, so that it can be shut down cleanly.
   returned: success
   type: bool
+target:
+  description: The node.
+  returned: success
+  type: str
+  version_added: 0.3.0
 slot:
   description: The replication slot of the node.
   returned: success
@@ -86,6 +91,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     return {
         "changed": False,
         "reached": bool(node and node.reached),
+        "target": target,
         "slot": slot_name(target),
         "primary": cluster.primary.name if cluster.primary else "",
         "lines": [

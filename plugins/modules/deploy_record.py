@@ -16,7 +16,7 @@ description:
   - If a host is unchanged since the last completed deploy, a deploy with the same inputs has nothing to do. This check
     takes seconds, whereas the roles take a minute.
   - Covers files with their owners and modes, active and enabled services, the CIB, and the privileges of the PostgreSQL
-    roles whose names begin with C(pgha). Any difference requires a full deploy, and so does a record older than a week.
+    roles whose names begin with C(pgha). A record older than a week requires a full deploy.
   - The action plugin of the same name computes the inputs from the collection's files and from the host's values of
     the role variables.
 extends_documentation_fragment:
@@ -28,9 +28,19 @@ options:
     choices: [compared, recorded]
     required: true
   asked:
-    description: A hash of the inputs. The action plugin sets it.
+    description: A hash of the collection. The action plugin sets it.
     type: str
     default: ""
+  inputs:
+    description: A hash of each variable. The action plugin sets it.
+    type: dict
+    default: {}
+    version_added: 0.3.0
+  full:
+    description: Whether every phase has run. Otherwise the record keeps its age.
+    type: bool
+    default: true
+    version_added: 0.3.0
   path:
     description: The path of the record.
     type: path
@@ -72,11 +82,18 @@ EXAMPLES = r"""
 
 RETURN = r"""
 differences:
-  description: The reasons why a full deploy is needed; empty if it would change nothing.
+  description: The reasons why a deploy is needed; empty if it would change nothing.
   returned: success
   type: list
   elements: str
   sample: ["changed since the last deploy: /etc/hosts"]
+phases:
+  description: The phases of a deploy that they need.
+  returned: success
+  type: list
+  elements: str
+  sample: [hosts]
+  version_added: 0.3.0
 """
 
 import json
@@ -90,7 +107,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common import host
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.deploy_record import CIB_PREFIX, PRIVILEGES, SERVICES, differences, digest, files
+from ..module_utils.common.deploy_record import CIB_PREFIX, PRIVILEGES, SERVICES, compare, digest, files
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.files import write_atomically
 from ..module_utils.common.runner import Runner, run
@@ -137,12 +154,15 @@ def work(params: dict[str, Any], runner: Runner, *, check: bool) -> dict[str, An
     """Compare the host with the record, and write a new record if requested."""
     path = Path(params["path"])
     seen = fingerprints(runner, params["trees"], params["port"])
-    now = {"asked": params["asked"], "at": time.time(), "traces": seen}
-    found = differences(_read(path), now)
+    now = {"asked": params["asked"], "inputs": params.get("inputs", {}), "at": time.time(), "traces": seen}
+    record = _read(path)
+    found, phases = compare(record, now)
+    if not params.get("full", True):
+        now["at"] = record.get("at", 0)
     if params["state"] == "recorded" and found and not check:
         # The record holds hashes of files that only root may read.
         write_atomically(path, json.dumps(now), 0o600)
-    return {"changed": False, "differences": found}
+    return {"changed": False, "differences": found, "phases": phases}
 
 
 def main() -> None:
@@ -151,6 +171,8 @@ def main() -> None:
         argument_spec={
             "state": {"type": "str", "choices": ["compared", "recorded"], "required": True},
             "asked": {"type": "str", "default": ""},
+            "inputs": {"type": "dict", "default": {}},
+            "full": {"type": "bool", "default": True},
             "path": {"type": "path", "default": "/var/lib/pgha-deploy.json"},
             "trees": {"type": "list", "elements": "path", "default": TREES},
             "port": {"type": "int", "default": 5432},

@@ -4,8 +4,8 @@
 """The deploy record: fingerprints of what a deploy left on a host, and their comparison with the current state.
 
 A deploy checks about a hundred items with one task each, and usually changes none. So it records the state at its end,
-and the next deploy can stop early if it has the same inputs and finds the same state. Any difference, even one that is
-unrelated to the cluster, causes a full deploy.
+and the next deploy runs only the phases whose inputs or state differ. A difference that belongs to no particular
+phase, even one that is unrelated to the cluster, causes a full deploy.
 
 This module util is private to the collection.
 """
@@ -15,9 +15,11 @@ from __future__ import annotations
 import hashlib
 import os
 import stat
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
+
+from .deploy_phases import PHASES, STATE, VARIABLES, needed, ordered
 
 REWRITTEN = "/etc/resolv.conf"
 """Some DHCP clients rewrite this file with the same content at every lease renewal."""
@@ -79,26 +81,43 @@ def _label(key: str) -> str:
     return "PostgreSQL privileges" if key == PRIVILEGES else key
 
 
-def differences(record: Mapping[str, Any], now: Mapping[str, Any]) -> list[str]:
-    """Return the reasons why a full deploy is needed; empty if it would change nothing.
+def _listed(names: Sequence[str]) -> str:
+    several = [f"and {len(names) - MAX_LISTED} more"] if len(names) > MAX_LISTED else []
+    return ", ".join([*names[:MAX_LISTED], *several])
 
-    :param record: ``asked``, a hash of the inputs of the last deploy; ``at``, its time; ``traces``, the fingerprints.
-    :param now: the same for the current state.
-    """
+
+def _changed(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
+    return sorted(name for name in {*before, *after} if before.get(name) != after.get(name))
+
+
+def _why_all(record: Mapping[str, Any], now: Mapping[str, Any]) -> str:
+    """Return why the record cannot be compared in detail."""
     if not record:
-        return ["no completed deploy is recorded"]
+        return "no completed deploy is recorded"
     if record.get("asked") != now["asked"]:
-        return ["the inventory or the collection has changed since the last deploy"]
+        return "the inventory or the collection has changed since the last deploy"
     # A record from the future, after the clock was set back, is not trusted either.
     if not 0 <= now["at"] - record["at"] < MAX_AGE_SECONDS:
-        return ["the last full deploy was more than a week ago"]
+        return "the last full deploy was more than a week ago"
+    return ""
+
+
+def compare(record: Mapping[str, Any], now: Mapping[str, Any]) -> tuple[list[str], list[str]]:
+    """Return the differences, and the phases that they need. There are none if a deploy would change nothing.
+
+    :param record: ``asked``, a hash of the collection; ``inputs``, one of each variable; ``at``, the time of the last
+        full deploy; ``traces``, the fingerprints.
+    :param now: the same for the current state.
+    """
+    if reason := _why_all(record, now):
+        return [reason], list(PHASES)
+    variables = _changed(record.get("inputs", {}), now.get("inputs", {}))
     left, found = record["traces"], now["traces"]
     # With one disk that moves, PostgreSQL runs on only one node at a time.
     moved = not (left.get(PRIVILEGES) and found.get(PRIVILEGES))
-    other = sorted(name for name in {*left, *found} - {SERVICES} if left.get(name) != found.get(name))
-    other = [_label(name) for name in other if name != PRIVILEGES or not moved]
+    state = [name for name in _changed(left, found) if name != SERVICES and (name != PRIVILEGES or not moved)]
     ended = sorted({*left.get(SERVICES, "").split()} - {*found[SERVICES].split()})
-    several = [f"and {len(other) - MAX_LISTED} more"] if len(other) > MAX_LISTED else []
-    return [f"{name} is not running" for name in ended] + (
-        [f"changed since the last deploy: {', '.join(other[:MAX_LISTED] + several)}"] if other else []
-    )
+    reasons = [f"changed in the inventory: {_listed(variables)}"] if variables else []
+    reasons += [f"{name} is not running" for name in ended]
+    reasons += [f"changed since the last deploy: {_listed(list(map(_label, state)))}"] if state else []
+    return reasons, ordered([*needed(variables, VARIABLES), *needed([*state, *ended], STATE)])

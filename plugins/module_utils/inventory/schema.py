@@ -856,7 +856,8 @@ RUN_OPTIONS = frozenset(VARIABLES) - INVENTORY
 
 INTERNAL = frozenset(
     {
-        "addition", "checked", "compared", "data_plan", "drill", "due", "expected", "failover", "health_sources",
+        "addition", "checked", "compared", "config", "new_paths", "replace_data", "restored",
+        "data_plan", "drill", "due", "expected", "failover", "health_sources",
         "leaving", "leaving_slot", "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal",
         "restart_order", "secrets", "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology",
         "verify", "backup_order", "restore_order", "upgrade_order",

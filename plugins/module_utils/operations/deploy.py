@@ -153,7 +153,7 @@ def plan(stack: Stack, cluster: ClusterState, primary: str, leaving: str = "", *
 def reasons_for_full_run(
     cluster: ClusterState, actions: Mapping[str, str], changes: Mapping[str, Sequence[str] | None]
 ) -> Iterator[str]:
-    """Yield the reasons why a deploy cannot be skipped.
+    """Yield the reasons why no phase of a deploy can be skipped, whatever has changed.
 
     :param actions: the value of each node's :class:`Action`.
     :param changes: what has changed on each host since the last deploy; None if it has not reported.
@@ -166,5 +166,4 @@ def reasons_for_full_run(
     for node in cluster.nodes:
         if node.disk and node.disk.disconnected:
             yield f"{node.name}: its disk is disconnected from its peer (StandAlone)"
-    for name, changed in changes.items():
-        yield from (f"{name}: {one}" for one in (["did not report its state"] if changed is None else changed))
+    yield from (f"{name}: did not report its state" for name, changed in changes.items() if changed is None)

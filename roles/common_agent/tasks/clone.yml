@@ -27,20 +27,20 @@
     bin_directory: "{{ postgresql_bin_directory }}"
     wal_directory: "{{ postgresql_wal_directory | default(omit, true) }}"
     config_file: "{{ postgresql_config_directory }}/postgresql.conf"
-    host: "{{ __common_agent_topology.peers[__common_agent_peer] }}"
+    host: "{{ pgha_topology.peers[__common_agent_peer] }}"
     port: "{{ postgresql_port }}"
     user: "{{ postgresql_replication_user }}"
     catalog_user: "{{ postgresql_rewind_user }}"
-    slot: "{{ __common_agent_topology.slots[inventory_hostname] }}"
+    slot: "{{ pgha_topology.slots[inventory_hostname] }}"
     sslmode: verify-ca
     sslrootcert: "{{ postgresql_config_directory }}/pgha-ca.crt"
     checkpoint: fast
-    max_rate: "{{ __common_agent_input_clone_max_rate }}"
+    max_rate: "{{ pgha_config.clone_max_rate }}"
     # After a restore, the old data of a standby may look valid.
-    force: "{{ __common_agent_input_rebuild != 'cheapest' or __pgha_deploy_for | default('') == 'restore' }}"
-    replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
-    wal_of: "{{ __common_agent_input_cluster_name }}"
-    backups_of: "{{ __common_agent_input_cluster_name if __common_agent_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
+    force: "{{ pgha_config.rebuild != 'cheapest' or pgha_replace_data | default(false) }}"
+    replace_foreign: "{{ pgha_replace_data | default(false) }}"
+    wal_of: "{{ pgha_config.cluster_name }}"
+    backups_of: "{{ pgha_config.cluster_name if pgha_config.rebuild == 'backup' and not pgha_replace_data | default(false) else '' }}"
     wait: 10
     token: "{{ now(utc=true).isoformat() }}"
   become: true
@@ -68,4 +68,4 @@
   when: not ansible_check_mode
 
 - name: Wait for the standby
-  ansible.builtin.include_tasks: joined.yml
+  ansible.builtin.import_tasks: joined.yml

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Collects the packages that a new database node needs, so that the host role installs them in one run.
 - name: Load the package list of pgha-agent
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.failover_agent
     tasks_from: platform
+    public: false
 
 - name: Load the package list of keepalived
   ansible.builtin.include_role:
@@ -18,11 +19,11 @@
     tasks_from: preflight
     public: true
   vars:
-    fencing_devices: "{{ __common_agent_topology.fence_devices }}"
+    fencing_devices: "{{ pgha_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
 - name: Prevent the PostgreSQL packages from creating a cluster
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: disable_default_cluster
     public: true
@@ -32,5 +33,5 @@
     __common_agent_packages: >-
       {{ __postgresql_early_packages + __failover_agent_packages + __keepalived_packages | default([]) + __fencing_wanted }}
   vars:
-    failover_agent_stack: "{{ __common_agent_input_stack }}"
-    fencing_devices: "{{ __common_agent_topology.fence_devices }}"
+    failover_agent_stack: "{{ pgha_config.stack }}"
+    fencing_devices: "{{ pgha_topology.fence_devices }}"

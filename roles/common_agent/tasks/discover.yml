@@ -3,7 +3,7 @@
 # Reads the state of one database node and its view of the cluster. Read-only. Does not fail on a node where nothing is
 # installed yet or pgha-agent is stopped. The result is `__common_agent_info`.
 - name: Load the PostgreSQL variables
-  ansible.builtin.include_tasks: postgresql_vars.yml
+  ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Read the state of PostgreSQL and pgha-agent
   pgha.cluster.server_info:

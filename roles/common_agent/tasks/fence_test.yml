@@ -7,7 +7,7 @@
 - name: Read the boot time of the standby
   ansible.builtin.command:
     argv: &started [systemctl, show, --property=UserspaceTimestamp, --property=UserspaceTimestampMonotonic]
-  delegate_to: "{{ __common_agent_input_fence_test }}"
+  delegate_to: "{{ pgha_config.fence_test }}"
   register: __common_agent_started_before
   changed_when: false
   check_mode: false
@@ -17,19 +17,19 @@
     devices: "{{ fencing_primitives }}"
     self: "{{ inventory_hostname }}"
     manager: agent
-    test: "{{ __common_agent_input_fence_test }}"
-    unproven: "{{ __common_agent_input_fence_test_unproven }}"
+    test: "{{ pgha_config.fence_test }}"
+    unproven: "{{ pgha_config.fence_test_unproven }}"
   register: __common_agent_tested
 
 - name: Wait until the standby is reachable
   ansible.builtin.wait_for_connection:
     timeout: "{{ __common_agent_wait_seconds }}"
-  delegate_to: "{{ __common_agent_input_fence_test }}"
+  delegate_to: "{{ pgha_config.fence_test }}"
 
 - name: Read the boot time of the standby again
   ansible.builtin.command:
     argv: *started
-  delegate_to: "{{ __common_agent_input_fence_test }}"
+  delegate_to: "{{ pgha_config.fence_test }}"
   register: __common_agent_started_after
   changed_when: false
   check_mode: false
@@ -39,19 +39,19 @@
     that: __common_agent_started_before.stdout != __common_agent_started_after.stdout
     quiet: true
     fail_msg: >-
-      The fence device reported {{ __common_agent_input_fence_test }} as off, but the node did not reboot: the device controls another
-      machine. Correct pgha_fence_devices of {{ __common_agent_input_fence_test }} now. Until then, a failover can create two primaries.
+      The fence device reported {{ pgha_config.fence_test }} as off, but the node did not reboot: the device controls another
+      machine. Correct pgha_fence_devices of {{ pgha_config.fence_test }} now. Until then, a failover can create two primaries.
   when: not ansible_check_mode
 
 - name: Record the tested fence device
   pgha.cluster.agent_note:
-    name: "{{ __common_agent_input_fence_test }}"
+    name: "{{ pgha_config.fence_test }}"
     attributes:
-      pgha-fence-tested: "{{ __common_agent_tested.fencing[__common_agent_input_fence_test].fingerprint }}"
-  when: __common_agent_tested.fencing[__common_agent_input_fence_test].fingerprint | length > 0
+      pgha-fence-tested: "{{ __common_agent_tested.fencing[pgha_config.fence_test].fingerprint }}"
+  when: __common_agent_tested.fencing[pgha_config.fence_test].fingerprint | length > 0
 
 - name: Show the result of the fence test
   ansible.builtin.debug:
     msg:
-      - "{{ __common_agent_input_fence_test }} was power-cycled by its fence device and has rejoined."
+      - "{{ pgha_config.fence_test }} was power-cycled by its fence device and has rejoined."
   when: not ansible_check_mode

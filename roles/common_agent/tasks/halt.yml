@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on both nodes, for a restore. Afterwards neither has a term, as before the first deploy, so neither starts its data (S2).
 - name: Load the PostgreSQL variables
-  ansible.builtin.include_tasks: postgresql_vars.yml
+  ansible.builtin.import_tasks: postgresql_vars.yml
 
 # An interrupted run may have left it stopped.
 - name: Start pgha-agent

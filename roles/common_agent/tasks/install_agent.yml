@@ -11,7 +11,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.failover_agent
   vars: &agent
-    failover_agent_stack: "{{ __common_agent_input_stack }}"
+    failover_agent_stack: "{{ pgha_config.stack }}"
     failover_agent_relay: "{{ __common_agent_relay }}"
     failover_agent_name: "{{ inventory_hostname }}"
     failover_agent_peer: "{{ __common_agent_peer }}"
@@ -19,7 +19,7 @@
     failover_agent_peers: "{{ __common_agent_addresses[__common_agent_peer] }}"
     failover_agent_port: "{{ __common_agent_port }}"
     failover_agent_secret: "{{ pgha_secrets.agent_key }}"
-    failover_agent_strict: "{{ __common_agent_input_replication_mode == 'strict' }}"
+    failover_agent_strict: "{{ pgha_config.replication_mode == 'strict' }}"
     failover_agent_fencing: "{{ __common_agent_peer in __common_agent_fenced }}"
     failover_agent_fence_devices: "{{ fencing_primitives | selectattr('server', 'eq', __common_agent_peer) }}"
     failover_agent_fence_delay_seconds: "{{ fencing_primitives | pgha.cluster.fence_delay }}"
@@ -28,13 +28,13 @@
     failover_agent_data_directory: "{{ postgresql_data_directory }}"
     failover_agent_bin_directory: "{{ postgresql_bin_directory }}"
     failover_agent_unit: "{{ __common_agent_unit }}"
-    failover_agent_ping_targets: "{{ __common_agent_input_ping_targets }}"
+    failover_agent_ping_targets: "{{ pgha_config.ping_targets }}"
     failover_agent_client_address: "{{ __common_agent_public[inventory_hostname] }}"
     failover_agent_addresses: "{{ __common_agent_vips }}"
     failover_agent_conninfo: "{{ __common_agent_conninfo }}"
-    failover_agent_slot: "{{ __common_agent_topology.slots[inventory_hostname] }}"
-    failover_agent_peer_slot: "{{ __common_agent_topology.slots[__common_agent_peer] }}"
-    failover_agent_hooks: "{{ __common_agent_input_hooks }}"
+    failover_agent_slot: "{{ pgha_topology.slots[inventory_hostname] }}"
+    failover_agent_peer_slot: "{{ pgha_topology.slots[__common_agent_peer] }}"
+    failover_agent_hooks: "{{ pgha_config.hooks }}"
 
 # The restarted agent does not know them.
 - name: Remove the VIPs that the inventory no longer has
@@ -43,7 +43,7 @@
   changed_when: true
   loop: >-
     {{ (__common_agent_previous.content | default('e30=') | b64decode | from_json).addresses | default([]) | map(attribute='ip')
-    | difference(__common_agent_vip_addresses + __common_agent_topology.all_addresses) }}
+    | difference(__common_agent_vip_addresses + pgha_topology.all_addresses) }}
 
 - name: Install the privileged helper of pgha-agent
   ansible.builtin.include_role:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Installs one database node. Only pgha-agent may start PostgreSQL, and it does not until `start` has begun the first term.
 - name: Load the PostgreSQL variables
-  ansible.builtin.include_tasks: postgresql_vars.yml
+  ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Install PostgreSQL
   ansible.builtin.include_role:
@@ -13,20 +13,21 @@
     postgresql_socket_users: "{{ failover_agent_socket_users }}"
 
 - name: Prevent systemd from restarting PostgreSQL
-  ansible.builtin.include_tasks: systemd_drop_in.yml
+  ansible.builtin.import_tasks: systemd_drop_in.yml
 
 - name: Set up fencing
   ansible.builtin.include_role:
     name: pgha.cluster.fencing
     public: true
   vars:
-    fencing_devices: "{{ __common_agent_topology.fence_devices }}"
+    fencing_devices: "{{ pgha_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
 - name: Install pgha-agent
-  ansible.builtin.include_tasks: install_agent.yml
+  ansible.builtin.import_tasks: install_agent.yml
 
 - name: Remove the credentials of unused fence devices
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.fencing
     tasks_from: remove_credentials
+    public: false

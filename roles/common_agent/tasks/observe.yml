@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Reads the status of one database node, including the fence devices of its peer. Read-only.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
@@ -23,6 +23,6 @@
     fence_devices: "{{ fencing_primitives }}"
     drift:
       stack: keepalived
-      record: "/var/lib/pgha-deploy-{{ __common_agent_input_cluster_name }}.json"
+      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
       config_directory: "{{ postgresql_config_directory }}"
   register: __common_agent_observed

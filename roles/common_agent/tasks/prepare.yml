@@ -10,8 +10,8 @@
     name: pgha.cluster.host
     public: true
   vars:
-    host_cluster: "{{ __common_agent_input_cluster_name }}"
-    host_servers: "{{ __common_agent_topology.hosts }}"
-    host_firewall: "{{ __common_agent_ports if __common_agent_input_firewall else [] }}"
+    host_cluster: "{{ pgha_config.cluster_name }}"
+    host_servers: "{{ pgha_topology.hosts }}"
+    host_firewall: "{{ __common_agent_ports if pgha_config.firewall else [] }}"
     host_packages: "{{ __common_agent_packages | default([]) }}"
-    host_moving_addresses: "{{ __common_agent_vip_addresses if inventory_hostname in __common_agent_topology.database else [] }}"
+    host_moving_addresses: "{{ __common_agent_vip_addresses if inventory_hostname in pgha_topology.database else [] }}"

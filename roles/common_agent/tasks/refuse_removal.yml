@@ -2,4 +2,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Refuse to remove a node
   ansible.builtin.fail:
-    msg: "The {{ __common_agent_input_stack }} stack has exactly two nodes, so none can be removed. To replace one, see the add_standby guide."
+    msg: "The {{ pgha_config.stack }} stack has exactly two nodes, so none can be removed. To replace one, see the add_standby guide."

@@ -3,7 +3,7 @@
 # Runs on each database node, after the preconditions. PostgreSQL validates the settings before they are installed, only changed
 # files are written, and nothing is restarted. Needs the facts of `discover`.
 - name: Load the PostgreSQL variables
-  ansible.builtin.include_tasks: postgresql_vars.yml
+  ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Write the PostgreSQL settings and pg_hba.conf
   ansible.builtin.include_role:

@@ -3,7 +3,7 @@
 # Runs on one standby, after the preconditions. After an interruption the status reports maintenance mode and the command that
 # ends it; pgha-agent then starts PostgreSQL again.
 - name: Load the PostgreSQL variables
-  ansible.builtin.include_tasks: postgresql_vars.yml
+  ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Restart the standby, and return it to service even after a failure
   block:
@@ -23,7 +23,7 @@
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
         tasks_from: update
-      when: __common_agent_input_restart == 'updates'
+      when: pgha_config.restart == 'updates'
   always:
     - name: End maintenance mode, which starts PostgreSQL
       ansible.builtin.command:
@@ -32,4 +32,4 @@
       when: not ansible_check_mode
 
 - name: Wait for the standby
-  ansible.builtin.include_tasks: joined.yml
+  ansible.builtin.import_tasks: joined.yml

@@ -15,9 +15,10 @@
   when: __common_agent_action == 'initialise'
 
 - name: Allow only pgha-agent to start PostgreSQL
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: start_guard
+    public: false
 
 # The fencing check compares it with the identity that the BMC reports, even while the node is down.
 - name: Record the hardware identity
@@ -27,8 +28,8 @@
       pgha-hardware: "{{ __common_agent_hardware }}"
   vars:
     __common_agent_hardware: >-
-      {{ hostvars[__common_agent_server]['stack_' ~ __common_agent_input_stack ~ '_discovered'].crm.hardware | default('') }}
-  loop: "{{ __common_agent_topology.database }}"
+      {{ hostvars[__common_agent_server]['stack_' ~ pgha_config.stack ~ '_discovered'].crm.hardware | default('') }}
+  loop: "{{ pgha_topology.database }}"
   loop_control:
     loop_var: __common_agent_server
   when: __common_agent_hardware | length > 0

@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs on both nodes, after `halt`. `__pgha_restores` is true on the one with the restored data.
+# Runs on both nodes, after `halt`. `pgha_restored` is true on the one with the restored data.
 - name: Load the PostgreSQL variables
-  ansible.builtin.include_tasks: postgresql_vars.yml
+  ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Read the term
   ansible.builtin.command:
@@ -18,7 +18,7 @@
   ansible.builtin.command:
     argv: [/usr/bin/pgha-agent, init]
   changed_when: true
-  when: __pgha_restores and (__common_agent_term.stdout | from_json).reign == 0
+  when: pgha_restored and (__common_agent_term.stdout | from_json).reign == 0
 
 - name: Resume pgha-agent
   ansible.builtin.command:
@@ -27,4 +27,4 @@
 
 - name: Wait for the primary and create the database roles
   ansible.builtin.include_tasks: wait_for_primary.yml
-  when: __pgha_restores
+  when: pgha_restored

@@ -22,9 +22,10 @@
           Run `pgha-agent why` on that node for the reason, and the status playbook for the next command. Then run this playbook again.
 
 - name: Create the cluster's database roles
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: users.yml
+    public: false
 
 - name: Create the database role and the database of pgha-agent
   ansible.builtin.include_role:

@@ -6,26 +6,25 @@ __common_agent_wait_seconds: "{{ stack_keepalived_wait_seconds | default(180) }}
 __common_agent_relay: "{{ stack_keepalived_relay | default([]) }}"
 __common_agent_timeouts: "{{ stack_keepalived_timeouts | default(none | pgha.cluster.timeouts(stack='keepalived')) }}"
 # The node state, as the stack role has stored it.
-__common_agent_discovered: "{{ lookup('ansible.builtin.vars', 'stack_' ~ __common_agent_input_stack ~ '_discovered', default={}) }}"
+__common_agent_discovered: "{{ lookup('ansible.builtin.vars', 'stack_' ~ pgha_config.stack ~ '_discovered', default={}) }}"
 
-__common_agent_topology: "{{ pgha_topology }}"
-__common_agent_peer: "{{ __common_agent_topology.database | difference([inventory_hostname]) | first }}"
+__common_agent_peer: "{{ pgha_topology.database | difference([inventory_hostname]) | first }}"
 # The addresses of each node, in the same order on both, and its address on the client network.
-__common_agent_addresses: "{{ __common_agent_topology.nodes | items2dict(key_name='name', value_name='addresses') }}"
-__common_agent_public: "{{ __common_agent_topology.hosts | items2dict(key_name='name', value_name='address') }}"
-__common_agent_fenced: "{{ __common_agent_topology.fence_devices | map(attribute='server') | unique }}"
+__common_agent_addresses: "{{ pgha_topology.nodes | items2dict(key_name='name', value_name='addresses') }}"
+__common_agent_public: "{{ pgha_topology.hosts | items2dict(key_name='name', value_name='address') }}"
+__common_agent_fenced: "{{ pgha_topology.fence_devices | map(attribute='server') | unique }}"
 __common_agent_unit: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
 __common_agent_run_directory: /run/pgha-agent
 
 # These settings override the operator's. Only pgha-agent sets synchronous_standby_names: a value here would take effect when
 # the agent lets the primary run without a synchronous standby.
 __common_agent_settings: >-
-  {{ __common_agent_input_postgresql_settings
+  {{ pgha_config.postgresql_settings
   | combine(failover_agent_postgresql_settings | default({}), {'synchronous_standby_names': '', 'synchronous_commit': 'on'}) }}
 
 # primary_conninfo of this node. It holds no secret: the password is in the password file. The timeouts derive from the failure tolerance.
 __common_agent_conninfo: >-
-  {{ ['host=' ~ __common_agent_topology.peers[__common_agent_peer], 'port=' ~ postgresql_port,
+  {{ ['host=' ~ pgha_topology.peers[__common_agent_peer], 'port=' ~ postgresql_port,
   'user=' ~ postgresql_replication_user, 'application_name=' ~ inventory_hostname, 'passfile=' ~ postgresql_password_file,
   'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt', 'connect_timeout=3', 'dbname=postgres',
   __common_agent_timeouts.conninfo] | join(' ') }}
@@ -33,12 +32,12 @@ __common_agent_conninfo: >-
 # The write VIP and the read VIP, where there are any.
 __common_agent_vips: >-
   {%- set found = [] -%}
-  {%- for kind in ['write', 'read'] if kind in __common_agent_topology.virtual -%}
-  {%- set vip = __common_agent_topology.virtual[kind] -%}
+  {%- for kind in ['write', 'read'] if kind in pgha_topology.virtual -%}
+  {%- set vip = pgha_topology.virtual[kind] -%}
   {%- set _ = found.append({'kind': kind, 'ip': vip.address, 'prefix': vip.prefix}) -%}
   {%- endfor -%}
   {{ found }}
-__common_agent_poolers: "{{ __pgha_all_poolers | default([]) }}"
+__common_agent_poolers: "{{ pgha_config.all_poolers | default([]) }}"
 __common_agent_vip_addresses: "{{ __common_agent_vips | map(attribute='ip') }}"
 
 # Allowed sources per port when pgha_firewall is on.
@@ -47,16 +46,16 @@ __common_agent_own_ports:
   - name: failover_agent
     protocol: udp
     ports: ["{{ __common_agent_port }}"]
-    sources: "{{ __common_agent_topology.database_addresses }}"
+    sources: "{{ pgha_topology.database_addresses }}"
   - name: postgresql
     protocol: tcp
     ports: ["{{ postgresql_port | default(5432) }}"]
-    sources: "{{ __common_agent_topology.all_addresses + __common_agent_input_client_networks }}"
+    sources: "{{ pgha_topology.all_addresses + pgha_config.client_networks }}"
 __common_agent_relay_ports:
   - name: vote_relay
     protocol: tcp
     ports: ["{{ __common_agent_relay | last }}"]
-    sources: "{{ __common_agent_topology.database_addresses }}"
+    sources: "{{ pgha_topology.database_addresses }}"
 
 # The state that the local pgha-agent reported during `discover`.
 __common_agent_local_state: "{{ __common_agent_discovered.crm.itself[inventory_hostname] | default({}) }}"
@@ -64,17 +63,5 @@ __common_agent_action: "{{ pgha_data_plan.actions[inventory_hostname] }}"
 __common_agent_first_primary: "{{ __common_agent_action in ['initialise', 'adopt'] }}"
 __common_agent_is_primary: "{{ __common_agent_first_primary | bool or __common_agent_local_state['pgha-role'] | default('') == 'primary' }}"
 
-# Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
-__common_agent_input_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
-__common_agent_input_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
-__common_agent_input_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
-__common_agent_input_fence_test: "{{ pgha_fence_test | pgha.cluster.normalise('fence_test') }}"
-__common_agent_input_fence_test_unproven: "{{ pgha_fence_test_unproven | pgha.cluster.normalise('fence_test_unproven') }}"
-__common_agent_input_firewall: "{{ pgha_firewall | pgha.cluster.normalise('firewall') }}"
-__common_agent_input_hooks: "{{ pgha_hooks | pgha.cluster.normalise('hooks') }}"
-__common_agent_input_ping_targets: "{{ pgha_ping_targets | pgha.cluster.normalise('ping_targets') }}"
-__common_agent_input_postgresql_settings: "{{ pgha_postgresql_settings | pgha.cluster.normalise('postgresql_settings') }}"
-__common_agent_input_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
-__common_agent_input_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
-__common_agent_input_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
-__common_agent_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
+# A playbook of the collection has registered it. See docs/stack-operations.md.
+pgha_config: "{{ '*' | pgha.cluster._resolved }}"  # noqa: var-naming[no-role-prefix]

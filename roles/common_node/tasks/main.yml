@@ -13,7 +13,7 @@
 - name: Write the alert hooks
   pgha.cluster.place:
     files:
-      - {path: /etc/pgha/hooks.json, mode: "0600", content: "{{ __common_node_input_hooks | to_nice_json }}\n"}
+      - {path: /etc/pgha/hooks.json, mode: "0600", content: "{{ pgha_config.hooks | to_nice_json }}\n"}
   diff: false
 
 - name: Run pgha-observer, now and at boot
@@ -26,7 +26,7 @@
     name: pgha-health.service
     files: [/usr/lib/pgha/current, /etc/pgha/node.json, /etc/systemd/system/pgha-health.service]
   register: __common_node_health
-  when: __common_node_input_health_port > 0
+  when: pgha_config.health_port > 0
 
 - name: Check the health endpoints
   when: __common_node_health is changed and not ansible_check_mode
@@ -35,7 +35,7 @@
   block:
     - name: Request the metrics
       ansible.builtin.uri:
-        url: "http://127.0.0.1:{{ __common_node_input_health_port }}/metrics"
+        url: "http://127.0.0.1:{{ pgha_config.health_port }}/metrics"
         use_proxy: false
         return_content: true
         timeout: 3
@@ -47,7 +47,7 @@
     - name: Warn about the health endpoints
       pgha.cluster.warn:
         msg: >-
-          pgha-health does not answer on port {{ __common_node_input_health_port }} of {{ inventory_hostname }}. If another program
+          pgha-health does not answer on port {{ pgha_config.health_port }} of {{ inventory_hostname }}. If another program
           uses that port, set pgha_health_port to a free one, or to 0. See `journalctl -u pgha-health`.
 
 - name: Stop pgha-health if it is turned off
@@ -55,4 +55,4 @@
     name: pgha-health.service
     state: stopped
     enabled: false
-  when: __common_node_input_health_port == 0 and 'pgha-health.service' in host_running.split()
+  when: pgha_config.health_port == 0 and 'pgha-health.service' in host_running.split()

@@ -3,7 +3,7 @@
 # Runs on each database node, after the preconditions. PostgreSQL validates the settings before they are installed, only changed
 # files are written, and nothing is restarted.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true

@@ -6,8 +6,8 @@
     name: pgha.cluster.corosync
     tasks_from: "{{ __common_pacemaker_corosync | default('main') }}"
   vars:
-    corosync_cluster_name: "{{ __common_pacemaker_input_cluster_name }}"
-    corosync_nodes: "{{ __common_pacemaker_topology.nodes }}"
+    corosync_cluster_name: "{{ pgha_config.cluster_name }}"
+    corosync_nodes: "{{ pgha_topology.nodes | pgha.cluster._with_known_ids(hostvars, pgha_config.stack) }}"
     corosync_key: "{{ pgha_secrets.corosync_key }}"
-    corosync_qdevice: "{{ {'host': __common_pacemaker_topology.vote_address} if __common_pacemaker_topology.vote else {} }}"
-    corosync_qdevice_delegate: "{{ __common_pacemaker_topology.vote or '' }}"
+    corosync_qdevice: "{{ {'host': pgha_topology.vote_address} if pgha_topology.vote else {} }}"
+    corosync_qdevice_delegate: "{{ pgha_topology.vote or '' }}"

@@ -7,7 +7,7 @@
 - name: Read the boot time of the standby
   ansible.builtin.command:
     argv: &started [systemctl, show, --property=UserspaceTimestamp, --property=UserspaceTimestampMonotonic]
-  delegate_to: "{{ __common_pacemaker_input_fence_test }}"
+  delegate_to: "{{ pgha_config.fence_test }}"
   register: __common_pacemaker_started_before
   changed_when: false
   check_mode: false
@@ -16,19 +16,19 @@
   pgha.cluster.fence_check:
     devices: "{{ fencing_primitives }}"
     self: "{{ inventory_hostname }}"
-    test: "{{ __common_pacemaker_input_fence_test }}"
-    unproven: "{{ __common_pacemaker_input_fence_test_unproven }}"
+    test: "{{ pgha_config.fence_test }}"
+    unproven: "{{ pgha_config.fence_test_unproven }}"
   register: __common_pacemaker_tested
 
 - name: Wait until the standby is reachable
   ansible.builtin.wait_for_connection:
     timeout: "{{ __common_pacemaker_wait_seconds }}"
-  delegate_to: "{{ __common_pacemaker_input_fence_test }}"
+  delegate_to: "{{ pgha_config.fence_test }}"
 
 - name: Read the boot time of the standby again
   ansible.builtin.command:
     argv: *started
-  delegate_to: "{{ __common_pacemaker_input_fence_test }}"
+  delegate_to: "{{ pgha_config.fence_test }}"
   register: __common_pacemaker_started_after
   changed_when: false
   check_mode: false
@@ -38,20 +38,20 @@
     that: __common_pacemaker_started_before.stdout != __common_pacemaker_started_after.stdout
     quiet: true
     fail_msg: >-
-      Pacemaker reported {{ __common_pacemaker_input_fence_test }} as fenced, but the node did not reboot: the device controls another
-      machine. Correct pgha_fence_devices of {{ __common_pacemaker_input_fence_test }} now. Until then, a failover can create two primaries.
+      Pacemaker reported {{ pgha_config.fence_test }} as fenced, but the node did not reboot: the device controls another
+      machine. Correct pgha_fence_devices of {{ pgha_config.fence_test }} now. Until then, a failover can create two primaries.
   when: not ansible_check_mode
 
 - name: Record the tested fence device
   pgha.cluster.crm_node:
-    name: "{{ __common_pacemaker_input_fence_test }}"
+    name: "{{ pgha_config.fence_test }}"
     attributes:
-      pgha-fence-tested: "{{ __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint }}"
+      pgha-fence-tested: "{{ __common_pacemaker_tested.fencing[pgha_config.fence_test].fingerprint }}"
   # A node that has only a watchdog has no fingerprint.
-  when: __common_pacemaker_tested.fencing[__common_pacemaker_input_fence_test].fingerprint | default('') | length > 0
+  when: __common_pacemaker_tested.fencing[pgha_config.fence_test].fingerprint | default('') | length > 0
 
 - name: Show the result of the fence test
   ansible.builtin.debug:
     msg:
-      - "{{ __common_pacemaker_input_fence_test }} was power-cycled by its fence device and has rejoined."
+      - "{{ pgha_config.fence_test }} was power-cycled by its fence device and has rejoined."
   when: not ansible_check_mode

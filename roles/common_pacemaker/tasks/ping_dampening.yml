@@ -6,4 +6,4 @@
     argv: [attrd_updater, --name, connectivity, --update-delay, --delay, "{{ __common_pacemaker_dampen_seconds }}s"]
   changed_when: __common_pacemaker_cib is changed
   run_once: true
-  when: __common_pacemaker_input_ping_targets | length > 0 and not pgha_data_plan.first and not ansible_check_mode
+  when: pgha_config.ping_targets | length > 0 and not pgha_data_plan.first and not ansible_check_mode

@@ -5,7 +5,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.sbd
   vars:
-    sbd_device: "{{ __common_pacemaker_input_watchdog.device }}"
-    sbd_module: "{{ __common_pacemaker_input_watchdog.module }}"
+    sbd_device: "{{ pgha_config.watchdog.device }}"
+    sbd_module: "{{ pgha_config.watchdog.module }}"
     sbd_timeout_seconds: "{{ __common_pacemaker_watchdog_timeout }}"
     sbd_boot_delay_seconds: "{{ (2 * (__common_pacemaker_watchdog_timeout + pgha_timeouts.tolerance)) | round(0, 'ceil') | int }}"

@@ -13,7 +13,7 @@
 
 - name: Check that every node can be fenced until then
   ansible.builtin.assert:
-    that: common_pacemaker_watchdog_wait > 0 or inventory_hostname in __common_pacemaker_topology.fence_devices | map(attribute='server')
+    that: common_pacemaker_watchdog_wait > 0 or inventory_hostname in pgha_topology.fence_devices | map(attribute='server')
     fail_msg: "{{ inventory_hostname }} has no fence device, and {{ __common_pacemaker_watchdog_pending }} The CIB was not changed."
     quiet: true
   when: not ansible_check_mode

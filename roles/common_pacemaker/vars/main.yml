@@ -1,6 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-__common_pacemaker_topology: "{{ pgha_topology }}"
 __common_pacemaker_watch: /usr/local/sbin/pgha-watch
 
 # Installed before the resource agent that sources it: a running cluster calls that every second, and treats an error as a crash.
@@ -18,19 +17,14 @@ __common_pacemaker_watch_files:
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-watch.service.j2') }}"
 
-__common_pacemaker_discovered: "stack_{{ __common_pacemaker_input_stack }}_discovered"
+__common_pacemaker_discovered: "stack_{{ pgha_config.stack }}_discovered"
 # While Corosync waits for the witness's vote it does not answer sbd, which must not reset the node for that.
 __common_pacemaker_watchdog_timeout: >-
-  {{ [__common_pacemaker_input_watchdog.get('timeout_seconds', 0),
+  {{ [pgha_config.watchdog.get('timeout_seconds', 0),
   (corosync_qdevice_sync_timeout_ms | default(pgha_timeouts.corosync.qdevice_sync_timeout_ms) | int / 1000) | round(0, 'ceil') | int + 5] | max }}
 __common_pacemaker_watchdog_pending: >-
   watchdog fencing takes effect only when Corosync has restarted on every node. Run rolling_restart.yml -e pgha_restart=corosync, and
   then deploy again.
 
-# Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
-__common_pacemaker_input_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
-__common_pacemaker_input_fence_test: "{{ pgha_fence_test | pgha.cluster.normalise('fence_test') }}"
-__common_pacemaker_input_fence_test_unproven: "{{ pgha_fence_test_unproven | pgha.cluster.normalise('fence_test_unproven') }}"
-__common_pacemaker_input_ping_targets: "{{ pgha_ping_targets | pgha.cluster.normalise('ping_targets') }}"
-__common_pacemaker_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
-__common_pacemaker_input_watchdog: "{{ pgha_watchdog | pgha.cluster.normalise('watchdog') }}"
+# A playbook of the collection has registered it. See docs/stack-operations.md.
+pgha_config: "{{ '*' | pgha.cluster._resolved }}"  # noqa: var-naming[no-role-prefix]

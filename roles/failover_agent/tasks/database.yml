@@ -59,4 +59,4 @@
     PGOPTIONS: "{{ postgresql_version | default('') | pgha.cluster.session_options }}"
 
 - name: Set up the write probe
-  ansible.builtin.include_tasks: write_probe.yml
+  ansible.builtin.import_tasks: write_probe.yml

@@ -44,3 +44,4 @@ postgresql_wal_directory: ""
 # Tablespace directories, identical on every node.
 postgresql_tablespace_directories: []
 postgresql_timeouts: "{{ (none | pgha.cluster.timeouts).postgresql }}"
+postgresql_files_only: false

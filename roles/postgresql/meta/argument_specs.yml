@@ -233,3 +233,8 @@ argument_specs:
       postgresql_timeouts:
         description: The PostgreSQL timeouts from P(pgha.cluster.timeouts#filter). The playbooks derive them from C(pgha_failure_tolerance_seconds).
         type: dict
+      postgresql_files_only:
+        type: bool
+        default: false
+        version_added: 0.3.0
+        description: Write only the configuration files, on a node that has its directories, passwords and certificate.

@@ -6,6 +6,8 @@ __postgresql_deployed: "{{ not ansible_check_mode or __postgresql_packages is su
 # Packages that can be installed together with those of other roles: all, unless a repository must be added first.
 __postgresql_early_packages: "{{ __postgresql_common_packages if postgresql_packages_from == 'pgdg' else __postgresql_packages }}"
 
+__postgresql_has_directories: "{{ [postgresql_tablespace_directories, postgresql_wal_directory, postgresql_archive_directory] is any }}"
+
 # The settings for WAL archiving.
 __postgresql_archive:
   # The standby archives too: a lost primary takes its unarchived WAL with it, and no restore can cross that gap.

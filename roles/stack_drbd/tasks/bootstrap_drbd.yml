@@ -16,4 +16,4 @@
 
 - name: Create the file system and the initial data
   ansible.builtin.include_tasks: bootstrap_drbd_primary.yml
-  when: inventory_hostname == __stack_drbd_input_primary
+  when: inventory_hostname == pgha_config.primary

@@ -4,7 +4,7 @@
 # written until it is verified that the peer sees the same disk.
 - name: Inspect the shared disk
   pgha.cluster.shared_disk_info:
-    device: "{{ __stack_drbd_input_disk }}"
+    device: "{{ pgha_config.disk }}"
   register: __stack_drbd_shared_disk
 
 - name: Check that both nodes see the same disk
@@ -13,10 +13,10 @@
 
 - name: Create the file system, unless it exists
   pgha.cluster.shared_disk:
-    device: "{{ __stack_drbd_input_disk }}"
-    cluster: "{{ __stack_drbd_input_cluster_name }}"
+    device: "{{ pgha_config.disk }}"
+    cluster: "{{ pgha_config.cluster_name }}"
     overwrite_signature: "{{ stack_drbd_overwrite_signature }}"
-  when: inventory_hostname == __stack_drbd_input_primary
+  when: inventory_hostname == pgha_config.primary
 
 - name: Verify the disk and create the initial data
   block:
@@ -25,32 +25,32 @@
       ansible.posix.mount:
         path: "{{ __stack_drbd_first_mount }}"
         state: unmounted
-      when: inventory_hostname == __stack_drbd_input_primary
+      when: inventory_hostname == pgha_config.primary
 
     - name: Mount the file system
       ansible.posix.mount:
-        src: "{{ __stack_drbd_input_disk }}"
+        src: "{{ pgha_config.disk }}"
         path: "{{ __stack_drbd_first_mount }}"
         fstype: ext4
         state: ephemeral
-      when: inventory_hostname == __stack_drbd_input_primary
+      when: inventory_hostname == pgha_config.primary
 
     - name: Inspect the shared disk while it is mounted
       pgha.cluster.shared_disk_info:
-        device: "{{ __stack_drbd_input_disk }}"
+        device: "{{ pgha_config.disk }}"
       register: __stack_drbd_shared_disk
 
     - name: Check that the peer sees the mount
       pgha.cluster.shared_disk_check:
         servers: "{{ hostvars | pgha.cluster.disks(ansible_play_hosts, '__stack_drbd_shared_disk') }}"
-        holder: "{{ __stack_drbd_input_primary }}"
+        holder: "{{ pgha_config.primary }}"
 
     - name: Create the initial data
       ansible.builtin.include_tasks: "{{ 'init_unit_data.yml' if __stack_drbd_unit | bool else 'init_postgresql_data.yml' }}"
-      when: inventory_hostname == __stack_drbd_input_primary
+      when: inventory_hostname == pgha_config.primary
   always:
     - name: Unmount the file system
       ansible.posix.mount:
         path: "{{ __stack_drbd_first_mount }}"
         state: unmounted
-      when: inventory_hostname == __stack_drbd_input_primary
+      when: inventory_hostname == pgha_config.primary

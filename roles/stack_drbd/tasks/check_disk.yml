@@ -32,7 +32,7 @@
 - name: Check that DRBD can use the disk
   pgha.cluster.drbd_device:
     resource: "{{ __stack_drbd_resource }}"
-    device: "{{ __stack_drbd_input_disk }}"
+    device: "{{ pgha_config.disk }}"
     cluster: "{{ __stack_drbd_new_cluster }}"
     overwrite_signature: "{{ drbd_overwrite_signature | default('') }}"
   check_mode: true
@@ -46,8 +46,8 @@
 
 - name: Check that the shared disk holds no other data
   pgha.cluster.shared_disk:
-    device: "{{ __stack_drbd_input_disk }}"
-    cluster: "{{ __stack_drbd_input_cluster_name }}"
+    device: "{{ pgha_config.disk }}"
+    cluster: "{{ pgha_config.cluster_name }}"
     overwrite_signature: "{{ stack_drbd_overwrite_signature }}"
   check_mode: true
   changed_when: false
@@ -55,4 +55,4 @@
   when:
     - __stack_drbd_shared | bool
     - not (__stack_drbd_configured | bool)
-    - inventory_hostname == __stack_drbd_input_primary
+    - inventory_hostname == pgha_config.primary

@@ -4,7 +4,7 @@
 # and on a new cluster there is no Pacemaker yet to detach it.
 - name: Compare the disks
   pgha.cluster.drbd_check:
-    primary: "{{ __stack_drbd_input_primary }}"
+    primary: "{{ pgha_config.primary }}"
     has_data: "{{ not pgha_data_plan.first }}"
     servers: "{{ hostvars | pgha.cluster.disks(ansible_play_hosts, '__drbd_prepared') }}"
   register: __stack_drbd_compared

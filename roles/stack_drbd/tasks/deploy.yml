@@ -22,18 +22,20 @@
     quiet: true
 
 - name: Load the package list of Pacemaker
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.pacemaker
     tasks_from: preflight
+    public: false
 
 # Nothing may be installed between the starts of Corosync and Pacemaker, because the cluster would wait for the unresponsive member.
 - name: Install Pacemaker
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.pacemaker
     tasks_from: install
+    public: false
 
 - name: Install the cluster resources
-  ansible.builtin.include_tasks: install_resources.yml
+  ansible.builtin.import_tasks: install_resources.yml
 
 - name: Compare the disks of both nodes
   ansible.builtin.include_tasks: compare_disks.yml
@@ -43,17 +45,18 @@
   ansible.builtin.include_role:
     name: pgha.cluster.common_pacemaker
     tasks_from: watchdog
-  when: __stack_drbd_input_watchdog | length > 0
+  when: pgha_config.watchdog | length > 0
 
 - name: Set up Corosync
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.common_pacemaker
     tasks_from: corosync
+    public: false
 
 - name: Set up Pacemaker
   ansible.builtin.include_role:
     name: pgha.cluster.pacemaker
   vars:
-    pacemaker_upholds: "{{ ['corosync-qdevice.service'] if __stack_drbd_topology.vote else [] }}"
+    pacemaker_upholds: "{{ ['corosync-qdevice.service'] if pgha_topology.vote else [] }}"
     pacemaker_waits_for: "{{ __stack_drbd_waits_for }}"
     pacemaker_before_stop: "{{ __stack_drbd_before_stop }}"

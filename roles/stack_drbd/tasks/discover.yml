@@ -13,9 +13,9 @@
     name: "{{ inventory_hostname }}"
     manager: pacemaker
     postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
-    unit: "{{ {'unit': __stack_drbd_input_service.unit, 'directory': __stack_drbd_input_service.directory} if __stack_drbd_unit | bool else omit }}"
+    unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
     drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
-    shared_disk: "{{ __stack_drbd_input_disk if __stack_drbd_shared | bool else omit }}"
+    shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"
   register: __stack_drbd_info
 
 # The registered result is cleared because every later task copies all host variables. An unreachable node gets an empty state.

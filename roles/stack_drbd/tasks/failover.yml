@@ -3,7 +3,7 @@
 # Runs on the target, after the preconditions. A DRBD disk that comes up without its peer cannot know whether the peer has newer data.
 # The preconditions have ruled that out, or the operator has accepted the loss. A shared disk always has every commit.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true

@@ -10,6 +10,7 @@
     mode: "0755"
 
 - name: Initialize the data directory
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: bootstrap.yml
+    public: false

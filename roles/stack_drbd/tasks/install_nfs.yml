@@ -13,7 +13,7 @@
           # Managed by pgha.cluster. The host name is the server's scope, and clients reclaim their locks only within the same scope.
           [Service]
           ExecStart=
-          ExecStart=/usr/bin/unshare --uts /bin/sh -c 'hostname {{ __stack_drbd_input_cluster_name }} && exec /usr/sbin/rpc.nfsd'
+          ExecStart=/usr/bin/unshare --uts /bin/sh -c 'hostname {{ pgha_config.cluster_name }} && exec /usr/sbin/rpc.nfsd'
   register: __stack_drbd_nfs_files
 
 # They would keep /var/lib/nfs busy.

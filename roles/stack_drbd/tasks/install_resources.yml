@@ -38,7 +38,7 @@
     name: pgha.cluster.fencing
     public: true
   vars:
-    fencing_devices: "{{ __stack_drbd_topology.fence_devices }}"
+    fencing_devices: "{{ pgha_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
 - name: Set up DRBD
@@ -46,11 +46,11 @@
     name: pgha.cluster.drbd
     public: true
   vars:
-    drbd_servers: "{{ __stack_drbd_topology.disks }}"
+    drbd_servers: "{{ pgha_topology.disks }}"
     drbd_secret: "{{ pgha_secrets.drbd_secret }}"
     drbd_cluster: "{{ __stack_drbd_new_cluster }}"
     drbd_fencing: "{{ __stack_drbd_fenced }}"
-    drbd_watchdog: "{{ __stack_drbd_input_watchdog | length > 0 }}"
+    drbd_watchdog: "{{ pgha_config.watchdog | length > 0 }}"
   when: not (__stack_drbd_shared | bool)
 
 # An existing directory is left unchanged: its content, owner and mode are copied to the disk.

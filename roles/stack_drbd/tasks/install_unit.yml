@@ -4,7 +4,7 @@
 - name: Install the packages of the unit
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
-    __common_packages: "{{ __stack_drbd_input_service.packages }}"
+    __common_packages: "{{ pgha_config.service.packages }}"
 
 - name: Record whether packages were missing
   ansible.builtin.set_fact:
@@ -16,13 +16,13 @@
   block:
     - name: Disable the unit at boot
       ansible.builtin.systemd_service:
-        name: "{{ __stack_drbd_input_service.unit }}"
+        name: "{{ pgha_config.service.unit }}"
         enabled: false
 
     # It must be stopped before Pacemaker probes it, or it would be found active on both nodes.
     - name: Stop the unit, unless Pacemaker already manages it
       ansible.builtin.systemd_service:
-        name: "{{ __stack_drbd_input_service.unit }}"
+        name: "{{ pgha_config.service.unit }}"
         state: stopped
       when: "'filesystem' not in stack_drbd_discovered.crm.configured_resources"
 
@@ -30,8 +30,8 @@
     - name: Prevent the unit from starting without its file system
       pgha.cluster.place:
         files:
-          - {path: "/etc/systemd/system/{{ __stack_drbd_input_service.unit }}.service.d", state: directory, mode: "0755"}
-          - path: "/etc/systemd/system/{{ __stack_drbd_input_service.unit }}.service.d/pgha.conf"
+          - {path: "/etc/systemd/system/{{ pgha_config.service.unit }}.service.d", state: directory, mode: "0755"}
+          - path: "/etc/systemd/system/{{ pgha_config.service.unit }}.service.d/pgha.conf"
             mode: "0644"
             content: |
               # Managed by pgha.cluster. Pacemaker mounts the file system and then starts this unit.
@@ -42,7 +42,7 @@
             mode: "0644"
             content: |
               # Managed by pgha.cluster. Pacemaker would treat a restart after a library update as a failure.
-              $nrconf{override_rc}{qr'^{{ __stack_drbd_input_service.unit | regex_escape }}'} = 0;
+              $nrconf{override_rc}{qr'^{{ pgha_config.service.unit | regex_escape }}'} = 0;
       register: __stack_drbd_drop_ins
 
     - name: Reload systemd

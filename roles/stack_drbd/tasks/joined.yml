@@ -1,4 +1,4 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Refuse to add a node
-  ansible.builtin.include_tasks: release.yml
+  ansible.builtin.import_tasks: release.yml

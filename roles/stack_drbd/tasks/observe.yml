@@ -21,13 +21,13 @@
     name: "{{ inventory_hostname }}"
     manager: pacemaker
     postgres: "{{ omit if __stack_drbd_unit | bool else __postgresql_place }}"
-    unit: "{{ {'unit': __stack_drbd_input_service.unit, 'directory': __stack_drbd_input_service.directory} if __stack_drbd_unit | bool else omit }}"
+    unit: "{{ {'unit': pgha_config.service.unit, 'directory': pgha_config.service.directory} if __stack_drbd_unit | bool else omit }}"
     drbd: "{{ omit if __stack_drbd_shared | bool else __stack_drbd_resource }}"
-    shared_disk: "{{ __stack_drbd_input_disk if __stack_drbd_shared | bool else omit }}"
+    shared_disk: "{{ pgha_config.disk if __stack_drbd_shared | bool else omit }}"
     fence_devices: "{{ fencing_primitives }}"
-    watchdog: "{{ __stack_drbd_input_watchdog | length > 0 }}"
+    watchdog: "{{ pgha_config.watchdog | length > 0 }}"
     drift:
       stack: drbd
-      record: "/var/lib/pgha-deploy-{{ __stack_drbd_input_cluster_name }}.json"
+      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
       config_directory: "{{ omit if __stack_drbd_unit | bool else postgresql_config_directory }}"
   register: stack_drbd_observed

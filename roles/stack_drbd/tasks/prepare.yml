@@ -3,13 +3,13 @@
 # Runs on every host, including the witness.
 - name: Check the disk
   ansible.builtin.include_tasks: check_disk.yml
-  when: inventory_hostname in __stack_drbd_topology.database
+  when: inventory_hostname in pgha_topology.database
 
 # Before any package can take the UID.
 - name: Create the postgres user
   ansible.builtin.include_tasks: postgres_user.yml
   when:
-    - inventory_hostname in __stack_drbd_topology.database
+    - inventory_hostname in pgha_topology.database
     - not (__stack_drbd_unit | bool)
     - "'postgres' not in stack_drbd_discovered.disk.owner.users"
 
@@ -18,7 +18,7 @@
     name: pgha.cluster.host
     public: true
   vars:
-    host_cluster: "{{ __stack_drbd_input_cluster_name }}"
-    host_servers: "{{ __stack_drbd_topology.hosts }}"
-    host_firewall: "{{ __stack_drbd_firewall if __stack_drbd_input_firewall else [] }}"
-    host_moving_addresses: "{{ [__stack_drbd_topology.virtual.write.address] if inventory_hostname in __stack_drbd_topology.database else [] }}"
+    host_cluster: "{{ pgha_config.cluster_name }}"
+    host_servers: "{{ pgha_topology.hosts }}"
+    host_firewall: "{{ __stack_drbd_firewall if pgha_config.firewall else [] }}"
+    host_moving_addresses: "{{ [pgha_topology.virtual.write.address] if inventory_hostname in pgha_topology.database else [] }}"

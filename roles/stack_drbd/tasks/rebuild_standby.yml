@@ -14,14 +14,14 @@
     resource: "{{ __stack_drbd_resource }}"
     state: repaired
     wait: "{{ stack_drbd_wait_seconds }}"
-  when: __stack_drbd_input_rebuild != 'clone'
+  when: pgha_config.rebuild != 'clone'
 
 - name: Resynchronize the entire disk, if requested
   pgha.cluster.drbd_resource:
     resource: "{{ __stack_drbd_resource }}"
     state: invalidated
     wait: "{{ stack_drbd_wait_seconds }}"
-  when: __stack_drbd_input_rebuild == 'clone'
+  when: pgha_config.rebuild == 'clone'
 
 - name: Wait for the resynchronization
-  ansible.builtin.include_tasks: wait_for_sync.yml
+  ansible.builtin.import_tasks: wait_for_sync.yml

@@ -14,7 +14,7 @@
   pgha.cluster.drbd_resource:
     resource: "{{ __stack_drbd_resource }}"
     state: discarding
-    keep_copy: "{{ __stack_drbd_copy if __stack_drbd_input_keep_copy | bool else '' }}"
+    keep_copy: "{{ __stack_drbd_copy if pgha_config.keep_copy | bool else '' }}"
     wait: "{{ stack_drbd_wait_seconds }}"
   vars:
     __stack_drbd_copy: "{{ stack_drbd_copies_directory }}/split-brain-{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}.img"
@@ -29,7 +29,7 @@
   when: inventory_hostname != pgha_split_brain.victim
 
 - name: Wait for the resynchronization
-  ansible.builtin.include_tasks: wait_for_sync.yml
+  ansible.builtin.import_tasks: wait_for_sync.yml
 
 - name: Show where the disk image is
   ansible.builtin.debug:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on the passive node, after the preconditions. PostgreSQL does not run there, so it only needs its packages updated.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
@@ -11,10 +11,10 @@
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: update
-  when: __stack_drbd_input_restart == 'updates'
+  when: pgha_config.restart == 'updates'
 
 - name: Restart Corosync, and return the node to service even after a failure
-  when: __stack_drbd_input_restart == 'corosync'
+  when: pgha_config.restart == 'corosync'
   block:
     - name: Put the node in standby mode, which stops DRBD
       pgha.cluster.crm_node:

@@ -9,7 +9,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.common_pacemaker
     tasks_from: watchdog_wait
-  when: __stack_drbd_input_watchdog | length > 0
+  when: pgha_config.watchdog | length > 0
 
 - name: Configure the cluster
   pgha.cluster.crm_config:
@@ -19,9 +19,9 @@
     # upgrade.yml has already started PostgreSQL with its new configuration.
     without_restart:
       disk: [unfence_if_all_uptodate]
-      postgresql: "{{ ['pgctl', 'psql', 'logfile'] + (['config'] if __pgha_deploy_for | default('') == 'upgrade' else []) }}"
+      postgresql: "{{ ['pgctl', 'psql', 'logfile'] + (['config'] if pgha_new_paths | default(false) else []) }}"
       write-address: [preferred_lft]
-    keep_running: "{{ [] if 'restart' in __stack_drbd_input_accept else [__stack_drbd_last] }}"
+    keep_running: "{{ [] if 'restart' in pgha_config.accept else [__stack_drbd_last] }}"
     wait: "{{ stack_drbd_wait_seconds }}"
   register: __stack_drbd_cib
   run_once: true
@@ -37,7 +37,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.sbd
     tasks_from: disable
-  when: not __stack_drbd_input_watchdog
+  when: not pgha_config.watchdog
 
 - name: Apply the ping dampening
   ansible.builtin.include_role:
@@ -48,12 +48,13 @@
     __common_pacemaker_cib: "{{ __stack_drbd_cib }}"
 
 - name: Remove the credentials of unused fence devices
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.fencing
     tasks_from: remove_credentials
+    public: false
 
 - name: Set the node attributes
-  ansible.builtin.include_tasks: node_attributes.yml
+  ansible.builtin.import_tasks: node_attributes.yml
 
 - name: Wait for the service
   ansible.builtin.include_tasks: wait_for_service.yml

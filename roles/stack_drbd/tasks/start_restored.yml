@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on both nodes, after `halt`.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
@@ -22,4 +22,4 @@
   run_once: true
 
 - name: Wait for the service
-  ansible.builtin.include_tasks: wait_for_service.yml
+  ansible.builtin.import_tasks: wait_for_service.yml

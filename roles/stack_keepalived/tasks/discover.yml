@@ -1,9 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Read the node state
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.common_agent
     tasks_from: discover
+    public: false
 
 # The source is cleared because every later task copies all host variables.
 - name: Store the node state

@@ -23,8 +23,8 @@
     name: pgha.cluster.keepalived
   vars:
     keepalived_instances: >-
-      {{ inventory_hostname | pgha.cluster.vrrp_instances(__stack_keepalived_topology.database, __stack_keepalived_public,
-      __stack_keepalived_topology.virtual, stack_keepalived_router_id) }}
+      {{ inventory_hostname | pgha.cluster.vrrp_instances(pgha_topology.database, __stack_keepalived_public,
+      pgha_topology.virtual, stack_keepalived_router_id) }}
     keepalived_address: "{{ __stack_keepalived_public[inventory_hostname] }}"
     keepalived_peers: ["{{ __stack_keepalived_public[__stack_keepalived_peer] }}"]
     keepalived_interface: "{{ ansible_facts | pgha.cluster.interface_of(__stack_keepalived_public[inventory_hostname]) }}"

@@ -1,8 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-__stack_keepalived_topology: "{{ pgha_topology }}"
-__stack_keepalived_peer: "{{ __stack_keepalived_topology.database | difference([inventory_hostname]) | first }}"
-__stack_keepalived_public: "{{ __stack_keepalived_topology.hosts | items2dict(key_name='name', value_name='address') }}"
+__stack_keepalived_peer: "{{ pgha_topology.database | difference([inventory_hostname]) | first }}"
+__stack_keepalived_public: "{{ pgha_topology.hosts | items2dict(key_name='name', value_name='address') }}"
 __stack_keepalived_run_directory: /run/pgha-agent
 
 # The files through which pgha-agent controls keepalived, with their values at boot. With weight 3, the lowest read value is a

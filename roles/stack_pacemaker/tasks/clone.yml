@@ -6,7 +6,7 @@
   pgha.cluster.rejoin_hold:
 
 - name: Check that the node is not the primary
-  ansible.builtin.include_tasks: assert_not_primary.yml
+  ansible.builtin.import_tasks: assert_not_primary.yml
 
 - name: Stop PostgreSQL and keep it stopped
   pgha.cluster.crm_node:
@@ -21,21 +21,21 @@
     bin_directory: "{{ postgresql_bin_directory }}"
     wal_directory: "{{ postgresql_wal_directory | default(omit, true) }}"
     config_file: "{{ postgresql_config_directory }}/postgresql.conf"
-    host: "{{ __stack_pacemaker_topology.primary_address }}"
+    host: "{{ pgha_topology.primary_address }}"
     port: "{{ postgresql_port }}"
     user: "{{ postgresql_replication_user }}"
     catalog_user: "{{ postgresql_rewind_user }}"
-    slot: "{{ __stack_pacemaker_topology.slots[inventory_hostname] }}"
+    slot: "{{ pgha_topology.slots[inventory_hostname] }}"
     sslmode: verify-ca
     sslrootcert: "{{ postgresql_config_directory }}/pgha-ca.crt"
     checkpoint: fast
     connection_elsewhere: true
-    max_rate: "{{ __stack_pacemaker_input_clone_max_rate }}"
+    max_rate: "{{ pgha_config.clone_max_rate }}"
     # After a restore, the old data of a standby may look valid.
-    force: "{{ __stack_pacemaker_input_rebuild != 'cheapest' or __pgha_deploy_for | default('') == 'restore' }}"
-    replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
-    wal_of: "{{ __stack_pacemaker_input_cluster_name }}"
-    backups_of: "{{ __stack_pacemaker_input_cluster_name if __stack_pacemaker_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
+    force: "{{ pgha_config.rebuild != 'cheapest' or pgha_replace_data | default(false) }}"
+    replace_foreign: "{{ pgha_replace_data | default(false) }}"
+    wal_of: "{{ pgha_config.cluster_name }}"
+    backups_of: "{{ pgha_config.cluster_name if pgha_config.rebuild == 'backup' and not pgha_replace_data | default(false) else '' }}"
     wait: 10
     token: "{{ now(utc=true).isoformat() }}"
   become: true
@@ -52,7 +52,7 @@
       - "{{ __stack_pacemaker_clone.decision }}: {{ __stack_pacemaker_clone.reason }}"
 
 - name: Clear the lock, ban and failures of the old data
-  ansible.builtin.include_tasks: clear_lock_and_ban.yml
+  ansible.builtin.import_tasks: clear_lock_and_ban.yml
 
 - name: Mark the data directory as verified
   pgha.cluster.crm_node:
@@ -63,4 +63,4 @@
     wait: "{{ stack_pacemaker_wait_seconds }}"
 
 - name: Wait for the standby
-  ansible.builtin.include_tasks: joined.yml
+  ansible.builtin.import_tasks: joined.yml

@@ -31,18 +31,19 @@
   ansible.builtin.include_role:
     name: pgha.cluster.common_pacemaker
     tasks_from: watchdog
-  when: __stack_pacemaker_input_watchdog | length > 0
+  when: pgha_config.watchdog | length > 0
 
 - name: Set up Corosync
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.common_pacemaker
     tasks_from: corosync
+    public: false
 
 - name: Set up Pacemaker
   ansible.builtin.include_role:
     name: pgha.cluster.pacemaker
   vars:
-    pacemaker_upholds: "{{ ['corosync-qdevice.service'] if __stack_pacemaker_topology.vote else [] }}"
+    pacemaker_upholds: "{{ ['corosync-qdevice.service'] if pgha_topology.vote else [] }}"
     pacemaker_before_stop: "{{ __stack_pacemaker_before_stop }}"
 
 - name: Install the cluster resources on the other nodes

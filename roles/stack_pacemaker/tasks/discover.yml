@@ -3,7 +3,7 @@
 # Reads the state of one database node and its view of the cluster. Read-only. Does not fail on a node where nothing is
 # installed yet or Pacemaker is stopped.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: preflight
     public: true

@@ -2,6 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on the remaining nodes, once no configuration names `pgha_leaving`. The node is deleted from the CIB last, so that an
 # interrupted run can be repeated.
+- name: Load the PostgreSQL paths of this platform
+  ansible.builtin.import_role:
+    name: pgha.cluster.postgresql
+    tasks_from: platform
+    public: true
+
 - name: Drop the replication slot of the removed node
   community.postgresql.postgresql_slot:
     name: "{{ pgha_leaving_slot }}"

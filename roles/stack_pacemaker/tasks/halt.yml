@@ -26,4 +26,4 @@
   when: inventory_hostname in __stack_pacemaker_current.promoted
 
 - name: Clear the lock, ban and failures of the old data
-  ansible.builtin.include_tasks: clear_lock_and_ban.yml
+  ansible.builtin.import_tasks: clear_lock_and_ban.yml

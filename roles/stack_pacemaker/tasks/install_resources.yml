@@ -11,7 +11,7 @@
     name: pgha.cluster.fencing
     public: true
   vars:
-    fencing_devices: "{{ __stack_pacemaker_topology.fence_devices }}"
+    fencing_devices: "{{ pgha_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
 # Only a warning on an existing cluster, which must still accept a deploy. The status keeps reporting it.

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on the node being removed, after `release`. Pacemaker shuts down cleanly while Corosync still runs, so the node is not fenced.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
@@ -12,7 +12,7 @@
     name: "{{ item }}"
     state: stopped
     enabled: false
-  loop: "{{ ['pgha-watch', 'pgha-guard', 'pgha-recall', 'pacemaker'] + (['corosync-qdevice'] if __stack_pacemaker_topology.vote else []) + ['corosync'] }}"
+  loop: "{{ ['pgha-watch', 'pgha-guard', 'pgha-recall', 'pacemaker'] + (['corosync-qdevice'] if pgha_topology.vote else []) + ['corosync'] }}"
 
 - name: Wait until PostgreSQL has stopped
   pgha.cluster.postgres_info:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Reads the status of one database node, including the fence devices of its peers. Read-only.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
@@ -21,11 +21,11 @@
     manager: pacemaker
     postgres: "{{ __postgresql_place }}"
     fence_devices: "{{ fencing_primitives }}"
-    watchdog: "{{ __stack_pacemaker_input_watchdog | length > 0 }}"
+    watchdog: "{{ pgha_config.watchdog | length > 0 }}"
     drift:
       stack: pacemaker
-      mode: "{{ __stack_pacemaker_input_replication_mode }}"
-      vips: "{{ __stack_pacemaker_topology.virtual | list }}"
-      record: "/var/lib/pgha-deploy-{{ __stack_pacemaker_input_cluster_name }}.json"
+      mode: "{{ pgha_config.replication_mode }}"
+      vips: "{{ pgha_topology.virtual | list }}"
+      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
       config_directory: "{{ postgresql_config_directory }}"
   register: stack_pacemaker_observed

@@ -9,15 +9,15 @@
   ansible.builtin.include_role:
     name: pgha.cluster.vote_host
     tasks_from: preflight
-  when: inventory_hostname == __stack_pacemaker_topology.vote
+  when: inventory_hostname == pgha_topology.vote
 
 - name: Prepare the host
   ansible.builtin.include_role:
     name: pgha.cluster.host
     public: true
   vars:
-    host_cluster: "{{ __stack_pacemaker_input_cluster_name }}"
-    host_servers: "{{ __stack_pacemaker_topology.hosts }}"
-    host_firewall: "{{ __stack_pacemaker_ports if __stack_pacemaker_input_firewall else [] }}"
+    host_cluster: "{{ pgha_config.cluster_name }}"
+    host_servers: "{{ pgha_topology.hosts }}"
+    host_firewall: "{{ __stack_pacemaker_ports if pgha_config.firewall else [] }}"
     host_packages: "{{ __stack_pacemaker_packages | default(__vote_host_packages | default([])) }}"
-    host_moving_addresses: "{{ __stack_pacemaker_virtual if inventory_hostname in __stack_pacemaker_topology.database else [] }}"
+    host_moving_addresses: "{{ __stack_pacemaker_virtual if inventory_hostname in pgha_topology.database else [] }}"

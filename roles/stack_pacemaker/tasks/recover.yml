@@ -4,7 +4,7 @@
 # subtransactions is open at the end of its WAL, it waits for the lost primary to end it (PostgreSQL manual, Hot Standby,
 # Administrator's Overview). A completed recovery leaves no transaction open.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true

@@ -4,7 +4,7 @@
 # pgha-leaving lets the status report an unfinished removal.
 - name: Stop PostgreSQL on the node and mark it as being removed
   pgha.cluster.crm_node:
-    name: "{{ __stack_pacemaker_input_target }}"
+    name: "{{ pgha_config.target }}"
     attributes:
       pgha-data:
       pgha-leaving: "begun"

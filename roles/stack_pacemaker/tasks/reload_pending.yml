@@ -16,7 +16,7 @@
   when: __stack_pacemaker_reload_pending and (__stack_pacemaker_async or stack_pacemaker_discovered.postgres.role == 'standby')
   loop: "{{ [__stack_pacemaker_state ~ '/rep_mode.conf'] + ([__stack_pacemaker_mode_in_effect] if __stack_pacemaker_async else []) }}"
   vars:
-    __stack_pacemaker_async: "{{ __stack_pacemaker_input_replication_mode == 'async' }}"
+    __stack_pacemaker_async: "{{ pgha_config.replication_mode == 'async' }}"
 
 # The resource agent's file is included last. pgha-pg-ctl removes this line at each start; a running node may still have it.
 - name: Remove the resource agent's empty restore_command

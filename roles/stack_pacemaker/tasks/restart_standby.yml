@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on one standby, after the preconditions. After an interruption the status reports standby mode and the command that ends it.
 - name: Check that the node is not the primary
-  ansible.builtin.include_tasks: assert_not_primary.yml
+  ansible.builtin.import_tasks: assert_not_primary.yml
 
 - name: Raise the replication timeouts before those of Corosync
   ansible.builtin.include_tasks: raise_replication_timeouts.yml
-  when: __stack_pacemaker_input_restart == 'corosync'
+  when: pgha_config.restart == 'corosync'
 
 - name: Restart the standby, and return it to service even after a failure
   block:
@@ -21,7 +21,7 @@
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
         tasks_from: update
-      when: __stack_pacemaker_input_restart == 'updates'
+      when: pgha_config.restart == 'updates'
 
     - name: Restart Corosync with its new settings, if requested
       ansible.builtin.include_role:
@@ -29,7 +29,7 @@
         tasks_from: corosync
       vars:
         __common_pacemaker_corosync: restart
-      when: __stack_pacemaker_input_restart == 'corosync'
+      when: pgha_config.restart == 'corosync'
   always:
     - name: Bring the node back online
       pgha.cluster.crm_node:

@@ -20,15 +20,16 @@
   when: stack_pacemaker_discovered.postgres.role | default('none') == 'none'
 
 - name: Allow only Pacemaker to start PostgreSQL
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: start_guard
+    public: false
 
 - name: Check the watchdogs
   ansible.builtin.include_role:
     name: pgha.cluster.common_pacemaker
     tasks_from: watchdog_wait
-  when: __stack_pacemaker_input_watchdog | length > 0
+  when: pgha_config.watchdog | length > 0
 
 - name: Configure the cluster
   pgha.cluster.crm_config:
@@ -40,9 +41,9 @@
     without_restart:
       postgresql: >-
         {{ ['node_list', 'rep_mode', 'pgctl', 'psql', 'pgdb', 'logfile', 'primary_conninfo_opt']
-        + (['pgdata', 'config'] if __pgha_deploy_for | default('') == 'upgrade' else []) }}
+        + (['pgdata', 'config'] if pgha_new_paths | default(false) else []) }}
     # Any other change would cause a failover and leave the old primary to be rebuilt.
-    keep_running: "{{ [] if 'restart' in __stack_pacemaker_input_accept else ['postgresql'] }}"
+    keep_running: "{{ [] if 'restart' in pgha_config.accept else ['postgresql'] }}"
     # A new cluster has no transition to wait for. It starts PostgreSQL as soon as pgha-data is set below.
     wait: "{{ 0 if pgha_data_plan.first else stack_pacemaker_wait_seconds }}"
   register: __stack_pacemaker_cib
@@ -59,7 +60,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.sbd
     tasks_from: disable
-  when: not __stack_pacemaker_input_watchdog
+  when: not pgha_config.watchdog
 
 - name: Apply the ping dampening
   ansible.builtin.include_role:
@@ -70,9 +71,10 @@
     __common_pacemaker_cib: "{{ __stack_pacemaker_cib }}"
 
 - name: Remove the credentials of unused fence devices
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.fencing
     tasks_from: remove_credentials
+    public: false
 
 # The fencing check compares pgha-hardware with the identity that the BMC reports, even while the node is down.
 # pgha-data=ready lets Pacemaker start PostgreSQL on the first primary.
@@ -94,7 +96,7 @@
   when: inventory_hostname in (__stack_pacemaker_crm.promoted | default(stack_pacemaker_discovered.crm.promoted))
 
 - name: Reload pending settings
-  ansible.builtin.include_tasks: reload_pending.yml
+  ansible.builtin.import_tasks: reload_pending.yml
 
 - name: Clone the new standbys
   ansible.builtin.include_tasks: clone.yml

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on the old primary and the candidate at the same time, after the preconditions.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
@@ -13,18 +13,18 @@
     side: "{{ 'give' if inventory_hostname == pgha_switchover.primary else 'take' }}"
     primary: "{{ pgha_switchover.primary }}"
     standby: "{{ pgha_switchover.target }}"
-    peer_host: "{{ __stack_pacemaker_topology.peers[__stack_pacemaker_peer] }}"
+    peer_host: "{{ pgha_topology.peers[__stack_pacemaker_peer] }}"
     port: "{{ postgresql_port }}"
     user: "{{ postgresql_rewind_user }}"
     password_file: "{{ postgresql_password_file }}"
     ca_file: "{{ postgresql_config_directory }}/pgha-ca.crt"
-    mode: "{{ __stack_pacemaker_input_replication_mode }}"
+    mode: "{{ pgha_config.replication_mode }}"
     data_directory: "{{ postgresql_data_directory }}"
     bin_directory: "{{ postgresql_bin_directory }}"
     state_directory: "{{ __stack_pacemaker_state }}"
     addresses: "{{ __stack_pacemaker_primary_vips }}"
-    poolers: "{{ __pgha_all_poolers | default(__stack_pacemaker_input_poolers) }}"
-    slots: "{{ __stack_pacemaker_topology.slots | dict2items | rejectattr('key', 'eq', pgha_switchover.target) | map(attribute='value') }}"
+    poolers: "{{ pgha_config.all_poolers | default(pgha_config.poolers) }}"
+    slots: "{{ pgha_topology.slots | dict2items | rejectattr('key', 'eq', pgha_switchover.target) | map(attribute='value') }}"
   vars:
     __stack_pacemaker_peer: "{{ pgha_switchover.target if inventory_hostname == pgha_switchover.primary else pgha_switchover.primary }}"
   async: "{{ 0 if ansible_check_mode else 900 }}"

@@ -1,7 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-__stack_pacemaker_topology: "{{ pgha_topology }}"
-__stack_pacemaker_virtual: "{{ __stack_pacemaker_topology.virtual.values() | map(attribute='address') }}"
+__stack_pacemaker_virtual: "{{ pgha_topology.virtual.values() | map(attribute='address') }}"
 
 # Where Pacemaker looks for resource agents of the provider pgha.
 __stack_pacemaker_agents: /usr/lib/ocf/resource.d/pgha
@@ -41,7 +40,7 @@ __stack_pacemaker_guard_files:
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
 # The path that files/pgsql checks. Not for DRBD, which may suspend I/O until a lost node is fenced.
-__stack_pacemaker_disk_hang_file: "{{ '/run/resource-agents/pgha-disk-hangs' if __stack_pacemaker_input_stack == 'pacemaker' else '' }}"
+__stack_pacemaker_disk_hang_file: "{{ '/run/resource-agents/pgha-disk-hangs' if pgha_config.stack == 'pacemaker' else '' }}"
 __stack_pacemaker_guard_socket: /run/pgha-guard/ask
 # The resource agent's state directory. Not configurable: the agent adds an include to postgresql.conf for every directory that it has
 # ever used, and a stale file that disables synchronous replication could take effect again.
@@ -67,7 +66,7 @@ __stack_pacemaker_cancel_conflicts_sql: >-
   AND NOT starts_with(application_name, 'pgha') AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
   AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 'BufferPin')))
 # The resource agent connects under the node's name in lower case.
-__stack_pacemaker_standby_names: "{{ __stack_pacemaker_topology.database | join(' ') | lower }}"
+__stack_pacemaker_standby_names: "{{ pgha_topology.database | join(' ') | lower }}"
 __stack_pacemaker_pg_ctl: /usr/local/sbin/pgha-pg-ctl
 __stack_pacemaker_psql: /usr/local/sbin/pgha-psql
 # How long to retry while PostgreSQL is out of connections. Less than the monitor timeout.
@@ -90,8 +89,8 @@ __stack_pacemaker_conninfo: >-
 # The VIPs that move with the primary.
 __stack_pacemaker_primary_vips: >-
   {%- set found = [] -%}
-  {%- for kind in ['write', 'replication'] if kind in __stack_pacemaker_topology.virtual -%}
-  {%- set vip = __stack_pacemaker_topology.virtual[kind] -%}
+  {%- for kind in ['write', 'replication'] if kind in pgha_topology.virtual -%}
+  {%- set vip = pgha_topology.virtual[kind] -%}
   {%- set _ = found.append({'resource': kind ~ '-address', 'ip': vip.address, 'prefix': vip.prefix}) -%}
   {%- endfor -%}
   {{ found }}
@@ -100,7 +99,7 @@ __stack_pacemaker_primary_vips: >-
 __stack_pacemaker_streaming_states: ['HS:sync', 'HS:async', 'HS:potential']
 
 # The final states of a standby. With several standbys only one is synchronous, and it can be any of them.
-__stack_pacemaker_must_be_synchronous: "{{ __stack_pacemaker_input_replication_mode == 'sync' and __stack_pacemaker_topology.database | length == 2 }}"
+__stack_pacemaker_must_be_synchronous: "{{ pgha_config.replication_mode == 'sync' and pgha_topology.database | length == 2 }}"
 __stack_pacemaker_settled_states: "{{ ['HS:sync', 'HS:potential'] if __stack_pacemaker_must_be_synchronous | bool else __stack_pacemaker_streaming_states }}"
 
 # Allowed sources per port when pgha_firewall is on. Corosync uses one port per link.
@@ -108,15 +107,15 @@ __stack_pacemaker_ports:
   - name: corosync
     protocol: udp
     ports: [5405-5412]
-    sources: "{{ __stack_pacemaker_topology.database_addresses }}"
+    sources: "{{ pgha_topology.database_addresses }}"
   - name: vote_host
     protocol: tcp
     ports: ["5403"]
-    sources: "{{ __stack_pacemaker_topology.database_addresses }}"
+    sources: "{{ pgha_topology.database_addresses }}"
   - name: postgresql
     protocol: tcp
     ports: ["{{ postgresql_port | default(5432) }}"]
-    sources: "{{ __stack_pacemaker_topology.all_addresses + __stack_pacemaker_input_client_networks }}"
+    sources: "{{ pgha_topology.all_addresses + pgha_config.client_networks }}"
 
 # An earlier run or the resource agent has changed files that the running PostgreSQL has not loaded.
 __stack_pacemaker_reload_pending: >-
@@ -131,20 +130,8 @@ __stack_pacemaker_changed_attributes: >-
   else {'pgha-hardware': __stack_pacemaker_hardware}) | combine({'pgha-data': 'ready'} if __stack_pacemaker_first_primary else {}) }}
 
 # After how many seconds a lost node counts as reset by its watchdog; 0 if Pacemaker must not assume that.
-__stack_pacemaker_watchdog_wait: "{{ common_pacemaker_watchdog_wait | default(0) if __stack_pacemaker_input_watchdog else 0 }}"
-__stack_pacemaker_fenced: "{{ __stack_pacemaker_topology.fence_devices | length > 0 or __stack_pacemaker_input_watchdog | length > 0 }}"
+__stack_pacemaker_watchdog_wait: "{{ common_pacemaker_watchdog_wait | default(0) if pgha_config.watchdog else 0 }}"
+__stack_pacemaker_fenced: "{{ pgha_topology.fence_devices | length > 0 or pgha_config.watchdog | length > 0 }}"
 
-# Normalized user variables. Read them only here: a task cannot overwrite a value that -e has set.
-__stack_pacemaker_input_accept: "{{ pgha_accept | pgha.cluster.normalise('accept') }}"
-__stack_pacemaker_input_client_networks: "{{ pgha_client_networks | pgha.cluster.normalise('client_networks') }}"
-__stack_pacemaker_input_clone_max_rate: "{{ pgha_clone_max_rate | pgha.cluster.normalise('clone_max_rate') }}"
-__stack_pacemaker_input_cluster_name: "{{ pgha_cluster_name | pgha.cluster.normalise('cluster_name') }}"
-__stack_pacemaker_input_firewall: "{{ pgha_firewall | pgha.cluster.normalise('firewall') }}"
-__stack_pacemaker_input_ping_targets: "{{ pgha_ping_targets | pgha.cluster.normalise('ping_targets') }}"
-__stack_pacemaker_input_poolers: "{{ pgha_poolers | pgha.cluster.normalise('poolers') }}"
-__stack_pacemaker_input_rebuild: "{{ pgha_rebuild | pgha.cluster.normalise('rebuild') }}"
-__stack_pacemaker_input_replication_mode: "{{ pgha_replication_mode | pgha.cluster.normalise('replication_mode') }}"
-__stack_pacemaker_input_restart: "{{ pgha_restart | pgha.cluster.normalise('restart') }}"
-__stack_pacemaker_input_stack: "{{ pgha_stack | pgha.cluster.normalise('stack') }}"
-__stack_pacemaker_input_target: "{{ pgha_target | pgha.cluster.normalise('target') }}"
-__stack_pacemaker_input_watchdog: "{{ pgha_watchdog | pgha.cluster.normalise('watchdog') }}"
+# A playbook of the collection has registered it. See docs/stack-operations.md.
+pgha_config: "{{ '*' | pgha.cluster._resolved }}"  # noqa: var-naming[no-role-prefix]

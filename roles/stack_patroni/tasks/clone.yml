@@ -15,19 +15,19 @@
     bin_directory: "{{ postgresql_bin_directory }}"
     wal_directory: "{{ postgresql_wal_directory | default(omit, true) }}"
     config_file: "{{ postgresql_config_directory }}/postgresql.conf"
-    host: "{{ __stack_patroni_topology.peers[__stack_patroni_primary] }}"
+    host: "{{ pgha_topology.peers[__stack_patroni_primary] }}"
     port: "{{ postgresql_port }}"
     user: "{{ postgresql_replication_user }}"
     catalog_user: "{{ postgresql_rewind_user }}"
-    slot: "{{ __stack_patroni_topology.slots[inventory_hostname] }}"
+    slot: "{{ pgha_topology.slots[inventory_hostname] }}"
     sslrootcert: "{{ postgresql_config_directory }}/pgha-ca.crt"
     connection_elsewhere: true
-    max_rate: "{{ __stack_patroni_input_clone_max_rate }}"
+    max_rate: "{{ pgha_config.clone_max_rate }}"
     # After a restore, the old data of a standby may look valid.
-    force: "{{ __stack_patroni_input_rebuild != 'cheapest' or __pgha_deploy_for | default('') == 'restore' }}"
-    replace_foreign: "{{ __pgha_deploy_for | default('') == 'restore' }}"
-    wal_of: "{{ __stack_patroni_input_cluster_name }}"
-    backups_of: "{{ __stack_patroni_input_cluster_name if __stack_patroni_input_rebuild == 'backup' and not __pgha_deploy_for | default('') else '' }}"
+    force: "{{ pgha_config.rebuild != 'cheapest' or pgha_replace_data | default(false) }}"
+    replace_foreign: "{{ pgha_replace_data | default(false) }}"
+    wal_of: "{{ pgha_config.cluster_name }}"
+    backups_of: "{{ pgha_config.cluster_name if pgha_config.rebuild == 'backup' and not pgha_replace_data | default(false) else '' }}"
     wait: 10
     token: "{{ now(utc=true).isoformat() }}"
   become: true
@@ -44,9 +44,10 @@
       - "{{ __stack_patroni_clone.decision }}: {{ __stack_patroni_clone.reason }}"
 
 - name: Join the node as a standby
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.patroni
     tasks_from: admit
+    public: false
 
 - name: Wait for the standby
   ansible.builtin.import_tasks: joined.yml
@@ -55,5 +56,5 @@
 - name: Drop the replication slot of the clone
   ansible.builtin.import_tasks: drop_slot.yml
   vars:
-    __stack_patroni_slot: "{{ __stack_patroni_topology.slots[inventory_hostname] }}"
+    __stack_patroni_slot: "{{ pgha_topology.slots[inventory_hostname] }}"
   delegate_to: "{{ __stack_patroni_primary }}"

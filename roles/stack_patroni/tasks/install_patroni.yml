@@ -4,16 +4,16 @@
   ansible.builtin.include_role:
     name: pgha.cluster.patroni
   vars:
-    patroni_scope: "{{ __stack_patroni_input_cluster_name }}"
+    patroni_scope: "{{ pgha_config.cluster_name }}"
     patroni_nodes: "{{ __stack_patroni_layout.nodes }}"
     patroni_port: "{{ __stack_patroni_layout.port }}"
     patroni_zookeeper: "{{ __stack_patroni_layout.zookeeper }}"
     patroni_zookeeper_port: "{{ __stack_patroni_layout.zookeeper_port }}"
     # Strict mode follows in `start`: it would block the creation of the roles that the first standby needs.
     patroni_bootstrap: "{{ __stack_patroni_settings | combine({'synchronous_mode_strict': false}) }}"
-    patroni_promotion_slots: "{{ __stack_patroni_topology.slots | dict2items | rejectattr('key', 'eq', inventory_hostname) | map(attribute='value') }}"
+    patroni_promotion_slots: "{{ pgha_topology.slots | dict2items | rejectattr('key', 'eq', inventory_hostname) | map(attribute='value') }}"
     patroni_postgresql:
-      address: "{{ __stack_patroni_topology.peers[inventory_hostname] }}"
+      address: "{{ pgha_topology.peers[inventory_hostname] }}"
       port: "{{ postgresql_port }}"
       data_directory: "{{ postgresql_data_directory }}"
       bin_directory: "{{ postgresql_bin_directory }}"

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs Patroni on a node whose data is the cluster's. The primary then gets the database roles and the dynamic configuration.
 - name: Run Patroni
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.patroni
     tasks_from: admit
+    public: false
 
 - name: Wait for a primary
   pgha.cluster.patroni_wait:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Reads the status of one database node. Read-only.
 - name: Load the PostgreSQL paths of this platform
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.postgresql
     tasks_from: platform
     public: true
@@ -14,6 +14,6 @@
     postgres: "{{ __postgresql_place }}"
     drift:
       stack: patroni
-      record: "/var/lib/pgha-deploy-{{ __stack_patroni_input_cluster_name }}.json"
+      record: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
       config_directory: "{{ postgresql_config_directory }}"
   register: stack_patroni_observed

@@ -16,9 +16,9 @@
     name: pgha.cluster.host
     public: true
   vars:
-    host_cluster: "{{ __stack_patroni_input_cluster_name }}"
-    host_servers: "{{ __stack_patroni_topology.hosts }}"
-    host_firewall: "{{ __stack_patroni_ports if __stack_patroni_input_firewall else [] }}"
+    host_cluster: "{{ pgha_config.cluster_name }}"
+    host_servers: "{{ pgha_topology.hosts }}"
+    host_firewall: "{{ __stack_patroni_ports if pgha_config.firewall else [] }}"
 
 # Here, so that the witness and the nodes form the ensemble together.
 - name: Set up ZooKeeper
@@ -30,5 +30,5 @@
     zookeeper_ensemble_ports: "{{ __stack_patroni_layout.ensemble_ports }}"
     zookeeper_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
     zookeeper_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
-    zookeeper_tls_renew: "{{ postgresql_tls_renew }}"
+    zookeeper_tls_renew: "{{ postgresql_tls_renew | default(false) }}"
   when: inventory_hostname in __stack_patroni_layout.zookeeper

@@ -11,5 +11,5 @@
   ansible.builtin.include_tasks: clone.yml
   vars:
     __stack_patroni_primary: >-
-      {{ __stack_patroni_topology.database | map('extract', hostvars) | selectattr('stack_patroni_discovered.postgres.role', 'defined')
+      {{ pgha_topology.database | map('extract', hostvars) | selectattr('stack_patroni_discovered.postgres.role', 'defined')
       | selectattr('stack_patroni_discovered.postgres.role', 'eq', 'primary') | map(attribute='inventory_hostname') | first }}

@@ -25,7 +25,7 @@
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql
         tasks_from: update
-      when: __stack_patroni_input_restart == 'updates'
+      when: pgha_config.restart == 'updates'
   always:
     - name: Start Patroni
       ansible.builtin.systemd_service:

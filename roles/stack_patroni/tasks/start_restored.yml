@@ -1,11 +1,11 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs on all nodes, after `halt`. `__pgha_restores` is true on the one with the restored data.
+# Runs on all nodes, after `halt`. `pgha_restored` is true on the one with the restored data.
 - name: Load the PostgreSQL variables
   ansible.builtin.import_tasks: postgresql_vars.yml
 
 - name: Start the restored primary
-  when: __pgha_restores
+  when: pgha_restored
   block:
     # Patroni would prefer it to the configuration for a new cluster, and it is as old as the backup.
     - name: Remove the restored copy of the dynamic configuration

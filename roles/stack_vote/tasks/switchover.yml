@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Switch over
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: pgha.cluster.common_agent
     tasks_from: switchover
+    public: false

@@ -1,0 +1,29 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The phase access: applies a changed postgresql_hba where no other phase does, the proxies first.
+- name: Apply the access rules
+  hosts: "{{ __pgha_proxy_hosts }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop if there is nothing to do
+      ansible.builtin.meta: end_play
+      when: "'access' not in __pgha_due"
+
+    - name: Write who may connect to the proxies, and reload
+      ansible.builtin.include_role:
+        name: "pgha.cluster.{{ __pgha_proxy }}"
+        tasks_from: access
+      loop: "{{ pgha_config.local_proxies | reject('in', __pgha_due) }}"
+      loop_control:
+        loop_var: __pgha_proxy
+
+    - name: Write pg_hba.conf, and reload
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: reload
+      vars:
+        postgresql_files_only: true
+      when: inventory_hostname in pgha_topology.database and 'nodes' not in __pgha_due and not pgha_config.service

@@ -1,0 +1,39 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Applies pgha_users and pgha_databases. The deploy record does not cover what is in a database, so this always runs.
+- name: Set up the application's roles and databases
+  hosts: "{{ __pgha_nodes }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Stop if none are declared
+      ansible.builtin.meta: end_play
+      when: not pgha_config.databases and not pgha_config.users
+
+    - name: Find the primary
+      ansible.builtin.import_tasks: tasks/find_primary.yml
+
+    - name: Skip the standbys
+      ansible.builtin.meta: end_host
+      when: not __pgha_is_primary
+
+    - name: Apply them on the primary
+      ansible.builtin.include_role:
+        name: pgha.cluster.application
+      vars:
+        application_databases: "{{ pgha_config.databases }}"
+        application_users: "{{ pgha_config.users }}"
+        application_port: "{{ postgresql_port }}"
+        application_postgresql_version: "{{ postgresql_version }}"
+
+    - name: Let PgBouncer look up passwords
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbouncer
+        tasks_from: database
+      vars:
+        pgbouncer_postgresql_port: "{{ postgresql_port }}"
+        pgbouncer_postgresql_version: "{{ postgresql_version }}"
+        pgbouncer_hidden_roles: ["{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]
+      when: pgha_config.proxies.pgbouncer | length > 0

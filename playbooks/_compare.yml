@@ -1,0 +1,39 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Compares each host with its deploy record, and decides which phases are due. After _inspect.yml.
+- name: Compare with the last deploy
+  hosts: "{{ __pgha_hosts }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Compare the host with its deploy record
+      pgha.cluster.deploy_record:
+        state: compared
+        # A witness may serve several clusters.
+        path: "/var/lib/pgha-deploy-{{ pgha_config.cluster_name }}.json"
+        port: "{{ postgresql_port | default(5432) }}"
+      register: pgha_since
+
+    - name: Decide whether there is anything to do
+      pgha.cluster.cluster_deploy_check:
+        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, pgha_config.stack) }}"
+        actions: "{{ hostvars['localhost']['pgha_data_plan']['actions'] }}"
+        since: "{{ hostvars | pgha.cluster.since(ansible_play_hosts, 'pgha_since') }}"
+        phases: "{{ ansible_play_hosts | map('extract', hostvars, ['pgha_since', 'phases']) | flatten }}"
+        thorough: "{{ pgha_config.thorough }}"
+      register: pgha_due
+      run_once: true
+
+    - name: Show the reason
+      ansible.builtin.debug:
+        msg: "{{ pgha_due.lines }}"
+      run_once: true
+
+    # Otherwise the phase hosts does this.
+    - name: Read the installed packages and running services
+      ansible.builtin.include_role:
+        name: pgha.cluster.host
+        tasks_from: facts
+      when: pgha_due.needs_facts

@@ -1,0 +1,41 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The phases hosts and locales: what every host needs, and the witness.
+- name: Prepare the hosts
+  hosts: "{{ __pgha_hosts }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  vars:
+    pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
+  tasks:
+    - name: Prepare the host
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: prepare
+      when: "'hosts' in __pgha_due"
+
+    - name: Generate the locales
+      ansible.builtin.include_role:
+        name: pgha.cluster.application
+        tasks_from: locales
+      vars:
+        application_databases: "{{ pgha_config.databases }}"
+      when:
+        - "'locales' in __pgha_due"
+        - inventory_hostname in pgha_topology.database
+        - pgha_config.databases | selectattr('locale', 'defined') | rejectattr('locale', 'in', ['C', 'POSIX', 'C.UTF-8']) | list | length > 0
+
+- name: Set up the witness
+  hosts: pgha_vote
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Install and configure the witness
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: deploy_vote
+      when: "'hosts' in __pgha_due"

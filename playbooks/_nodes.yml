@@ -1,0 +1,105 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The phases nodes, services, backups and monitoring: installs the database nodes and starts the cluster.
+- name: Set up the repository host
+  hosts: "{{ groups['pgha_backup'] | default([]) or ['!all'] }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/backups.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Install and configure pgBackRest
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbackrest
+      when: "'backups' in __pgha_due"
+
+- name: Set up the database nodes
+  hosts: "{{ __pgha_nodes }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml, vars/proxies.yml, vars/backups.yml]
+  environment: "{{ pgha_module_environment }}"
+  vars:
+    pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
+    # An adopted or moved-aside database may have left configuration files of its own.
+    postgresql_taken_over: "{{ pgha_data_plan.actions[inventory_hostname] != 'keep' }}"
+  tasks:
+    - name: Stop if there is nothing to do
+      ansible.builtin.meta: end_play
+      when: not __pgha_due | intersect(['nodes', 'services', 'backups', 'monitoring'])
+
+    - name: Install and configure the node
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: deploy
+      when: "'nodes' in __pgha_due"
+
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+      when: "'nodes' not in __pgha_due and not pgha_config.service"
+
+    - name: Install the health endpoints, the alerts and the automatic rejoin
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_node
+      when: "'services' in __pgha_due"
+
+    - name: Install or disable pgBackRest
+      ansible.builtin.include_role:
+        name: pgha.cluster.pgbackrest
+        tasks_from: "{{ 'main' if pgha_config.backup else 'disable' }}"
+      vars:
+        pgbackrest_postgresql: "{{ __pgha_backup_postgresql }}"
+      when:
+        - "'backups' in __pgha_due"
+        - pgha_config.backup | length > 0 or 'backup' in hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered']
+
+    - name: Size the PostgreSQL settings
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: sizing
+      vars:
+        postgresql_sizing:
+          policy: "{{ pgha_config.sizing }}"
+          new: "{{ 'initialise' in pgha_data_plan.actions.values() }}"
+          memory: "{{ pgha_config.memory }}"
+          storage: "{{ '' if pgha_config.capabilities.streaming else pgha_config.disk }}"
+      when:
+        - "'nodes' in __pgha_due"
+        - not pgha_config.service
+
+    - name: Install HAProxy before Pacemaker starts it
+      ansible.builtin.include_role:
+        name: pgha.cluster.haproxy
+      when:
+        - "'nodes' in __pgha_due"
+        - pgha_config.proxies.mover == 'pacemaker'
+
+    # The primary must load its new pg_hba.conf before a new node can clone it.
+    - name: Run pending reloads
+      ansible.builtin.meta: flush_handlers
+
+    - name: Start the cluster
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: start
+      # In check mode before the first deploy, there is no cluster to compare with.
+      when:
+        - "'nodes' in __pgha_due"
+        - not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].crm.cluster_running
+
+    - name: Install or remove the Prometheus exporters
+      ansible.builtin.include_role:
+        name: pgha.cluster.monitoring
+        tasks_from: "{{ 'main' if pgha_config.monitoring else 'disable' }}"
+      vars:
+        monitoring_postgresql: "{{ not pgha_config.service }}"
+        monitoring_postgresql_port: "{{ postgresql_port | default(5432) }}"
+        monitoring_postgresql_user: "{{ postgresql_monitor_user | default('') }}"
+        monitoring_postgresql_password: "{{ postgresql_monitor_password }}"
+        monitoring_pacemaker: "{{ pgha_config.capabilities.manager == 'pacemaker' }}"
+      when:
+        - "'monitoring' in __pgha_due"
+        - pgha_config.monitoring or 'prometheus-node-exporter.service' in host_running.split()

@@ -1,0 +1,30 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Decides from the discovered state what each data directory needs, and reads or generates the secrets.
+- name: Plan the data directories
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Decide what each data directory needs
+      pgha.cluster.cluster_data_plan:
+        primary: "{{ pgha_config.primary }}"
+        cluster: "{{ pgha_config.cluster_name }}"
+        leaving: "{{ pgha_config.leaving }}"
+        restored: "{{ pgha_replace_data | default(false) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, pgha_config.stack) }}"
+      register: pgha_data_plan
+
+    - name: Show the plan for the data
+      ansible.builtin.debug:
+        msg: "{{ pgha_data_plan.lines }}"
+
+    - name: Generate or read the cluster secrets
+      ansible.builtin.include_role:
+        name: pgha.cluster.secrets
+      vars:
+        secrets_file: "{{ pgha_secrets_file }}"
+        secrets_new_cluster: "{{ pgha_data_plan.first | length > 0 }}"
+        secrets_cluster_name: "{{ pgha_config.cluster_name }}"

@@ -1,0 +1,222 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The resolved configuration of one host, ``pgha_config``: the canonical ``pgha_*`` variables and what they imply.
+
+The action ``_resolve`` computes it once per run. It is a filter because only a filter sees the variables lazily: a
+mistake in one of them fails just the keys that depend on it."""
+
+from __future__ import annotations
+
+import contextvars
+import os
+import sys
+from collections.abc import Callable, Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleUndefinedVariable
+from jinja2 import Undefined, pass_context
+from jinja2.runtime import Context
+
+from ..module_utils.inventory import monitoring_layout, proxy_layout
+from ..module_utils.inventory.layout_rules import layout_problems
+from ..module_utils.inventory.schema import PREFIX, VARIABLES
+from ..module_utils.inventory.topology import known_ids, numbered, servers_of
+from . import clients, inventory, stacks, timeouts
+from .variables import normalise_or_default
+
+PLAYBOOKS = Path(__file__).parents[2] / "playbooks"
+_RESOLVING: contextvars.ContextVar[frozenset[str]] = contextvars.ContextVar("resolving", default=frozenset())
+"""A user's variable may refer to ``pgha_topology``, and so to the configuration that it is part of."""
+
+
+def _plain(value: Any) -> Any:
+    """Evaluate a lazy value to its full depth."""
+    if isinstance(value, Undefined):
+        # Ansible's marker raises the error that it stands for.
+        raise AnsibleUndefinedVariable(str(value))
+    if isinstance(value, Mapping):
+        return {key: _plain(value[key]) for key in value}
+    return [_plain(element) for element in value] if isinstance(value, list | tuple) else value
+
+
+class Resolver:
+    """Computes each key once.
+
+    :param late: the variables that must not be evaluated yet.
+    :param known: an earlier result, which has the keys that others depend on.
+    """
+
+    def __init__(self, context: Context, late: Iterable[str] = (), known: Mapping[str, Any] | None = None) -> None:
+        self._context, self._late, self._known = context, set(late), known
+        self._values: dict[str, Any] = {}
+        self._hostvars, self._groups = context.resolve("hostvars"), context.resolve("groups")
+        self._host = context.resolve("inventory_hostname")
+
+    def __getitem__(self, key: str) -> Any:
+        if key not in self._values:
+            self._values[key] = self.compute(key) if self._known is None else self._known[key]
+        return self._values[key]
+
+    def compute(self, key: str) -> Any:
+        """Return the value of a key."""
+        if key in self._late or key in _RESOLVING.get():
+            raise AnsibleUndefinedVariable(f"pgha_config.{key} is not known yet")
+        token = _RESOLVING.set(_RESOLVING.get() | {key})
+        try:
+            if key in VARIABLES:
+                return _plain(normalise_or_default(self._context, self._context.resolve(PREFIX + key), key))
+            return _plain(getattr(self, key)())
+        finally:
+            _RESOLVING.reset(token)
+
+    def _group(self, name: str) -> list[str]:
+        return list(self._groups.get(PREFIX + name, ()))
+
+    def _first_node(self) -> Any:
+        """Return a node's variables: some, such as the port of PostgreSQL, may be set only for that group."""
+        return self._hostvars[self._group("database")[0]]
+
+    def leaving(self) -> str:
+        """Return the node that is being removed. No other key mentions it."""
+        return str(self._context.get("pgha_leaving") or "")
+
+    def servers(self) -> list[dict[str, Any]]:
+        """Return the hosts with their variables as written."""
+        nodes, witnesses, proxies, backup = map(self._group, ("database", "vote", "proxy", "backup"))
+        return servers_of(self._hostvars, nodes, witnesses, self["leaving"], proxies, backup=backup)
+
+    def topology(self) -> dict[str, Any]:
+        """Return the nodes, peers, addresses and fence devices."""
+        ids = known_ids(self._hostvars, self._group("database"), self["stack"])
+        return inventory.cluster_topology(self["servers"], self["networks"], self["virtual_addresses"], ids)
+
+    def capabilities(self) -> dict[str, bool | str]:
+        """Return what the stack can do."""
+        return stacks.capabilities(self["stack"])
+
+    def timeouts(self) -> dict[str, Any]:
+        """Return the timeouts. hostvars has only explicit values, and not the role defaults, which refer to these."""
+        return timeouts.timeouts(
+            self["failure_tolerance_seconds"],
+            stack=self["stack"],
+            nodes=len(set(self._group("database")) - {self["leaving"]}),
+            ping_targets=len(self["ping_targets"]),
+            variables=self._hostvars[self._host],
+            settings=self["postgresql_settings"],
+        )
+
+    def proxies(self) -> dict[str, Any]:
+        """Return which proxies run where."""
+        return clients.proxies(self["topology"], self._first_node())
+
+    def local_proxies(self) -> list[str]:
+        """Return the proxies of this host."""
+        layout = self["proxies"]
+        return [name for name in proxy_layout.PROXIES if layout[name] and self._host in layout["hosts"]]
+
+    def proxy_access(self) -> dict[str, list[str]]:
+        """Return who may use the proxies."""
+        return clients.proxy_access(self["proxies"], self._hostvars, self["topology"], self._host)
+
+    def all_poolers(self) -> list[dict[str, Any]]:
+        """Return the logins of the user's PgBouncers and ours, once the secrets file has been read."""
+        password = self._hostvars["localhost"].get("secrets_values", {}).get("proxy_password", "")
+        return [*self["poolers"], *proxy_layout.poolers(self["proxies"], password)]
+
+    def server_names(self) -> list[str]:
+        """Return the names in this node's certificate."""
+        through_haproxy = self["proxies"]["certificate_names"] if self["proxies"]["haproxy"] else []
+        own = clients.tls_names(self._hostvars[self._host])
+        return sorted({*self["topology"]["certificate_names"][self._host], *through_haproxy, *own})
+
+    def proxy_names(self) -> list[str]:
+        """Return the names in a proxy's certificate."""
+        return sorted({"DNS:localhost", *self["proxies"]["certificate_names"], *clients.tls_names(self._first_node())})
+
+    def own_tls(self) -> dict[str, str]:
+        """Return the user's certificate for this host."""
+        return clients.own_tls(self["tls"])
+
+    def authorities(self) -> str:
+        """Return the authorities of the user's certificates."""
+        return clients.authorities(self._hostvars, [host["name"] for host in self["topology"]["hosts"]])
+
+    def health_sources(self) -> list[str]:
+        """Return who may use the health endpoints."""
+        return stacks.health_sources(self["topology"], self["client_networks"] + self["monitors"], self["poolers"])
+
+    def service_ports(self) -> list[dict[str, Any]]:
+        """Return this host's firewall rules for monitoring and backups."""
+        values = {name: self[name] for name in ("health_port", "monitoring", "backup")}
+        return monitoring_layout.firewall(self["topology"], self._host, values, self["health_sources"])
+
+    def output_path(self) -> str:
+        """Return the output directory as an absolute path: a module would resolve it from the playbook's directory."""
+        return str(Path(self["output_directory"]).expanduser().resolve())
+
+    def expected(self) -> dict[str, Any]:
+        """Return the state that the status compares the cluster with."""
+        topology, sources = self["topology"], self._context.resolve("ansible_inventory_sources")
+        with_device = list(dict.fromkeys(device["server"] for device in topology["fence_devices"]))
+        program = str(Path(sys.executable).with_name("ansible-playbook"))
+        playbooks = str(PLAYBOOKS.resolve())
+        return {
+            "cluster": self["cluster_name"],
+            "stack": self["stack"],
+            "mode": self["replication_mode"],
+            "virtual": self["virtual_addresses"],
+            "vote": topology["vote"] or "",
+            "fenced": topology["database"] if self["watchdog"] else with_device,
+            "accept_split_brain": self["accept_split_brain"],
+            "command": inventory.how_to_call(
+                playbooks, program, sources, self["playbook_options"], os.environ.get("PWD")
+            ),
+        }
+
+
+DERIVED = (
+    "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
+    "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
+    "output_path", "expected",
+)  # fmt: skip
+KEYS = (*VARIABLES, *DERIVED)
+
+
+@pass_context
+def resolved(context: Context, keys: str | Iterable[str], late: Iterable[str] = ()) -> Any:
+    """Return one key, those of a list that can be resolved, or with ``*`` all, of which some may be undefined."""
+    if isinstance(keys, str) and keys != "*":
+        return Resolver(context, known=context.resolve("pgha_config")).compute(keys)
+    resolver, found = Resolver(context, late), {}
+    for key in KEYS if keys == "*" else keys:
+        try:
+            found[key] = resolver[key]
+        # Whatever it is, it is raised again by the task that needs this key.
+        except Exception as error:  # pylint: disable=broad-exception-caught
+            if keys == "*":
+                found[key] = context.environment.undefined(hint=f"pgha_config.{key}: {error}")
+    return found
+
+
+def with_known_ids(nodes: list[dict[str, Any]], hostvars: Any, stack: str) -> list[dict[str, Any]]:
+    """Return Corosync's node list with the IDs that the discovered nodes already have."""
+    names = [node["name"] for node in nodes]
+    if not (known := known_ids(hostvars, [name for name in names if name in hostvars], stack)):
+        return nodes
+    ids = numbered(names, known)
+    return [{**node, "id": ids[node["name"]]} for node in nodes]
+
+
+def problems_of_layout(version: Any, data: Any, wal: Any, roles: Iterable[Any]) -> list[str]:
+    """Return what is wrong with the arguments of the role ``postgresql``."""
+    return list(layout_problems(str(version), str(data), str(wal or ""), list(map(str, roles))))
+
+
+class FilterModule:
+    """The filters of this file."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """Return the filters by name."""
+        return {"_resolved": resolved, "_with_known_ids": with_known_ids, "_layout_problems": problems_of_layout}

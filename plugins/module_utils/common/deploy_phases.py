@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The phases of a deploy, and which of them a changed variable, file or service needs. Pure.
+
+Whatever is not listed here needs all of them.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from fnmatch import fnmatchcase
+
+PROXIES = ("haproxy", "pgbouncer", "pgpool")
+PHASES = ("hosts", "locales", "nodes", "services", "backups", "monitoring", "access", *PROXIES)
+_NODES = ("hosts", "nodes", "services", "backups", "monitoring")
+"""The stack's role builds on the phase ``hosts``, and the services on the nodes on the stack."""
+
+VARIABLES: Mapping[str, tuple[str, ...]] = {
+    # Every deploy applies the roles and databases themselves.
+    "pgha_users": ("pgpool",),
+    "pgha_databases": ("locales", "pgbouncer"),
+    "pgha_accept_hba_bypass": (),
+    "postgresql_hba": ("access",),
+    "pgha_postgresql_settings": _NODES,
+    "postgresql_settings": _NODES,
+    "pgha_sizing": _NODES,
+    "pgha_memory": _NODES,
+    "pgha_hooks": _NODES,
+    "pgha_rejoin": _NODES,
+    "pgha_clone_max_rate": _NODES,
+    "pgha_packages": ("hosts",),
+    "host_sysctl": ("hosts",),
+    "pgbackrest_*": ("backups",),
+    "monitoring_*": ("monitoring",),
+    **{f"{proxy}_*": (proxy,) for proxy in PROXIES},
+}
+STATE: Mapping[str, tuple[str, ...]] = {
+    "/etc/postgresql/*/pg_hba.conf": ("access",),
+    "/etc/hosts": ("hosts",),
+    "/etc/pgha-rules*": ("hosts",),
+    "/proc/sys/*": ("hosts",),
+    "/etc/pgha/node.json": ("services",),
+    "pgha-observer.service": ("services",),
+    "pgha-health.service": ("services",),
+    "/etc/pgbackrest/*": ("backups",),
+    "/etc/pgha/backup/*": ("backups",),
+    "pgha-backup-*": ("backups",),
+    "prometheus-*-exporter.service": ("monitoring",),
+    **{pattern: (proxy,) for proxy in PROXIES for pattern in (f"/etc/pgha-{proxy}/*", f"pgha-{proxy}.service")},
+}
+
+
+def ordered(phases: Iterable[str]) -> list[str]:
+    """Return each phase once, in the order of a deploy."""
+    wanted = set(phases)
+    return [phase for phase in PHASES if phase in wanted]
+
+
+def needed(changed: Iterable[str], table: Mapping[str, tuple[str, ...]]) -> list[str]:
+    """Return the phases that apply these changes."""
+    return ordered(
+        phase
+        for name in changed
+        for phase in next((phases for pattern, phases in table.items() if fnmatchcase(name, pattern)), PHASES)
+    )
+
+
+def needs_facts(phases: Iterable[str]) -> bool:
+    """Return whether a phase reads the installed packages and running services, which ``hosts`` would collect."""
+    due = set(phases)
+    return "hosts" not in due and bool(due - {"access"})

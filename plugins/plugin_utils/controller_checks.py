@@ -1,0 +1,126 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs a pure ``cluster_*`` module on the controller, after the checks that need Ansible's variables.
+
+This plugin util is private to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Iterable, Mapping
+from types import ModuleType
+from typing import Any
+
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
+
+from ..module_utils.common.errors import PghaError
+from ..module_utils.common.status_query import QUOTING
+from ..module_utils.inventory.certificates import own_certificate
+from ..module_utils.inventory.config_files import SERIALISERS, check_config_files
+from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
+from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
+from ..module_utils.inventory.validation import CHECKED
+from ..module_utils.inventory.variables import normalise
+from .controller_files import read_text
+
+OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
+
+
+def _decide(module: ModuleType, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    # Plain data, as a separate module process would return it.
+    return dict(json.loads(json.dumps(module.decide(arguments))))
+
+
+class ControllerChecks:
+    """The checks of one task. Its methods raise :class:`PghaError`."""
+
+    def __init__(self, templar: Any, extra_vars: Mapping[str, Any]) -> None:
+        self._templar = templar
+        self._extra_vars = extra_vars
+
+    def operation(self, module: ModuleType, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Check only the command line first: a later mistake in the inventory must not block a failover."""
+        self._refuse_invalid_options(self._extra_vars)
+        refuse_unknown(self._extra_vars)
+        return _decide(module, arguments)
+
+    def inventory(
+        self, module: ModuleType, arguments: Mapping[str, Any], variables: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        """Check the variables of every host first."""
+        self._refuse_invalid_options(self._extra_vars)
+        groups = variables["groups"]
+        nodes = [variables["hostvars"].raw_get(name) for name in groups.get("pgha_database", ())]
+        names = dict.fromkeys(name for group in OTHER_GROUPS for name in groups.get(group, ()))
+        others = [variables["hostvars"].raw_get(name) for name in names]
+        refuse_unknown({name for host in (variables, *nodes, *others) for name in host})
+        refuse_different(variables, nodes)
+        per_node = [self._config_values(node) for node in nodes]
+        warnings = check_config_files(per_node)
+        self._check_certificates((*nodes, *others))
+        values = arguments.get("values")
+        if values is None:
+            values = self._cluster_values(variables) | self._node_values(nodes, per_node)
+        result = _decide(module, {**arguments, "values": values})
+        return {**result, "warnings": result["warnings"] + warnings}
+
+    def _refuse_invalid_options(self, extra_vars: Mapping[str, Any]) -> None:
+        """Refuse invalid run options up front, because some are first read halfway through an operation."""
+        # Ansible splits -e at spaces, and the first word alone may well be a valid expression.
+        if "pgha_status_query" in extra_vars and "_raw_params" in extra_vars:
+            raise PghaError("The expression in pgha_status_query was cut off at its first space.", next_step=QUOTING)
+        for name in RUN_OPTIONS:
+            with contextlib.suppress(AnsibleError):
+                if PREFIX + name in extra_vars:
+                    normalise(name, self._templar.template(extra_vars[PREFIX + name]))
+
+    def _check_certificates(self, hosts: Iterable[Mapping[str, Any]]) -> None:
+        for host in (host for host in hosts if "pgha_tls" in host):
+            written = self._templar.copy_with_new_env(available_variables=host).template(host["pgha_tls"])
+            try:
+                own_certificate(written, read_text)
+            except PghaError as error:
+                raise PghaError(
+                    f"{host['inventory_hostname']}: {error.message}.",
+                    next_step="correct the inventory and run this again. No host was changed.",
+                ) from None
+
+    def _cluster_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the cluster-wide variables that validation checks, templated but not normalised."""
+        values = {}
+        for name in CHECKED:
+            written = variables.get(PREFIX + name)
+            try:
+                values[name] = self._templar.template(written)
+            except AnsibleUndefinedVariable:
+                # It may need a node's facts, and then fails on that node if it is wrong. These are read here too.
+                if not isinstance(written, str) or name in ("users", "databases", "backup"):
+                    raise
+        return values
+
+    def _node_values(self, servers: list[Mapping[str, Any]], per_node: list[dict[str, Any]]) -> dict[str, Any]:
+        """Return the first node's values that other variables have to agree with."""
+        if not servers:
+            return {}
+        return {
+            "postgresql_settings": per_node[0].get("pgha_postgresql_settings"),
+            "locale": str(servers[0].get("postgresql_locale", "")),
+        }
+
+    def _config_values(self, variables: Mapping[str, Any]) -> dict[str, Any]:
+        """Return a node's values for configuration files. Values that need facts are left for the role to check."""
+        templar = self._templar.copy_with_new_env(available_variables=variables)
+
+        def known(written: Any) -> Any:
+            with contextlib.suppress(AnsibleError):
+                return templar.template(written)
+            return None
+
+        found = {name: variables[name] for name in SERIALISERS if name in variables}
+        # One by one: a shared_buffers that needs facts must not hide the other settings.
+        settings = found.get("pgha_postgresql_settings")
+        if isinstance(settings, Mapping):
+            found["pgha_postgresql_settings"] = {name: known(value) for name, value in settings.items()}
+        return {name: known(value) for name, value in found.items()}
