@@ -3,6 +3,10 @@ requires_ansible: ">=2.19.0"
 # They only decide, and do so in the controller's own process.
 plugin_routing:
   modules:
+    _preflight_check:
+      action_plugin: pgha.cluster.cluster_check
+    _removal_check:
+      action_plugin: pgha.cluster.cluster_check
     cluster_access_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_add_check:

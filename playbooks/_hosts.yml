@@ -16,6 +16,18 @@
         tasks_from: prepare
       when: "'hosts' in __pgha_due"
 
+    - name: Use the nodes' package repository
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: repository
+      vars:
+        postgresql_pgdg_mirror: "{{ pgha_config.package_source.pgdg_mirror | default('') }}"
+        postgresql_pgdg_key: "{{ pgha_config.package_source.pgdg_key | default('/usr/share/postgresql-common/pgdg/apt.postgresql.org.asc') }}"
+      when:
+        - "'hosts' in __pgha_due and __pgha_uses_pgdg"
+        - inventory_hostname not in pgha_topology.database
+        - inventory_hostname in pgha_topology.proxies + [pgha_topology.backup]
+
     - name: Generate the locales
       ansible.builtin.include_role:
         name: pgha.cluster.application

@@ -2,32 +2,44 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Restarts PostgreSQL on the nodes with a pending restart, one at a time: the standbys, then a switchover, then the old primary.
 # Clients see the pause of one switchover. `updates` also restarts nodes with a minor PostgreSQL update, and installs it while
-# PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup, and starts sbd.
+# PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup, and starts sbd. `os_updates` installs all
+# updates and reboots, the witness, the proxy hosts and the repository host last; `reboot` installs nothing.
 #
-#   ansible-playbook -i <inventory> playbooks/rolling_restart.yml [-e pgha_restart=updates|all|corosync]
+#   ansible-playbook -i <inventory> playbooks/rolling_restart.yml [-e pgha_restart=updates|all|corosync|os_updates|reboot]
 - name: Validate the inventory
   ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  hosts: pgha_database
-  gather_facts: true
-  gather_subset: ["!all", "!min", distribution]
-  ignore_unreachable: true
+  ansible.builtin.import_playbook: _discover.yml
+
+- name: Look for updates
+  hosts: "{{ __pgha_hosts }}"
+  gather_facts: false
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
+  ignore_unreachable: true
   tasks:
-    - name: Read the state of the database nodes
-      ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: discover
-      # An unreachable node reports nothing, which does not fail this run.
-      when: ansible_facts['distribution'] is defined
-
     - name: Check for PostgreSQL package updates
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: updates
-      when: ansible_facts['distribution'] is defined and pgha_config.restart == 'updates'
+      when: pgha_config.restart == 'updates' and inventory_hostname in pgha_topology.database and ansible_facts['distribution'] is defined
+
+    - name: Stop unless hosts reboot
+      ansible.builtin.meta: end_play
+      when: pgha_config.restart not in ['os_updates', 'reboot']
+
+    - name: Refresh the package lists
+      ansible.builtin.include_role:
+        name: pgha.cluster.common
+        tasks_from: refresh_package_lists
+      when: pgha_config.restart == 'os_updates'
+
+    - name: Read the updates and the running jobs
+      pgha.cluster._reboot_info:
+        updates: "{{ pgha_config.restart == 'os_updates' }}"
+        proxy_vip: "{{ pgha_config.proxies.vip }}"
+      register: __pgha_reboot
 
 - name: Plan the rolling restart
   hosts: localhost
@@ -42,6 +54,8 @@
         target: "{{ pgha_config.target }}"
         mode: "{{ pgha_config.replication_mode }}"
         accept: "{{ pgha_config.accept }}"
+        hosts: "{{ dict(pgha_topology.addresses | zip(pgha_topology.addresses | map('extract', hostvars, ['__pgha_reboot', 'host']) | map('default', {}))) }}"
+        proxies: "{{ pgha_config.proxies.hosts | list }}"
         servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_restart_order
 
@@ -57,6 +71,10 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
+    - name: Require every vote
+      ansible.builtin.import_tasks: tasks/require_votes.yml
+      when: inventory_hostname in hostvars['localhost']['pgha_restart_order']['standbys']
+
     - name: Restart the standby
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"
@@ -77,11 +95,51 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
+    - name: Require every vote
+      ansible.builtin.import_tasks: tasks/require_votes.yml
+      when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
+
     - name: Restart the old primary, now a standby
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: restart_standby
       when: inventory_hostname == hostvars['localhost']['pgha_restart_order']['primary']
+
+- name: Reboot the other hosts one at a time
+  hosts: "{{ hostvars['localhost']['pgha_restart_order']['hosts'] | default([]) or ['!all'] }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  serial: 1
+  tasks:
+    - name: Require every vote
+      ansible.builtin.import_tasks: tasks/require_votes.yml
+
+    - name: Read the running services
+      ansible.builtin.service_facts:
+
+    - name: Update and reboot the host
+      ansible.builtin.include_role:
+        name: pgha.cluster.host
+        tasks_from: reboot
+      vars:
+        host_install_updates: "{{ pgha_config.restart == 'os_updates' }}"
+
+    - name: Wait until the cluster's services run again
+      ansible.builtin.command:
+        argv: [systemctl, is-active, "{{ item }}"]
+      register: __pgha_service
+      until: __pgha_service is success
+      retries: 60
+      delay: 2
+      changed_when: false
+      loop: >-
+        {{ ansible_facts['services'].values() | selectattr('name', 'match', 'pgha-|keepalived|corosync-qnetd')
+        | selectattr('state', 'eq', 'running') | selectattr('status', 'eq', 'enabled') | map(attribute='name') }}
+
+    - name: Wait until it votes again
+      ansible.builtin.import_tasks: tasks/require_votes.yml
 
 - name: Show the status
   ansible.builtin.import_playbook: _status.yml

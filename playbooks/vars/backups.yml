@@ -7,6 +7,7 @@ pgbackrest_layout: >-
   streaming=pgha_config.capabilities.streaming) }}
 __pgha_node_settings: >-
   {{ dict(pgha_topology.database | zip(pgha_topology.database | map('extract', hostvars, ['stack_' ~ pgha_config.stack ~ '_discovered', 'settings']))) }}
+pgbackrest_latest: "{{ __pgha_uses_pgdg }}"
 pgbackrest_cipher_pass: "{{ pgha_secrets.backup_key if pgha_config.backup.encrypt else '' }}"
 pgbackrest_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
 pgbackrest_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"

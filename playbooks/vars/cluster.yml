@@ -27,6 +27,8 @@ pgha_secrets_file: >-
 # The parts of a deploy that have something to do, after _compare.yml.
 __pgha_due: "{{ pgha_due.phases | default([]) }}"
 
+__pgha_uses_pgdg: "{{ pgha_config.package_source.packages_from | default('') == 'pgdg' }}"
+
 # The stack roles. See docs/stack-operations.md.
 pgha_secrets: "{{ hostvars['localhost']['secrets_values'] }}"
 pgha_topology: "{{ pgha_config.topology }}"
@@ -48,6 +50,7 @@ failover_agent_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
 host_further_firewall: "{{ pgha_config.service_ports }}"
 postgresql_archive_command: "{{ '/usr/local/sbin/pgha-pgbackrest-archive %p' if pgha_config.backup else '' }}"
 postgresql_client_networks: "{{ pgha_config.client_networks + pgha_config.proxies.addresses }}"
+postgresql_extra_packages: "{{ pgha_config.packages }}"
 postgresql_failover_slots: "{{ pgha_config.capabilities.failover_slots }}"
 postgresql_managed: true
 postgresql_monitor_password: "{{ pgha_secrets.monitor_password }}"

@@ -12,6 +12,7 @@ import contextvars
 import os
 import sys
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -21,8 +22,10 @@ from jinja2.runtime import Context
 
 from ..module_utils.inventory import monitoring_layout, proxy_layout
 from ..module_utils.inventory.layout_rules import layout_problems
+from ..module_utils.inventory.ports import ports
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
 from ..module_utils.inventory.topology import known_ids, numbered, servers_of
+from ..module_utils.postgres.packages import for_version
 from . import clients, inventory, stacks, timeouts
 from .variables import normalise_or_default
 
@@ -152,6 +155,19 @@ class Resolver:
         values = {name: self[name] for name in ("health_port", "monitoring", "backup")}
         return monitoring_layout.firewall(self["topology"], self._host, values, self["health_sources"])
 
+    def package_source(self) -> dict[str, str]:
+        """Return the nodes' source of packages, which the proxy hosts and the repository host share."""
+        node, names = self._first_node(), ("packages_from", "pgdg_mirror", "pgdg_key")
+        return {name: node[f"postgresql_{name}"] for name in names if f"postgresql_{name}" in node}
+
+    def ports(self) -> list[dict[str, Any]]:
+        """Return the ports of all hosts."""
+        return [asdict(port) for port in ports(self, self._first_node())]
+
+    def vips(self) -> list[str]:
+        """Return every VIP."""
+        return [*self["virtual_addresses"].values(), *filter(None, [self["proxy_vip"]])]
+
     def output_path(self) -> str:
         """Return the output directory as an absolute path: a module would resolve it from the playbook's directory."""
         return str(Path(self["output_directory"]).expanduser().resolve())
@@ -179,7 +195,7 @@ class Resolver:
 DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
-    "output_path", "expected",
+    "package_source", "ports", "vips", "output_path", "expected",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 
@@ -219,4 +235,9 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {"_resolved": resolved, "_with_known_ids": with_known_ids, "_layout_problems": problems_of_layout}
+        return {
+            "_resolved": resolved,
+            "_with_known_ids": with_known_ids,
+            "_layout_problems": problems_of_layout,
+            "_for_version": for_version,
+        }

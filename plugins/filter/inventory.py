@@ -69,6 +69,28 @@ def since(hostvars: Any, names: list[str], variable: str) -> dict[str, list[str]
     return {name: (hostvars[name].get(variable) or {}).get("differences") for name in names}
 
 
+def probed(hostvars: Any, layout: dict[str, Any]) -> list[dict[str, Any]]:
+    """Return what preflight.yml has registered on each host."""
+    found = []
+    for name in layout["addresses"]:
+        variables = hostvars[name]
+        gathered, probes = variables.get("__pgha_gathered") or {}, variables.get("__pgha_probes") or {}
+        lost = next((result["msg"] for result in (gathered, probes) if result.get("unreachable")), "")
+        found.append(
+            {
+                "name": name,
+                "node": name in layout["database"],
+                "error": lost or variables.get("__pgha_error"),
+                "facts": {
+                    key.removeprefix("ansible_"): value for key, value in gathered.get("ansible_facts", {}).items()
+                },
+                "problems": variables.get("__pgha_problems"),
+                "probes": probes.get("host"),
+            }
+        )
+    return found
+
+
 def _shorter(path: str, start: str) -> str:
     relative = os.path.relpath(path, start)
     return min(relative, path, key=len)
@@ -98,5 +120,6 @@ class FilterModule:
             "node_ids": node_ids,
             "disks": disks,
             "since": since,
+            "_probed": probed,
             "how_to_call": how_to_call,
         }

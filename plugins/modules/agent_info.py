@@ -65,6 +65,12 @@ itself:
   description: This node's own attributes by its name, even if no agent responds. They override the peer's view.
   returned: always
   type: dict
+synchronous:
+  description: The standbys that stream and have every acknowledged commit.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.3.0
 promoted:
   description: The nodes that are primary and accept writes.
   returned: always
@@ -131,12 +137,13 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.agent.control import gateway
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
+from ..module_utils.stacks.crm_keys import crm_keys
 
 
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec={"name": {"type": "str", "required": True}}, supports_check_mode=True)
-    finish(module, lambda: gateway.look(run, module.params["name"]))
+    finish(module, lambda: crm_keys(gateway.look(run, module.params["name"])))
 
 
 if __name__ == "__main__":

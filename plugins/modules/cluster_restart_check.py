@@ -24,9 +24,21 @@ options:
     description:
       - V(pending) restarts the nodes with a setting that is pending a restart, and V(updates) also those with an
         update of PostgreSQL's packages. V(all) restarts every node, and V(corosync) also restarts Corosync there.
+      - V(os_updates) and V(reboot) reboot the O(hosts).
     type: str
-    choices: [pending, updates, all, corosync]
+    choices: [pending, updates, all, corosync, os_updates, reboot]
     default: pending
+  hosts:
+    description: For a reboot, what each host of the cluster has reported, by name; empty if it is unreachable.
+    type: dict
+    default: {}
+    version_added: 0.3.0
+  proxies:
+    description: The hosts that run a proxy.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
   target:
     description: Must be empty. The new primary is chosen after the standbys have restarted.
     type: str
@@ -57,6 +69,12 @@ target:
   description: The standby that takes over from it; otherwise empty.
   returned: success
   type: str
+hosts:
+  description: The hosts that are not nodes and reboot afterwards, in this order.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.3.0
 lines:
   description: What will happen, as text.
   returned: success
@@ -71,21 +89,21 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.model.config import ClusterConfig, Mode
-from ..module_utils.operations.rolling_restart import Order, Scope, restart_order
+from ..module_utils.operations.rolling_restart import Host, Order, Scope, restart_order
 from ..module_utils.operations.switchover import ACCEPTABLE, refusal
 from ..module_utils.stacks.registry import read_discovered
 
 
-def _lines(order: Order) -> list[str]:
+def _lines(order: Order, restarts: str) -> list[str]:
     if not order.needed:
         return [reason.message for reason in order.verdict.reasons]
-    lines = [f"{name} restarts as a standby." for name in order.standbys]
+    lines = [f"{name} {restarts} as a standby." for name in order.standbys]
     if order.primary:
         lines += [
             f"A standby takes over from {order.primary} (currently {order.target}).",
-            f"{order.primary} then restarts as a standby.",
+            f"{order.primary} then {restarts} as a standby.",
         ]
-    return lines
+    return lines + [f"{name} reboots." for name in order.hosts]
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
@@ -97,7 +115,9 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
             next_step="run it without pgha_target",
         )
     cluster = read_discovered(params["servers"], ClusterConfig(mode=Mode(params["mode"])))
-    order = restart_order(cluster, Scope(params["which"]), params["accept"])
+    scope = Scope(params["which"])
+    hosts = [Host(name, bool(facts), name in params["proxies"], **facts) for name, facts in params["hosts"].items()]
+    order = restart_order(cluster, scope, params["accept"], hosts if scope.reboots else ())
     if order.verdict.blocks:
         raise refusal("restart", order.verdict.reasons)
     return {
@@ -106,12 +126,19 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         "standbys": list(order.standbys),
         "primary": order.primary,
         "target": order.target,
-        "lines": _lines(order),
+        "hosts": list(order.hosts),
+        "lines": _lines(order, "reboots" if scope.reboots else "restarts"),
     }
 
 
 ARGUMENTS: dict[str, Any] = {
-    "which": {"type": "str", "choices": ["pending", "updates", "all", "corosync"], "default": "pending"},
+    "which": {
+        "type": "str",
+        "choices": ["pending", "updates", "all", "corosync", "os_updates", "reboot"],
+        "default": "pending",
+    },
+    "hosts": {"type": "dict", "default": {}},
+    "proxies": {"type": "list", "elements": "str", "default": []},
     "target": {"type": "str", "default": ""},
     "mode": {"type": "str", "choices": ["sync", "strict", "async"], "default": "sync"},
     "accept": {"type": "list", "elements": "str", "default": [], "choices": sorted(ACCEPTABLE)},

@@ -158,7 +158,6 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.agent.control import gateway as agent
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
@@ -167,13 +166,10 @@ from ..module_utils.fencing import watchdog
 from ..module_utils.node import config, snapshot
 from ..module_utils.node.backup_watch import local_state
 from ..module_utils.node.inspection import inspect
-from ..module_utils.pacemaker import state as pacemaker
 from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
-from ..module_utils.patroni import report as patroni
 from ..module_utils.postgres import info as postgres
 from ..module_utils.postgres import pgdata_layout
-from ..module_utils.stacks import drift, fence_probe
-from ..module_utils.stacks.fencing_state import Cluster
+from ..module_utils.stacks import drift, fence_probe, managers
 from ..module_utils.stacks.systemd_service import PROPERTIES, service_of
 from ..module_utils.storage.drbd import state as drbd
 from ..module_utils.storage.shared_disk.gateway import SharedDisk
@@ -240,17 +236,6 @@ def vitals(service: dict[str, Any], expected: dict[str, Any] | None) -> dict[str
     return {"vitals": asdict(inspect(node, str(service.get("role")), thorough=bool(expected)))}
 
 
-def manager(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster | None, pacemaker.Observed | None]:
-    """Return the report of the cluster manager, its view for the fence checks, and Pacemaker's full state."""
-    if kind == "agent":
-        report = agent.look(runner, name)
-        return report, fence_probe.by_agent(report), None
-    if kind == "patroni":
-        return patroni.look(name), None, None
-    observed = pacemaker.read_state(runner)
-    return pacemaker.as_result(observed), fence_probe.by_pacemaker(observed), observed
-
-
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Read."""
     name = params["name"]
@@ -261,7 +246,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params["postgres"]:
         place = params["postgres"]
         found["postgres"]["ground"] = pgdata_layout.inspect(Path(place["data_directory"]), place["owner"])
-    found["crm"], cluster, observed = manager(params["manager"], name, runner)
+    found["crm"], cluster, observed = managers.look(params["manager"], name, runner)
     if observed is not None and params["postgres"]:
         found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
     if params.get("drift"):

@@ -49,6 +49,11 @@ def _is_role_variable(name: str) -> bool:
     return any(name in _options(spec) for prefix, spec in _specs().items() if name.startswith(prefix))
 
 
+def is_ours(name: str) -> bool:
+    """Return whether a user may set this variable for the collection."""
+    return (name.startswith(PREFIX) and name.removeprefix(PREFIX) in VARIABLES) or _is_role_variable(name)
+
+
 def _comes_later(missing: str, template: str) -> bool:
     """Return whether a name is a fact, or a variable that a role or a playbook defines."""
     own = missing.removeprefix(PREFIX) in INTERNAL and missing.startswith(PREFIX)
@@ -107,7 +112,7 @@ def refuse_unresolvable(templar: Any, variables: Mapping[str, Any], extra_vars: 
         own = variables["hostvars"].raw_get(host)
         visible = {**variables, **own}
         for name, value in own.items():
-            if (name.startswith(PREFIX) and name.removeprefix(PREFIX) in VARIABLES) or _is_role_variable(name):
+            if is_ours(name):
                 problems += _problems(templar, name, value, visible)
                 warnings += written.warnings(name, value)
                 if name in _overridden() and name not in extra_vars:

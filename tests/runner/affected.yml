@@ -9,11 +9,13 @@
     - ansible.cfg
     - galaxy.yml
     - meta/*
-    - playbooks/confirm.yml
-    - playbooks/discover.yml
+    - playbooks/*confirm.yml
+    - playbooks/*discover.yml
     - playbooks/refuse.yml
-    - playbooks/status.yml
-    - playbooks/tasks/all_servers.yml
+    - playbooks/validate.yml
+    - playbooks/*status.yml
+    - playbooks/tasks/require_python.yml
+    - "*/_resolve.*"
     - playbooks/tasks/find_primary.yml
     - playbooks/vars/cluster.yml
     - plugins/action/*
@@ -37,6 +39,7 @@
     - playbooks/converge.yml
     - playbooks/deploy.yml
     - playbooks/set_up.yml
+    - playbooks/_*.yml
     - plugins/*/deploy_record.py
     - plugins/*/node_code.py
     - plugins/*/place.py
@@ -96,12 +99,14 @@
   run: [clients/test_rotation.py, deploy/test_secrets.py]
 - paths: ["*prox*", "*pgbouncer*", "*pgpool*", "*clients*", "*application*", "*sizing*"]
   run: [journey-vote, clients/]
-- paths: ["*backup*", "*pgbackrest*", "*restore*"]
+- paths: ["*backup*", "*pgbackrest*", "*restore*", "*stanza*"]
   run: [journey-vote, backups/]
-- paths: ["*access*", "*vitals*", "*/verify_data.yml", "*/cluster_data_check.py", "*/pg_verify.py", "*/variables_check.py"]
+- paths: ["*access*", "*vitals*", "*/verify_data.yml", "*/cluster_data_check.py", "*/pg_verify.py"]
   run: [journey-ordinary_days]
 - paths: [plugins/modules/pg_grant_check.py, plugins/modules/pg_locales.py]
   run: [clients/test_application.py]
+- paths: ["*preflight*", "*support_*", "*removal*", "*remove_cluster*", "*reboot*", "*quorum_wait*", "*/require_votes.yml"]
+  run: [journey-whole_life]
 - paths: ["*upgrade*"]
   run: [journey-major_upgrade, major_upgrade/]
 

@@ -18,7 +18,16 @@ CHECKS = "checks"
 JOURNEY = "journey-"
 """The prefix of a journey's name as a job."""
 EVERY_RUN = ("minimal", "vote")
-ROTATION = ("keepalived", "drbd", "patroni", "three_nodes", "major_upgrade", "release_upgrade", "ordinary_days")
+ROTATION = (
+    "keepalived",
+    "drbd",
+    "patroni",
+    "three_nodes",
+    "major_upgrade",
+    "release_upgrade",
+    "ordinary_days",
+    "whole_life",
+)
 
 
 @cache

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Callable
 
 from . import drivers, faults
@@ -88,3 +89,32 @@ def must_serve_driver(application: Application, driver: str, entry: str) -> None
     host = {"write VIP": cluster.write, "read VIP": cluster.read}.get(entry) or cluster.lab["proxy1"].address
     for statements in (drivers.WRITES, drivers.READS) if writable else (drivers.READS,):
         assert drivers.DRIVERS[driver](host, application.login(port), statements) == drivers.EXPECTED, (driver, entry)
+
+
+def must_remove_cluster(application: Application) -> None:
+    """Remove the cluster, and reboot all servers. Only the primary may come up, and it needs no other host."""
+    cluster = application.cluster
+    primary, standby = cluster.primary(), cluster.other(cluster.primary())
+    application.ask("CREATE TABLE last_commit AS SELECT 1 AS n")
+    assert "not confirmed" in cluster.playbooks.run("remove_cluster", pgha_confirm="other").output
+    assert cluster.playbooks.interrupted("remove_cluster", "Restart the primary", pgha_confirm=cluster.cluster_name)
+    cluster.playbooks.must("remove_cluster", pgha_confirm=cluster.cluster_name)
+    for server in cluster.lab:
+        server.shutdown()
+    for server in cluster.lab:
+        server.power_on()
+    for server in cluster.lab:
+        server.wait_booted()
+    wait_until(lambda: cluster.sql(primary, "SELECT pg_is_in_recovery()") == "f", 60, "PostgreSQL starts at boot")
+    assert application.ask("INSERT INTO last_commit VALUES (2); SELECT sum(n) FROM last_commit", primary) == "3"
+    assert application.ask("SELECT count(*) FROM pg_replication_slots", primary) == "0"
+    assert standby.must("ls /var/lib/postgresql/*/main/global/pg_control")
+    assert standby.ssh("pg_ctlcluster $(pg_lsclusters -h | cut -d' ' -f1) main start").rc != 0
+    for server in cluster.lab:
+        active = server.must(
+            "systemctl list-units --plain --no-legend --state=active --type=service,timer | cut -d' ' -f1"
+        )
+        left = re.findall(r"(?m)^(?:pgha-|pacemaker|corosync\.|patroni|keepalived).*", active)
+        assert set(left) <= {"pgha-rules.service"}, server.name
+    again = cluster.playbooks.must("remove_cluster", pgha_confirm=cluster.cluster_name)
+    assert not again.changed, again.changes

@@ -29,6 +29,8 @@ from .catalog import BackupSet
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress
 
+WRAPPER = Path("/usr/local/sbin/pgha-bwrap")
+"""Exists where AppArmor would deny bwrap its user namespace."""
 POLL_SECONDS = 0.05
 WAL_BYTES = 2**30
 SETTINGS = {
@@ -95,7 +97,8 @@ class Scratch:
     @property
     def _sandbox(self) -> list[str]:
         binds = [word for live, own in self.private.items() for word in ("--bind", str(own), str(live))]
-        return ["bwrap", "--die-with-parent", "--dev-bind", "/", "/", *binds, "--"] if binds else []
+        program = str(WRAPPER) if WRAPPER.exists() else "bwrap"
+        return [program, "--die-with-parent", "--dev-bind", "/", "/", *binds, "--"] if binds else []
 
     def restore(self, backup: BackupSet, timeline: int, *, delta: bool = False) -> None:
         """Copy the files of a backup; pgBackRest checks each against its checksum."""

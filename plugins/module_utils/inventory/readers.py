@@ -157,6 +157,11 @@ def risks(value: Any) -> list[Any]:
     return [one.lower().replace("-", "_") if isinstance(one, str) else one for one in spellings.words(value)]
 
 
+def packages(value: Any) -> list[Any]:
+    """Read package names, which are in lower case."""
+    return [spellings.keyword(name) for name in spellings.words(value)]
+
+
 def node(value: Any) -> Any:
     """Read a node name, in lower case. Validation refuses two names that differ only in case."""
     value = spellings.structured(value)

@@ -19,6 +19,7 @@ from typing import Any
 from ..common.ip import address, comparable, network
 from ..model.inventory import Inventory, Problem, addresses_of, mapping
 from ..model.replication import SLOT_PREFIX, slot_name
+from ..postgres import packages
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
 from .application_rules import application_problems
@@ -148,6 +149,9 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     yield from service(values)
     yield from node_services(values)
     yield from application_problems(values)
+    for package in values["packages"]:
+        if not packages.NAME.fullmatch(str(package)):
+            yield Problem("pgha_packages", f"{package!r} is not the name of a package, such as postgresql-17-cron")
     yield from watchdog_problems(inventory, stack)
     yield from _ping_targets(inventory, stack)
     if clone_rate(values["clone_max_rate"]) is None:

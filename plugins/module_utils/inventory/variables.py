@@ -64,6 +64,8 @@ def normalise(name: str, value: Any) -> Any:
         )
     if name == "rotate" and (unknown := [one for one in found if one not in list(VARIABLES[name].choices)]):
         raise PghaError(f"Invalid value {unknown[0]!r} for pgha_rotate.", expected="passwords, certificates or both")
+    if name == "log_hours" and (isinstance(found, bool) or not isinstance(found, int) or found < 1):
+        raise PghaError(f"Invalid value {value!r} for pgha_log_hours.", expected="a whole number of hours, from 1")
     if name == "status_query" and found:
         compile_query(str(found))
     return found

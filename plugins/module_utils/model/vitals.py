@@ -41,6 +41,7 @@ class Vitals:
     :ivar damage: what the last verification has found.
     :ivar inaccessible: files in the data that postgres cannot read or write.
     :ivar observer_stale: pgha-observer is installed, and publishes no state.
+    :ivar packages: the versions of the packages of PostgreSQL and its extensions.
     """
 
     certificates: dict[str, int] = field(default_factory=dict)
@@ -52,6 +53,7 @@ class Vitals:
     damage: list[str] = field(default_factory=list)
     inaccessible: list[str] = field(default_factory=list)
     observer_stale: bool = False
+    packages: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:

@@ -37,6 +37,7 @@ class NodeConfig:
     :ivar failover_slots: the standbys synchronise logical failover slots.
     :ivar peers: the address at which the standbys reach each node.
     :ivar proxies: the ``name``, ``host`` and ``port`` of each proxy, and whether it has its own certificate (``tls``).
+    :ivar packages: those of ``pgha_packages``.
     """
 
     cluster: str
@@ -60,6 +61,7 @@ class NodeConfig:
     peers: dict[str, str] = field(default_factory=dict)
     config_directory: str = ""
     proxies: list[dict[str, Any]] = field(default_factory=list)
+    packages: list[str] = field(default_factory=list)
 
     @property
     def membership_unit(self) -> str:

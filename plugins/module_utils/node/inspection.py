@@ -14,8 +14,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..common.runner import run
 from ..model.vitals import Vitals
-from ..postgres import file_access
+from ..postgres import file_access, packages
 from ..postgres.gateway import SUPERUSER, Session
 from . import snapshot, vitals
 from .config import NodeConfig
@@ -41,9 +42,12 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     if not thorough:
         return found
     files = file_access.inaccessible(Path(config.data_directory), SUPERUSER) if config.data_directory else []
+    # The data directory of a passive node with a disk that moves is not mounted.
+    version = Path(config.config_directory).parent.name
     return replace(
         found,
         **vitals.of_host(config, primary=role == snapshot.PRIMARY),
         inaccessible=[str(path) for path in files],
+        packages=packages.installed(run, version, config.packages) if version else {},
         observer_stale=snapshot.read(time.monotonic()) is None,
     )

@@ -13,10 +13,10 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
-from ..common.verdict import Reason, Verdict, judge, safe, unsafe
+from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
 from .reasons import no_postgresql
 from .switchover import ACCEPTABLE, apply_acceptance, choose, interrupted_backup, switchover_verdict
@@ -34,6 +34,36 @@ class Scope(enum.StrEnum):
     ALL = "all"
     COROSYNC = "corosync"
     """All, and Corosync too."""
+    OS_UPDATES = "os_updates"
+    """The hosts with updates of any package, or with one that was installed since their boot. They reboot."""
+    REBOOT = "reboot"
+
+    @property
+    def reboots(self) -> bool:
+        """Whether whole hosts restart, and not only the nodes."""
+        return self in (Scope.OS_UPDATES, Scope.REBOOT)
+
+
+@dataclass(frozen=True)
+class Host:
+    """A host before a rolling reboot: a node, the witness, a proxy host or the repository host.
+
+    :ivar changed: a package was installed since its boot.
+    :ivar busy: a backup job runs on it.
+    :ivar holds_vip: that of the proxies.
+    """
+
+    name: str
+    reached: bool = False
+    proxy: bool = False
+    updates: int = 0
+    changed: bool = False
+    busy: bool = False
+    holds_vip: bool = False
+
+    def is_due(self, scope: Scope) -> bool:
+        """Return whether it reboots."""
+        return scope is Scope.REBOOT or (scope is Scope.OS_UPDATES and bool(self.updates or self.changed))
 
 
 @dataclass(frozen=True)
@@ -42,17 +72,19 @@ class Order:
 
     :ivar standbys: restart one at a time, in this order.
     :ivar primary: restarts last, after a switchover to ``target``. Both are empty if it need not restart.
+    :ivar hosts: the other hosts that reboot, afterwards and in this order.
     """
 
     standbys: tuple[str, ...]
     primary: str
     target: str
     verdict: Verdict
+    hosts: tuple[str, ...] = ()
 
     @property
     def needed(self) -> bool:
         """Whether any node restarts."""
-        return bool(self.standbys or self.primary)
+        return bool(self.standbys or self.primary or self.hosts)
 
 
 def _lowered(cluster: ClusterState) -> Iterator[Reason]:
@@ -66,7 +98,7 @@ def _lowered(cluster: ClusterState) -> Iterator[Reason]:
 
 
 def _is_due(node: NodeState, scope: Scope) -> bool:
-    everything = scope in (Scope.ALL, Scope.COROSYNC)
+    everything = scope in (Scope.ALL, Scope.COROSYNC, Scope.REBOOT)
     return everything or bool(node.settings.restart_pending) or (scope is Scope.UPDATES and node.updates_available)
 
 
@@ -75,7 +107,19 @@ def _broken_by_update(node: NodeState) -> bool:
     return node.is_standby and not node.replication.streaming and node.service.binaries_replaced
 
 
-def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]) -> Order:
+def _against_reboots(hosts: Sequence[Host], scope: Scope, accepted: Collection[str]) -> Iterator[Reason]:
+    proxies = [host for host in hosts if host.proxy]
+    for host in hosts:
+        if not host.reached:
+            yield unknown("host_unreachable", f"{host.name} is unreachable, so no other host may go down.")
+        elif host.is_due(scope) and host.busy:
+            yield apply_acceptance(unsafe("backup_running", f"A backup job is running on {host.name}."), accepted)
+    if len(proxies) == 1 and proxies[0].is_due(scope):
+        outage = f"{proxies[0].name} is the only proxy host, so its clients cannot connect while it reboots."
+        yield apply_acceptance(unsafe("proxy_outage", outage), accepted)
+
+
+def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str], hosts: Sequence[Host] = ()) -> Order:
     """Plan the restarts, and decide whether they may go ahead."""
     if cluster.units:
         # Restarting a unit in place takes one command, and moving it there and back takes two.
@@ -87,8 +131,13 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         message = f"{', '.join(broken)} cannot stream since a package update, and restarts first. Then run this again."
         return Order(broken, "", "", judge([safe("cut_off_by_update", message)]))
     due = {node.name for node in cluster.nodes if _is_due(node, scope)}
+    rebooting = [host for host in hosts if host.is_due(scope)]
+    due |= {host.name for host in rebooting}
     standbys = [node for node in cluster.others(primary) if node.name in due]
-    reasons = list(_lowered(cluster))
+    reasons = [*_lowered(cluster), *_against_reboots(hosts, scope, accepted)]
+    # The proxies' VIP moves only once if its holder is the last.
+    nodes = {node.name for node in cluster.nodes}
+    others = tuple(host.name for host in sorted(rebooting, key=lambda host: host.holds_vip) if host.name not in nodes)
     # A standby's restart interrupts only its own backup. It need not be the synchronous standby: of three nodes, the
     # other standby takes that role meanwhile. Replay lag matters only for the node that takes over.
     for standby in standbys:
@@ -100,8 +149,10 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         target = choose(cluster)
         candidate = target or next((node.name for node in cluster.others(primary)), "")
         reasons += switchover_verdict(cluster, candidate, accepted).reasons
+    if not reasons and scope.reboots:
+        reasons = [safe("nothing_waits", "No node has an update, or a package that was installed since its boot.")]
     if not reasons:
         updates = " or an update of PostgreSQL's packages" if scope is Scope.UPDATES else ""
         reasons = [safe("nothing_waits", f"No node has a setting that is pending a restart{updates}.")]
     names = tuple(node.name for node in standbys)
-    return Order(names, primary if primary in due else "", target, judge(dict.fromkeys(reasons)))
+    return Order(names, primary if primary in due else "", target, judge(dict.fromkeys(reasons)), others)

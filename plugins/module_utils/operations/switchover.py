@@ -24,7 +24,9 @@ from ..postgres.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
 from .reasons import NO_QUORUM, SEE_STATUS, no_such_node
 
 LONG_TRANSACTION_SECONDS = 30.0
-ACCEPTABLE = frozenset({"long_transaction", "backup_running", "slot_left_behind", "not_archived", "data_damaged"})
+ACCEPTABLE = frozenset(
+    {"long_transaction", "backup_running", "slot_left_behind", "not_archived", "data_damaged", "proxy_outage"}
+)
 
 
 def _lag(target: NodeState, primary: NodeState, behind: int | None) -> Reason:

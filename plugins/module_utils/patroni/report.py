@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Describes a Patroni cluster with the keys of the module ``crm_info``, which the stack adapters read.
+"""Describes a Patroni cluster in the terms of the model.
 
 This module util is private to the collection.
 """
@@ -10,9 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..common.errors import PghaError
+from ..model.manager import Admission, Commits, Member, Membership
+from ..model.report import ManagerReport
 from .gateway import VERIFIED, Gateway
 from .store import LEADER, SYNCHRONOUS, Store
 
@@ -39,51 +42,62 @@ def is_paused(own: Facts, cluster: Facts) -> bool:
     return bool(own.get("pause") or cluster.get("configuration", {}).get("pause"))
 
 
-def _attributes(role: str, *, streams: bool) -> dict[str, str]:
+def _member(name: str, role: str, *, streams: bool) -> Member:
     """Only ZooKeeper's record makes a standby eligible, and not PostgreSQL's ``sync_state``."""
-    if role == LEADER:
-        return {"pgha-data": "ready", "postgresql-data-status": "LATEST", "postgresql-status": "PRI"}
-    status = "STREAMING|SYNC" if role == SYNCHRONOUS else "STREAMING|ASYNC" if streams else "DISCONNECT"
-    state = {"postgresql-status": "HS:sync" if role == SYNCHRONOUS else "HS:async"} if streams else {}
-    return {"pgha-data": "ready", "postgresql-data-status": status, **state}
+    behind = Commits.ASYNCHRONOUS if streams else Commits.BEHIND
+    return replace(
+        _stored(name, verified=True),
+        membership=Membership.ONLINE,
+        connected=True,
+        promoted=role == LEADER,
+        claims_primary=role == LEADER,
+        commits=Commits.ALL if role in (LEADER, SYNCHRONOUS) else behind,
+        streaming=streams,
+    )
 
 
-def report_of(gateway: Gateway, own: Facts, cluster: Facts, leader: Facts, *, verified: bool) -> dict[str, Any]:
+def _stored(name: str, *, verified: bool) -> Member:
+    return Member(name, has_record=True, admission=Admission.VERIFIED if verified else Admission.NONE)
+
+
+def report_of(gateway: Gateway, own: Facts, cluster: Facts, leader: Facts, *, verified: bool) -> ManagerReport:
     """Combine the answers, each of which is empty if there was none.
 
     :param own: this member's ``/patroni``.
     :param cluster: ZooKeeper's state.
     :param leader: the leader's ``/patroni``.
     """
-    roles = roles_of(cluster)
-    streaming = streaming_from(leader)
-    attributes = {name: _attributes(role, streams=name in streaming) for name, role in roles.items()}
-    present = set(roles) if roles else {gateway.name}
+    roles, streaming = roles_of(cluster), streaming_from(leader)
     # Without ZooKeeper, nothing is known about the others' leases.
-    nodes = [
-        {"name": name, "online": name in present, "pending": not roles and name not in present}
-        for name in dict.fromkeys((*gateway.nodes, *roles))
-    ]
-    itself = attributes.get(gateway.name) or ({"pgha-data": "ready"} if verified else {})
-    return {
-        "cluster_running": bool(own),
-        "with_quorum": bool(roles),
-        "nodes": nodes if own else [],
-        "node_attributes": attributes,
-        "itself": {gateway.name: itself},
-        "promoted": [name for name, role in roles.items() if role == LEADER],
-        "properties": {"maintenance-mode": "true" if is_paused(own, cluster) else "false"},
-    }
+    members = {name: Member(name, Membership.OFFLINE if roles else Membership.PENDING) for name in gateway.nodes}
+    if not roles:
+        members[gateway.name] = Member(gateway.name, Membership.ONLINE, connected=True)
+    members |= {name: _member(name, role, streams=name in streaming) for name, role in roles.items()}
+    return ManagerReport(
+        members[gateway.name] if gateway.name in roles else _stored(gateway.name, verified=verified),
+        running=bool(own),
+        quorum=bool(roles),
+        members=tuple(members.values()) if own else (),
+        maintenance=is_paused(own, cluster),
+    )
 
 
-def look(name: str) -> dict[str, Any]:
+@dataclass(frozen=True)
+class Observed:
+    """A node's report, with Patroni's dynamic configuration, and whether each ZooKeeper server is in a quorum."""
+
+    report: ManagerReport
+    configuration: Facts = field(default_factory=dict)
+    zookeeper: Mapping[str, bool] = field(default_factory=dict)
+
+
+def look(name: str) -> Observed:
     """Query this node's Patroni and the ensemble. A node on which neither is installed reports nothing."""
     try:
         gateway = Gateway.load()
     except PghaError:
         # The deploy that writes the file begins with this query, and must not take verified data for foreign.
-        itself = {name: {"pgha-data": "ready"}} if VERIFIED.exists() else {}
-        return {"cluster_running": False, "itself": itself, "zookeeper": {}}
+        return Observed(ManagerReport(_stored(name, verified=True) if VERIFIED.exists() else Member(name)))
     with ThreadPoolExecutor() as pool:
         serving = pool.map(gateway.serves, gateway.zookeeper)
         try:
@@ -93,8 +107,5 @@ def look(name: str) -> dict[str, Any]:
         cluster = Store(gateway).read() if own else {}
         holder = leader_of(cluster)
         leader = own if holder == name else gateway.get("/patroni", holder) if holder else {}
-        return {
-            **report_of(gateway, own, cluster, leader, verified=VERIFIED.exists()),
-            "configuration": cluster.get("configuration", {}),
-            "zookeeper": dict(zip(gateway.zookeeper, serving, strict=True)),
-        }
+        report = report_of(gateway, own, cluster, leader, verified=VERIFIED.exists())
+        return Observed(report, cluster.get("configuration", {}), dict(zip(gateway.zookeeper, serving, strict=True)))

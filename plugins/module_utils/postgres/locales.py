@@ -59,6 +59,12 @@ def missing(runner: Runner, wanted: Iterable[str]) -> list[str]:
     return [locale for locale in dict.fromkeys(wanted) if _key(locale) not in present]
 
 
+def unknown(wanted: Iterable[str]) -> list[str]:
+    """Return the locales that cannot be generated. That is known only once the package locales is installed."""
+    sources = SUPPORTED.with_name("locales")
+    return [name for name in wanted if sources.is_dir() and not (sources / re.sub(r"[.][^@]+", "", name)).is_file()]
+
+
 def charset_of(runner: Runner, locale: str) -> str:
     """Return the character set of a locale that exists; empty for C, which goes with any encoding."""
     found = runner(["env", f"LC_ALL={locale}", "locale", "charmap"], timeout=60).stdout.strip()

@@ -42,11 +42,24 @@ def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
     }[code]
 
 
+def _different_packages(cluster: ClusterState) -> Iterator[Finding]:
+    """After a failover, an extension that the new primary lacks fails every query that uses it."""
+    installed = {node.name: node.vitals.packages for node in cluster.nodes if node.vitals.packages}
+    for package in sorted(set().union(*installed.values())):
+        versions = {name: packages.get(package) for name, packages in installed.items()}
+        if len(set(versions.values())) > 1:
+            listing = ", ".join(f"{version or 'not installed'} on {name}" for name, version in versions.items())
+            update = f"{cluster.config.play('rolling_restart')} -e pgha_restart=updates"
+            action = update if all(versions.values()) else f"list it in pgha_packages; {cluster.config.play('deploy')}"
+            yield Finding(Code.PACKAGES_DIFFER, f"the package {package} differs: {listing}", action)
+
+
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report each node's problems, and the rules that a proxy cannot enforce."""
     for node in cluster.nodes:
         for finding in node.vitals.problems(node.name):
             yield replace(finding, action=_action(cluster, node, finding.code))
+    yield from _different_packages(cluster)
     for bypass in cluster.config.hba_bypasses:
         if cluster.config.accept_hba_bypass:
             yield Finding(Code.HBA_BYPASS_ACCEPTED, f"{bypass}; pgha_accept_hba_bypass is set")

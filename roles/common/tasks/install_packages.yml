@@ -9,6 +9,6 @@
     # No service may start before it is configured.
     policy_rc_d: 101
     update_cache: true
-    cache_valid_time: "{{ __common_cache_seconds | default(3600) }}"
+    cache_valid_time: 3600
   register: __common_install
   when: __common_packages is not subset((host_installed | default('')).split())

@@ -24,6 +24,23 @@
         name: pgha.cluster.postgresql
         tasks_from: update
       when: pgha_config.restart == 'updates'
+
+    - name: Update and reboot the host, if requested
+      ansible.builtin.include_role:
+        name: pgha.cluster.host
+        tasks_from: reboot
+      vars:
+        host_install_updates: "{{ pgha_config.restart == 'os_updates' }}"
+      when: pgha_config.restart in ['os_updates', 'reboot']
+
+    - name: Wait until pgha-agent responds after the reboot
+      pgha.cluster.agent_info:
+        name: "{{ inventory_hostname }}"
+      register: __common_agent_booted
+      until: __common_agent_booted.cluster_running
+      retries: "{{ __common_agent_wait_seconds }}"
+      delay: 1
+      when: pgha_config.restart in ['os_updates', 'reboot']
   always:
     - name: End maintenance mode, which starts PostgreSQL
       ansible.builtin.command:

@@ -5,7 +5,7 @@
   pgha.cluster.agent_info:
     name: "{{ inventory_hostname }}"
   register: __common_agent_standby_state
-  until: __common_agent_standby_state.node_attributes[__common_agent_standby]['postgresql-status'] | default('') == 'HS:sync'
+  until: __common_agent_standby in __common_agent_standby_state.synchronous
   retries: "{{ __common_agent_wait_seconds }}"
   delay: 1
   when: not ansible_check_mode

@@ -44,6 +44,7 @@ __common_node_config:
   peers: "{{ pgha_topology.peers }}"
   config_directory: "{{ '' if pgha_config.service else postgresql_config_directory }}"
   proxies: "{{ pgha_config.proxies.ports | default([]) }}"
+  packages: "{{ __postgresql_extra_packages | default([]) if pgha_config.packages else [] }}"
   hook_user: "{{ __common_node_hook_user }}"
   failover_slots: "{{ __postgresql_syncs_slots | default(false) }}"
 __common_node_files:

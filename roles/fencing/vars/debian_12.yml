@@ -10,6 +10,7 @@ __fencing_agent_packages:
   fence_imm: [fence-agents, ipmitool]
   fence_redfish: [fence-agents]
   fence_vmware_rest: [fence-agents]
+  fence_virsh: [fence-agents, openssh-client]
   fence_pve: [fence-agents]
   fence_apc_snmp: [fence-agents, snmp]
   fence_scsi: [fence-agents, sg3-utils]

@@ -9,6 +9,8 @@ __fencing_agent_packages:
   fence_imm: [fence-agents-ipmilan]
   fence_redfish: [fence-agents-redfish]
   fence_vmware_rest: [fence-agents-vmware-rest]
+  fence_virsh: [fence-agents-virsh]
+  fence_virsh: [fence-agents-virsh]
   fence_pve: [fence-agents-pve]
   fence_apc_snmp: [fence-agents-apc-snmp]
   fence_scsi: [fence-agents-scsi]

@@ -15,3 +15,5 @@ host_rules_file: /etc/pgha-rules.nft
 host_cluster: main
 # Packages of other roles, installed together with this role's.
 host_packages: []
+host_install_updates: false
+host_reboot_seconds: 1800

@@ -72,3 +72,13 @@ argument_specs:
         type: str
         default: main
         description: The cluster name. A host that serves several clusters has separate rules for each, and accepts the sources of all.
+      host_install_updates:
+        type: bool
+        default: false
+        version_added: 0.3.0
+        description: Whether the entry point C(reboot) installs the updates of the operating system first.
+      host_reboot_seconds:
+        type: int
+        default: 1800
+        version_added: 0.3.0
+        description: How long a reboot may take.

@@ -1,12 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Create the library directory and exclude the cluster's packages from unattended upgrades
+- name: Create the library directory and exclude the cluster from unattended upgrades and restarts
   pgha.cluster.place:
     files:
       - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
       - path: "{{ __host_held_back_file }}"
         mode: "0644"
         content: "{{ __host_held_back }}"
+      - {path: /etc/needrestart/conf.d, state: directory, mode: "0755"}
+      - path: /etc/needrestart/conf.d/pgha-host.conf
+        mode: "0644"
+        content: |
+          # Placed by pgha.cluster. needrestart would restart the proxies or ZooKeeper on all hosts within the same hour.
+          $nrconf{override_rc}{qr(^(pgha-|keepalived|corosync-qnetd))} = 0;
 
 # Earlier releases installed a Python start-up hook here, which cached compiled modules in /run/pgha-bytecode.
 - name: Remove the obsolete Python start-up hook

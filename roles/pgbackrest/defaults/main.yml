@@ -7,3 +7,4 @@ pgbackrest_cipher_pass: ""
 pgbackrest_tls_ca_certificate: ""
 pgbackrest_tls_ca_key: ""
 pgbackrest_tls_renew: false
+pgbackrest_latest: false

@@ -36,3 +36,8 @@ argument_specs:
         type: bool
         default: false
         description: Replace the host's key and certificate even if that is not due.
+      pgbackrest_latest:
+        type: bool
+        default: false
+        version_added: 0.3.0
+        description: Update pgBackRest. Its protocol needs the same version on every host, and a repository such as PGDG offers a host that is added later only a newer one.

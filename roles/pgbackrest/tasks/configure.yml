@@ -65,3 +65,9 @@
     name: "{{ __pgbackrest_unit }}-server.service"
     files: ["{{ __pgbackrest_files }}-server.conf", "{{ __pgbackrest_files }}.crt"]
     on_change: reloaded
+
+- name: Restart the TLS server after an update
+  pgha.cluster.daemon:
+    name: "{{ __pgbackrest_unit }}-server.service"
+    files: [/usr/bin/pgbackrest]
+  when: pgbackrest_latest

@@ -8,6 +8,16 @@
   vars:
     __common_packages: "{{ __pgbackrest_packages }}"
 
+- name: Update pgBackRest, so that all hosts have the same version
+  ansible.builtin.import_tasks: ../../common/tasks/upgrade_packages.yml
+  vars:
+    __common_packages: [pgbackrest]
+  when: pgbackrest_latest
+
+- name: Let postgres use bubblewrap under AppArmor
+  ansible.builtin.include_tasks: apparmor.yml
+  when: __pgbackrest_restricted_namespaces | default(false) and pgbackrest_postgresql | length > 0
+
 - name: Configure pgBackRest
   ansible.builtin.include_tasks: configure.yml
   when: __pgbackrest_installed

@@ -45,3 +45,6 @@ postgresql_wal_directory: ""
 postgresql_tablespace_directories: []
 postgresql_timeouts: "{{ (none | pgha.cluster.timeouts).postgresql }}"
 postgresql_files_only: false
+postgresql_extra_packages: []
+postgresql_pgdg_mirror: ""
+postgresql_pgdg_key: /usr/share/postgresql-common/pgdg/apt.postgresql.org.asc

@@ -238,3 +238,19 @@ argument_specs:
         default: false
         version_added: 0.3.0
         description: Write only the configuration files, on a node that has its directories, passwords and certificate.
+      postgresql_extra_packages:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.3.0
+        description: Further packages, such as extensions. A major version in a name is replaced by O(postgresql_version).
+      postgresql_pgdg_mirror:
+        type: str
+        default: ""
+        version_added: 0.3.0
+        description: The URL of a mirror of the PGDG repository, to use in its place.
+      postgresql_pgdg_key:
+        type: str
+        default: /usr/share/postgresql-common/pgdg/apt.postgresql.org.asc
+        version_added: 0.3.0
+        description: The file on each host with the key that has signed O(postgresql_pgdg_mirror).

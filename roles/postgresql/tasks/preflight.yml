@@ -8,7 +8,3 @@
     that: __postgresql_problems | length == 0
     fail_msg: "{{ __postgresql_problems | join(' ') }}"
     quiet: true
-  vars:
-    __postgresql_problems: >-
-      {{ (postgresql_version if __postgresql_packages is defined else '') | pgha.cluster._layout_problems(postgresql_data_directory,
-      postgresql_wal_directory, [postgresql_replication_user, postgresql_rewind_user, postgresql_monitor_user]) }}

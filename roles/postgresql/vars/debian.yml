@@ -1,7 +1,9 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 __postgresql_common_packages: [postgresql-common]
-__postgresql_packages:
+__postgresql_packages: "{{ __postgresql_own_packages + __postgresql_extra_packages }}"
+__postgresql_extra_packages: "{{ postgresql_extra_packages | map('pgha.cluster._for_version', postgresql_version | string) }}"
+__postgresql_own_packages:
   - "postgresql-{{ postgresql_version }}"
   - "postgresql-client-{{ postgresql_version }}"
   - python3-psycopg2

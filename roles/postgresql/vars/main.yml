@@ -126,3 +126,7 @@ __postgresql_rewind_functions:
 
 # First in conf.d, so that every other file overrides it.
 __postgresql_sizing_file: "{{ postgresql_config_directory }}/conf.d/00-pgha-sizing.conf"
+
+__postgresql_problems: >-
+  {{ (postgresql_version if __postgresql_packages is defined else '') | pgha.cluster._layout_problems(postgresql_data_directory,
+  postgresql_wal_directory, [postgresql_replication_user, postgresql_rewind_user, postgresql_monitor_user]) }}

@@ -13,8 +13,8 @@
     tasks_from: update
   when: pgha_config.restart == 'updates'
 
-- name: Restart Corosync, and return the node to service even after a failure
-  when: pgha_config.restart == 'corosync'
+- name: Restart Corosync or the host, and return the node to service even after a failure
+  when: pgha_config.restart in ['corosync', 'os_updates', 'reboot']
   block:
     - name: Put the node in standby mode, which stops DRBD
       pgha.cluster.crm_node:
@@ -29,6 +29,22 @@
         tasks_from: corosync
       vars:
         __common_pacemaker_corosync: restart
+      when: pgha_config.restart == 'corosync'
+
+    - name: Update and reboot the host, if requested
+      ansible.builtin.include_role:
+        name: pgha.cluster.host
+        tasks_from: reboot
+      vars:
+        host_install_updates: "{{ pgha_config.restart == 'os_updates' }}"
+      when: pgha_config.restart in ['os_updates', 'reboot']
+
+    - name: Wait until the node has rejoined after the reboot
+      pgha.cluster._quorum_wait:
+        name: "{{ inventory_hostname }}"
+        manager: pacemaker
+        timeout: "{{ stack_drbd_wait_seconds }}"
+      when: pgha_config.restart in ['os_updates', 'reboot']
   always:
     - name: Bring the node back online
       pgha.cluster.crm_node:

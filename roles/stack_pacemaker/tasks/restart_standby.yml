@@ -30,6 +30,21 @@
       vars:
         __common_pacemaker_corosync: restart
       when: pgha_config.restart == 'corosync'
+
+    - name: Update and reboot the host, if requested
+      ansible.builtin.include_role:
+        name: pgha.cluster.host
+        tasks_from: reboot
+      vars:
+        host_install_updates: "{{ pgha_config.restart == 'os_updates' }}"
+      when: pgha_config.restart in ['os_updates', 'reboot']
+
+    - name: Wait until the node has rejoined after the reboot
+      pgha.cluster._quorum_wait:
+        name: "{{ inventory_hostname }}"
+        manager: pacemaker
+        timeout: "{{ stack_pacemaker_wait_seconds }}"
+      when: pgha_config.restart in ['os_updates', 'reboot']
   always:
     - name: Bring the node back online
       pgha.cluster.crm_node:

@@ -26,6 +26,14 @@
         name: pgha.cluster.postgresql
         tasks_from: update
       when: pgha_config.restart == 'updates'
+
+    - name: Update and reboot the host, if requested
+      ansible.builtin.include_role:
+        name: pgha.cluster.host
+        tasks_from: reboot
+      vars:
+        host_install_updates: "{{ pgha_config.restart == 'os_updates' }}"
+      when: pgha_config.restart in ['os_updates', 'reboot']
   always:
     - name: Start Patroni
       ansible.builtin.systemd_service:

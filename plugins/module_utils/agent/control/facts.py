@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts the agent's status to the result of the ``agent_info`` module, which has the shape of ``crm_info``.
+"""Converts the agent's status to a report in the terms of the model.
 
 Pure. Only a recent heartbeat counts as the peer's state, and a silent peer is never reported as off (S3).
 
@@ -11,155 +11,115 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
+
+from ...model.manager import Admission, Commits, Member, Membership, Votes
+from ...model.report import AgentState, FenceAction, ManagerReport
 
 PRIMARY, STANDBY = "primary", "standby"
 OUT = "out"
 # The two nodes and the witness, which is a separate host or VRRP with the ping targets.
 VOTES = 3
-
-EMPTY: dict[str, Any] = {
-    "changed": False,
-    "cluster_running": False,
-    "dc": "",
-    "with_quorum": False,
-    "nodes": [],
-    "node_attributes": {},
-    "itself": {},
-    "promoted": [],
-    "votes": {},
-    "resources": [],
-    "failures": [],
-    "fencing": [],
-    "unfencing": [],
-    "constraints": [],
-    "properties": {},
-    "hardware": "",
-    "window": "",
-    "configured_nodes": {},
-    "configured_resources": [],
-    "decision": {},
-}
+Notes = Mapping[str, Mapping[str, str]]
 
 
-def stopped(
-    name: str, record: Mapping[str, Any], notes: Mapping[str, Mapping[str, str]], hardware: str
-) -> dict[str, Any]:
-    """Return the result for a node whose agent does not respond: its state file, and nothing about the peer.
+def _recorded(name: str, state: Mapping[str, Any]) -> Member:
+    """Return what a node's term and role say about its data."""
+    verified = bool(state.get("reign")) and state.get("role", OUT) != OUT
+    return Member(
+        name,
+        has_record=verified,
+        admission=Admission.VERIFIED if verified else Admission.NONE,
+        claims_primary=verified and state["role"] == PRIMARY,
+    )
+
+
+def stopped(name: str, record: Mapping[str, Any], notes: Notes, hardware: str) -> ManagerReport:
+    """Return the report of a node whose agent does not respond: its state file, and nothing about the peer.
 
     :param record: the content of the state file; empty if there is none.
     """
-    role = _verified_role(record)
-    known = {} if role is None else {name: {**notes.get(name, {}), "pgha-data": "ready", "pgha-role": role}}
-    return {**EMPTY, "itself": known, "hardware": hardware}
+    return ManagerReport(_recorded(name, record), agent=AgentState(notes, hardware))
 
 
-def _verified_role(server: Mapping[str, Any]) -> str | None:
-    """Return the node's role, or None if its data is not a verified copy."""
-    role = server.get("role", OUT)
-    return str(role) if server.get("reign") and role != OUT else None
-
-
-def _data_status(server: Mapping[str, Any], heard: Mapping[str, Any]) -> str:
-    """Return whether a node has every acknowledged commit, in the resource agent's terms.
+def _commits(state: Mapping[str, Any], other: Mapping[str, Any]) -> Commits:
+    """Return whether a node has every acknowledged commit.
 
     A primary without a synchronous standby is the only node that has them. One with a synchronous standby has them
     only while the peer is known not to have started a newer term, which a peer without a state file may have.
     """
-    if server["role"] == PRIMARY:
-        behind = 0 < int(heard.get("reign", 0)) <= int(server["reign"])
-        return "LATEST" if not server.get("waits") or behind else "DISCONNECT"
-    return "STREAMING|SYNC" if server.get("eligible") else "DISCONNECT"
-
-
-def _attributes(server: Mapping[str, Any], heard: Mapping[str, Any]) -> dict[str, str]:
-    role = _verified_role(server)
-    if role is None:
-        return {}
-    found = {"pgha-data": "ready", "pgha-role": role, "postgresql-data-status": _data_status(server, heard)}
-    if role == PRIMARY and server.get("postgres") == PRIMARY:
-        found["postgresql-status"] = "PRI"
-    elif role == STANDBY and server.get("follows"):
-        found["postgresql-status"] = "HS:sync" if server.get("eligible") else "HS:async"
-    if server.get("reach") is False:
-        found["pgha-unreached"] = "yes"
-    return found
-
-
-def _held(status: Mapping[str, Any]) -> dict[str, str]:
-    """Return why the agent keeps PostgreSQL stopped, or commits waiting, until the operator decides."""
-    decision = status.get("decision") or {}
-    waits = status.get("postgres") == "stopped" and decision.get("action") == "nothing"
-    waits = waits or (_is_active_primary(status) and decision.get("reason") == "doubtful")
-    return {"pgha-held": str(decision.get("text", ""))} if waits and status.get("role") != OUT else {}
-
-
-def _node(name: str, **flags: bool) -> dict[str, Any]:
-    plain = dict.fromkeys(("online", "standby", "maintenance", "pending", "unclean", "shutdown", "dc"), False)
-    return {"name": name, "id": name, **plain, **flags}
-
-
-def _peer_node(status: Mapping[str, Any], heard: Mapping[str, Any], fresh: bool) -> dict[str, Any]:
-    name = str(status["peer"])
-    if fresh:
-        return _node(name, online=True, maintenance=bool(heard.get("paused")))
-    if status.get("fenced") == "off":
-        return _node(name)
-    if status.get("follows"):
-        # Its agent is silent but its PostgreSQL is running, so it is neither lost nor in service.
-        return _node(name, pending=True)
-    return _node(name, unclean=True)
-
-
-def _fencing(status: Mapping[str, Any]) -> list[dict[str, str]]:
-    result = {"under way": "pending", "failed": "failed", "off": "success"}.get(str(status.get("fenced")))
-    return [] if result is None else [{"action": "off", "target": str(status["peer"]), "status": result, "reason": ""}]
-
-
-def _with_notes(
-    attributes: Mapping[str, Mapping[str, str]], notes: Mapping[str, Mapping[str, str]]
-) -> dict[str, dict[str, str]]:
-    names = {*attributes, *notes}
-    return {name: {**notes.get(name, {}), **attributes.get(name, {})} for name in sorted(names)}
-
-
-def view_of(
-    status: Mapping[str, Any], notes: Mapping[str, Mapping[str, str]] | None = None, hardware: str = ""
-) -> dict[str, Any]:
-    """Return the cluster as one node's agent sees it.
-
-    :param status: the output of ``pgha-agent status --json``.
-    :param notes: the locally recorded attributes of each node: its hardware, and the fence device that was tested.
-    """
-    peer_state = status.get("peer_state") or {}
-    fresh = bool(peer_state.get("fresh"))
-    heard: Mapping[str, Any] = (peer_state.get("heard") or {}) if fresh else {}
-    name, peer, notes = str(status["name"]), str(status["peer"]), notes or {}
-    itself = {**_attributes(status, heard), **_held(status)}
-    # Streaming is symmetric, so this node's value also holds for the peer.
-    other = _attributes({**heard, "follows": status.get("follows")}, status) if fresh else {}
-    if status.get("fencing"):
-        other["pgha-fenced-by-peer"] = "yes"
-    votes = 1 + fresh + (status.get("arbiter") in ("alive", "gone"))
-    promoted = [one for one, state in ((name, status), (peer, heard)) if _is_active_primary(state)]
-    return {
-        **EMPTY,
-        "cluster_running": True,
-        "with_quorum": votes * 2 > VOTES,
-        "votes": {"expected": VOTES, "total": votes},
-        "nodes": [_node(name, online=True, maintenance=bool(status.get("paused"))), _peer_node(status, heard, fresh)],
-        "node_attributes": _with_notes({name: itself, peer: other}, notes),
-        "itself": {name: {**notes.get(name, {}), **itself}},
-        "promoted": promoted,
-        "fencing": _fencing(status),
-        "properties": {
-            "stonith-enabled": "true" if status.get("fencing") else "false",
-            "priority-fencing-delay": f"{round(status.get('fence_delay_seconds', 0) * 1000)}ms",
-        },
-        "hardware": hardware,
-        "decision": dict(status.get("decision") or {}),
-    }
+    if state["role"] == PRIMARY:
+        complete = not state.get("waits") or 0 < int(other.get("reign", 0)) <= int(state["reign"])
+    else:
+        complete = bool(state.get("eligible"))
+    return Commits.ALL if complete else Commits.BEHIND
 
 
 def _is_active_primary(state: Mapping[str, Any]) -> bool:
     return state.get("role") == PRIMARY and state.get("postgres") == PRIMARY
+
+
+def _responding(name: str, state: Mapping[str, Any], other: Mapping[str, Any], *, streaming: bool) -> Member:
+    member = replace(
+        _recorded(name, state),
+        membership=Membership.MAINTENANCE if state.get("paused") else Membership.ONLINE,
+        connected=True,
+        promoted=_is_active_primary(state),
+        has_record=True,
+    )
+    if not member.verified:
+        return member
+    return replace(
+        member,
+        commits=_commits(state, other),
+        streaming=streaming and state["role"] == STANDBY,
+        isolated=state.get("reach") is False,
+    )
+
+
+def _hold_reason(status: Mapping[str, Any]) -> str:
+    """Return why the agent keeps PostgreSQL stopped, or commits waiting, until the operator decides."""
+    decision = status.get("decision") or {}
+    waits = status.get("postgres") == "stopped" and decision.get("action") == "nothing"
+    waits = waits or (_is_active_primary(status) and decision.get("reason") == "doubtful")
+    return str(decision.get("text", "")) if waits and status.get("role") != OUT else ""
+
+
+def _silent(status: Mapping[str, Any]) -> Membership:
+    if status.get("fenced") == "off":
+        return Membership.OFFLINE
+    # While its PostgreSQL streams, it is neither lost nor in service.
+    return Membership.PENDING if status.get("follows") else Membership.LOST
+
+
+def view_of(status: Mapping[str, Any], notes: Notes | None = None, hardware: str = "") -> ManagerReport:
+    """Return the cluster as one node's agent sees it.
+
+    :param status: the output of ``pgha-agent status --json``.
+    """
+    peer_state = status.get("peer_state") or {}
+    fresh = bool(peer_state.get("fresh"))
+    heard: Mapping[str, Any] = (peer_state.get("heard") or {}) if fresh else {}
+    # Streaming is symmetric, so this node's value also holds for the peer.
+    name, streaming, fencing = str(status["peer"]), bool(status.get("follows")), bool(status.get("fencing"))
+    own = _responding(str(status["name"]), status, heard, streaming=streaming)
+    own = replace(own, hold_reason=_hold_reason(status))
+    peer = _responding(name, heard, status, streaming=streaming) if fresh else Member(name, _silent(status))
+    votes = 1 + fresh + (status.get("arbiter") in ("alive", "gone"))
+    result = {"under way": "pending", "failed": "failed", "off": "success"}.get(str(status.get("fenced")))
+    return ManagerReport(
+        own,
+        running=True,
+        quorum=votes * 2 > VOTES,
+        votes=Votes(VOTES, votes),
+        members=(own, replace(peer, has_record=True, fenced_before_promotion=fencing)),
+        agent=AgentState(
+            notes or {},
+            hardware,
+            fencing_enabled=fencing,
+            fence_delay_seconds=status.get("fence_delay_seconds", 0),
+            fence_action=FenceAction(name, result) if result else None,
+            decision=status.get("decision") or {},
+        ),
+    )

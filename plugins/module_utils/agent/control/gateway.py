@@ -17,6 +17,7 @@ from ...common.errors import PghaError
 from ...common.files import write_atomically
 from ...common.hardware import hardware
 from ...common.runner import Runner
+from ...model.report import ManagerReport
 from .facts import stopped, view_of
 
 PROGRAM = "/usr/bin/pgha-agent"
@@ -69,8 +70,8 @@ def status(run: Runner, program: str = PROGRAM) -> dict[str, Any] | None:
     return parsed
 
 
-def look(run: Runner, name: str = "", program: str = PROGRAM) -> dict[str, Any]:
-    """Return the cluster as the local agent sees it, in the shape of the ``crm_info`` module.
+def look(run: Runner, name: str = "", program: str = PROGRAM) -> ManagerReport:
+    """Return the cluster as the local agent sees it.
 
     :param name: this node's name, used if the agent does not respond.
     """

@@ -9,12 +9,12 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.facts import EMPTY, stopped, view_of
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology import discovered_of
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import membership
+from ansible_collections.pgha.cluster.tests.support.agent_reports import EMPTY, stopped, view_of
 from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, status
 
 HEARD = {

@@ -1,0 +1,124 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Dissolves the cluster, and leaves the primary as a plain PostgreSQL that starts at boot. It asks for the cluster's name. The standbys,
+# the VIPs, the proxies and the backups stop, and the primary restarts once. No data and no backup is deleted. After an interruption,
+# run it again. With --check it only shows the plan.
+#
+#   ansible-playbook -i <inventory> playbooks/remove_cluster.yml [-e pgha_confirm=<cluster>] [-e pgha_lost=n2]
+- name: Validate the inventory
+  ansible.builtin.import_playbook: validate.yml
+
+- name: Read the cluster state
+  ansible.builtin.import_playbook: _discover.yml
+
+- name: Look for an interrupted removal
+  hosts: pgha_database
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  ignore_unreachable: true
+  tasks:
+    - name: Look for the journal
+      ansible.builtin.stat:
+        path: /var/lib/pgha-removal
+        get_checksum: false
+      register: __pgha_journal
+
+- name: Check that the cluster can be removed
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Check the preconditions
+      pgha.cluster._removal_check:
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+        begun: >-
+          {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_journal.stat.exists', 'defined')
+          | selectattr('__pgha_journal.stat.exists') | map(attribute='inventory_hostname') }}
+        lost: "{{ pgha_config.lost }}"
+      register: __pgha_dissolve
+
+    - name: Show the plan
+      ansible.builtin.debug:
+        msg: "{{ __pgha_dissolve.lines }}"
+
+- name: Confirm the removal
+  ansible.builtin.import_playbook: _confirm.yml
+
+- name: Leave the primary as a plain PostgreSQL
+  hosts: "{{ [__pgha_plan.primary] + __pgha_plan.standbys }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  vars: &instance
+    __pgha_plan: "{{ hostvars['localhost']['__pgha_dissolve'] | default({'primary': 'pgha_database', 'standbys': []}) }}"
+    __pgha_instance:
+      unit: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
+      data: "{{ postgresql_data_directory }}"
+      binaries: "{{ postgresql_bin_directory }}"
+      config: "{{ postgresql_config_directory }}"
+      port: "{{ postgresql_port }}"
+  tasks:
+    - name: Stop in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.import_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+
+    - name: Stop the standbys for good
+      pgha.cluster._removal:
+        state: stopped
+        cluster: "{{ pgha_config.cluster_name }}"
+        postgres: "{{ __pgha_instance }}"
+      when: inventory_hostname != __pgha_plan.primary
+
+    # Asynchronous, so that PostgreSQL starts again even if the controller is lost.
+    - name: Restart the primary under systemd
+      pgha.cluster._removal:
+        state: plain
+        cluster: "{{ pgha_config.cluster_name }}"
+        postgres: "{{ __pgha_instance }}"
+        slots: "{{ pgha_topology.slots.values() | list + pgha_topology.slots.values() | map('regex_replace', '^pgha_', '') }}"
+      async: 86400
+      poll: 2
+      when: inventory_hostname == __pgha_plan.primary
+
+- name: Stop the remaining services
+  hosts: "{{ __pgha_hosts }}"
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  ignore_unreachable: true
+  vars: *instance
+  tasks:
+    - name: Stop in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Stop them, and set the cluster manager's state aside
+      pgha.cluster._removal:
+        state: cleared
+        cluster: "{{ pgha_config.cluster_name }}"
+        node: "{{ inventory_hostname in pgha_topology.database }}"
+        vips: "{{ pgha_config.vips }}"
+        zookeeper: "{{ pgha_config.ports | selectattr('host', 'eq', inventory_hostname) | selectattr('service', 'eq', 'ZooKeeper') | list | length > 0 }}"
+      register: __pgha_cleared
+
+    - name: Name a host that was not reached
+      pgha.cluster.warn:
+        msg: "{{ inventory_hostname }} is unreachable, and still has the cluster's services."
+      when: __pgha_cleared is unreachable
+
+    - name: Show what is left
+      ansible.builtin.debug:
+        msg:
+          - "{{ __pgha_plan.primary }} is a plain PostgreSQL at {{ pgha_config.proxies.nodes[__pgha_plan.primary] }}. Nothing backs it up."
+          - "Keep {{ pgha_secrets_file }}: an encrypted repository cannot be read without it."
+          - "To make it a cluster again, set pgha_primary: {{ __pgha_plan.primary }} and deploy."
+      run_once: true

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One node's view of the cluster, as pgha-agent and Patroni report it.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from .manager import Member, Votes
+
+
+@dataclass(frozen=True)
+class FenceAction:
+    """The last attempt to power a node off. Its ``status`` is ``pending``, ``failed`` or ``success``."""
+
+    target: str
+    status: str
+
+
+@dataclass(frozen=True)
+class AgentState:
+    """What only pgha-agent reports.
+
+    :ivar notes: the locally recorded attributes of each node: its hardware, and the fence device that was tested.
+    :ivar hardware: the identity of this machine.
+    :ivar decision: its last decision, with the reason.
+    """
+
+    notes: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    hardware: str = ""
+    fencing_enabled: bool = False
+    fence_delay_seconds: float = 0
+    fence_action: FenceAction | None = None
+    decision: Mapping[str, object] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class ManagerReport:
+    """The report of one node.
+
+    :ivar own: what the node has on record about itself, which is known even if its cluster manager does not run.
+    :ivar members: all nodes, if it runs.
+    """
+
+    own: Member
+    running: bool = False
+    quorum: bool = False
+    votes: Votes | None = None
+    members: tuple[Member, ...] = ()
+    maintenance: bool = False
+    agent: AgentState | None = None

@@ -1,0 +1,183 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Takes one host out of its cluster for good. Each step can be repeated, and none deletes data or a backup.
+
+The order is that of ``remove_cluster.yml``: the standbys stop, so that none can be promoted. Then the primary's cluster
+manager shuts it down, and systemd starts it. Membership, the witness and the backup services are needed until then.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import time
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ..common.errors import PghaError
+from ..common.files import write_atomically
+from ..common.runner import Runner
+from ..common.systemd import properties_of, show
+from ..common.wait import wait_until
+from ..postgres import pgdata, plain
+from ..postgres.gateway import SUPERUSER, Session
+from ..postgres.model import State
+
+JOURNAL = Path("/var/lib/pgha-removal")
+"""Exists on the primary from just before its shutdown until it runs again."""
+UNITS = Path("/etc/systemd/system")
+AGENT = Path("/usr/bin/pgha-agent")
+STOP_SECONDS = 3600.0
+MANAGERS = ("pgha-observer", "pgha-rejoin", "pgha-catch-up", "pgha-recall", "patroni", "pacemaker", "pgha-agent")
+"""Whatever may start PostgreSQL."""
+ON_NODES = (
+    "pgha-health", "pgha-watch", "pgha-guard", "corosync-qdevice", "corosync", "sbd", "pgha-boot-delay",
+    "prometheus-hacluster-exporter",
+)  # fmt: skip
+PROXIES = ("pgha-pgpool", "pgha-pgbouncer", "pgha-haproxy")
+MANAGER_STATE = (
+    "/var/lib/pgha-agent", "/var/lib/pacemaker/cib", "/var/lib/pgha/patroni", "/var/lib/pgha-node",
+    "/etc/pgha/node.json",
+)  # fmt: skip
+"""Set aside, so that a later deploy finds an existing database and no cluster."""
+CREDENTIALS_AND_HOLDS = ("/etc/pgha/fencing", "/etc/apt/apt.conf.d/52pgha")
+_STANDBY = (State.STANDBY, State.STANDBY_STOPPED)
+
+
+@dataclass(frozen=True)
+class Instance:
+    """The PostgreSQL of a node."""
+
+    unit: str
+    data: Path
+    binaries: Path
+    config: Path
+    port: int
+
+
+@dataclass
+class Removal:
+    """The removal on one host.
+
+    :ivar done: what was changed.
+    """
+
+    cluster: str
+    runner: Runner
+    done: list[str] = field(default_factory=list)
+
+    def _run(self, *argv: str) -> None:
+        result = self.runner(argv, timeout=STOP_SECONDS)
+        if result.rc != 0:
+            step = "fix the reported error, and run remove_cluster.yml again"
+            raise PghaError(f"{argv[0]} failed.", ran=list(argv), said=result.stderr or result.stdout, next_step=step)
+
+    def _disable(self, units: Iterable[str]) -> None:
+        names = ("ActiveState", "UnitFileState")
+        for unit in units:
+            state = properties_of(unit, show(self.runner, unit, names), names)
+            if state["UnitFileState"] == "enabled":
+                self._run("systemctl", "disable", unit)
+                self.done.append(f"disabled {unit}")
+            # Corosync stops sbd, which refuses a stop of its own.
+            if state["ActiveState"] not in ("inactive", "failed") and unit != "sbd":
+                self._run("systemctl", "stop", unit)
+                self.done.append(f"stopped {unit}")
+
+    def _state(self, instance: Instance) -> State | None:
+        control = pgdata.control(instance.data, instance.binaries, self.runner)
+        return control.state if control else None
+
+    def _stop(self, instance: Instance) -> None:
+        # pgha-agent leaves PostgreSQL running when it stops, and starts it again unless it is paused.
+        if AGENT.exists() and self.runner(["systemctl", "is-active", "pgha-agent"], timeout=30).rc == 0:
+            self._run(str(AGENT), "pause")
+            self._run("systemctl", "stop", instance.unit)
+        self._disable(MANAGERS)
+        if pgdata.postmaster_pid(instance.data) is not None:
+            # In maintenance mode, no cluster manager stops it.
+            stop = ("stop", "-D", str(instance.data), "--mode=fast", f"--timeout={STOP_SECONDS:.0f}")
+            self._run("runuser", "-u", SUPERUSER, "--", str(instance.binaries / "pg_ctl"), *stop)
+        wait_until(lambda: not pgdata.in_use(instance.data), time.monotonic() + 60, "PostgreSQL has stopped")
+
+    def stop_standby(self, instance: Instance) -> None:
+        """Stop a node for good. It keeps its start guard."""
+        promoted = PghaError("This node has been promoted in the meantime.", next_step="run the status playbook")
+        was_running = pgdata.in_use(instance.data)
+        if was_running and self._state(instance) not in _STANDBY:
+            raise promoted
+        self._stop(instance)
+        if was_running and self._state(instance) not in _STANDBY:
+            raise promoted
+
+    def free_primary(self, instance: Instance, slots: Sequence[str]) -> None:
+        """Restart the primary under systemd, and drop the slots that would retain WAL for the standbys."""
+        if not plain.is_plain(instance.config):
+            if not JOURNAL.exists():
+                if not pgdata.in_use(instance.data) or self._state(instance) is not State.PRIMARY:
+                    raise PghaError("This node is no longer the primary.", next_step="run the status playbook")
+                # So that the shutdown, for which clients wait, has little to write.
+                self._ask(instance, "CHECKPOINT")
+                write_atomically(JOURNAL, f"{self.cluster}\n", 0o600)
+            self._stop(instance)
+            (UNITS / f"{instance.unit}.d/pgha.conf").unlink(missing_ok=True)
+            plain.configure(instance.config, instance.data)
+            self.done.append("removed the cluster from the configuration of PostgreSQL")
+        self._run("systemctl", "daemon-reload")
+        self._run("systemctl", "enable", "postgresql.service")
+        self._run("systemctl", "start", instance.unit)
+        wait_until(lambda: self._accepts_writes(instance), time.monotonic() + STOP_SECONDS, "PostgreSQL accepts writes")
+        JOURNAL.unlink(missing_ok=True)
+        drop = "SELECT slot_name, pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+        dropped = self._ask(instance, f"{drop} WHERE slot_type = 'physical' AND slot_name = ANY(%s)", list(slots))
+        self.done += [f"dropped the replication slot {name}" for name, _void in dropped]
+
+    def _ask(self, instance: Instance, statement: str, *values: object) -> list[tuple[object, ...]]:
+        login = {"host": "/var/run/postgresql", "port": instance.port, "user": SUPERUSER}
+        with contextlib.closing(Session(owner=SUPERUSER, **login)) as session:
+            return list(session.ask(statement, values, seconds=STOP_SECONDS))
+
+    def _accepts_writes(self, instance: Instance) -> bool:
+        if pgdata.postmaster_pid(instance.data) is None:
+            step = f"see `journalctl -u {instance.unit}`, and then run remove_cluster.yml again"
+            raise PghaError("PostgreSQL did not start.", next_step=step)
+        with contextlib.suppress(PghaError):
+            return not self._ask(instance, "SELECT pg_is_in_recovery()")[0][0]
+        return False
+
+    def _set_aside(self, paths: Iterable[Path]) -> None:
+        for path in paths:
+            if path.is_file() or (path.is_dir() and any(path.iterdir())):
+                seen = path.stat()
+                kept = path.rename(f"{path}.removed-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
+                if kept.is_dir():
+                    path.mkdir(mode=seen.st_mode & 0o777)
+                    shutil.chown(path, seen.st_uid, seen.st_gid)
+                self.done.append(f"moved {path} to {kept}")
+
+    def clear_host(self, vips: Sequence[str], *, node: bool, zookeeper: bool) -> None:
+        """Stop the rest. A witness or a repository host keeps what it runs for other clusters."""
+        proxy = Path(f"/etc/pgha-proxy.{self.cluster}")
+        backups = [f"pgha-backup-{self.cluster}-{job}" for job in ("full", "incremental", "verify", "check")]
+        timers = [path.name for path in UNITS.glob(f"pgha-backup-{self.cluster}-*.timer") if path.stem in backups]
+        self._disable([*timers, f"pgha-backup-{self.cluster}-server", f"pgha-relay-{self.cluster}"])
+        if (node or proxy.exists()) and (UNITS / "keepalived.service.d/pgha.conf").exists():
+            self._disable(["keepalived"])
+        self._disable([*PROXIES * proxy.exists(), *ON_NODES * node, *["pgha-zookeeper"] * zookeeper])
+        for vip in vips:
+            if self.runner(["ip", "-oneline", "address", "show", "to", vip], timeout=10).stdout:
+                self._run("ip", "address", "flush", "to", vip)
+                self.done.append(f"removed the VIP {vip}")
+        self._set_aside(map(Path, [*MANAGER_STATE * node, *["/var/lib/pgha-zookeeper"] * zookeeper]))
+        for path in (
+            proxy,
+            Path(f"/var/lib/pgha-deploy-{self.cluster}.json"),
+            *map(Path, CREDENTIALS_AND_HOLDS * node),
+        ):
+            if path.exists():
+                (shutil.rmtree if path.is_dir() else Path.unlink)(path)
+                self.done.append(f"removed {path}")

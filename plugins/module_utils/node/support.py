@@ -1,0 +1,134 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Collects a host's configuration, state and logs for a support bundle.
+
+A file that is nothing but a key or a password is never read.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import calendar
+import contextlib
+import glob
+import gzip
+import json
+import re
+import time
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from shutil import which
+
+from ..common.errors import PghaError
+from ..common.redaction import masked
+from ..common.runner import Runner
+
+MAX_BYTES = 16 << 20
+"""Of each log, from its end."""
+JOURNAL_LINES = 100_000
+FILES = """
+/etc/os-release /etc/hosts /etc/pgha-rules.d/*.nft /etc/systemd/system/pgha-*.* /etc/systemd/system/*.d/pgha*.conf
+/etc/postgresql/*/*/*.conf /etc/postgresql/*/*/conf.d/*.conf /etc/pgha/agent.json /etc/pgha/node.json
+/etc/pgha/patroni.json /etc/pgha/relays/* /etc/pgha/backup/*.json /etc/pgha/zookeeper/zoo.cfg /etc/patroni/config.yml
+/etc/corosync/corosync.conf /etc/keepalived/keepalived.conf /etc/drbd.d/*.res /etc/pgbackrest/conf.d/pgha-*.conf
+/etc/pgha-haproxy/haproxy.cfg /etc/pgha-pgbouncer/pgbouncer.ini /etc/pgha-pgbouncer/hba.conf
+/etc/pgha-pgpool/pgpool.conf /etc/pgha-pgpool/pool_hba.conf /var/lib/pgha-agent/record.json /var/lib/pgha-node/*
+"""
+COMMANDS = (
+    "date --utc", "uname -a", "df -h", "free -m", "ip address", "dpkg-query --show", "systemctl list-units --all",
+    "pgha status", "pgha-agent status", "pgha-agent why", "crm_mon --one-shot --include=all", "cibadmin --query",
+    "corosync-quorumtool -s", "drbdsetup status --verbose", "patronictl -c /etc/patroni/config.yml list",
+)  # fmt: skip
+LOGS = "/var/log/postgresql/*.log* /var/log/pgbackrest/*.log* /var/log/pacemaker/pacemaker.log*"
+_STAMP = re.compile(r"(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d)(\.\d+)?(?: (UTC|GMT|[+-]\d\d)\b)? ")
+_SYSLOG_STAMP = re.compile(r"([A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d)(\.\d+)? ")
+Entry = tuple[float, str, str]
+"""The time, the source and the text."""
+
+
+def _matching(patterns: Iterable[str]) -> list[Path]:
+    # A symbolic link may lead to a key, and postgres can create one.
+    paths = (Path(name) for pattern in patterns for name in sorted(glob.glob(pattern)))  # noqa: PTH207
+    return [path for path in paths if path.is_file() and (not path.is_symlink() or path.name == "os-release")]
+
+
+def _tail(path: Path) -> str:
+    if path.suffix == ".gz":
+        with gzip.open(path) as packed:
+            last = b""
+            while chunk := packed.read(MAX_BYTES):
+                last = (last + chunk)[-MAX_BYTES:]
+        return last.decode(errors="replace")
+    with path.open("rb") as opened:
+        opened.seek(max(path.stat().st_size - MAX_BYTES, 0))
+        return opened.read(MAX_BYTES).decode(errors="replace")
+
+
+def files(further: Iterable[str] = ()) -> dict[str, str]:
+    """Return the configuration files by path."""
+    found = {}
+    for path in _matching([*FILES.split(), *further]):
+        found[str(path)] = text = _tail(path)
+        with contextlib.suppress(ValueError):
+            found[str(path)] = json.dumps(masked(json.loads(text)), indent=2) + "\n"
+    return found
+
+
+def outputs(runner: Runner) -> str:
+    """Return the output of each command that is installed."""
+    parts = []
+    for command in (command for command in COMMANDS if which(command.split()[0])):
+        try:
+            done = runner(command.split(), timeout=20)
+            parts.append(f"$ {command}\n{done.stdout}{done.stderr}")
+        except PghaError as hung:
+            parts.append(f"$ {command}\n{hung.message}\n")
+    return "\n".join(parts)
+
+
+def _time(line: str, now: float) -> tuple[float, str] | None:
+    """Split a log line into its time and its text. A time without a known zone is the host's local time."""
+    with contextlib.suppress(ValueError):
+        if found := _STAMP.match(line):
+            parsed, zone = time.strptime(found[1], "%Y-%m-%d %H:%M:%S"), found[3]
+            hours = int(zone) if zone and zone[0] in "+-" else 0
+            seconds = calendar.timegm(parsed) - hours * 3600 if zone else time.mktime(parsed)
+            return seconds + float(found[2] or 0), line[found.end() :]
+        if found := _SYSLOG_STAMP.match(line):
+            year = time.localtime(now).tm_year
+            this, last = (time.mktime(time.strptime(f"{y} {found[1]}", "%Y %b %d %H:%M:%S")) for y in (year, year - 1))
+            return (this if this < now + 86400 else last) + float(found[2] or 0), line[found.end() :]
+    return None
+
+
+def entries_of(text: str, source: str, now: float) -> Iterator[Entry]:
+    """Parse a log. A line without a time continues the entry before it."""
+    at = 0.0
+    for line in filter(None, text.splitlines()):
+        at, message = _time(line, now) or (at, line)
+        yield at, source, message
+
+
+def journal_entries(text: str) -> Iterator[Entry]:
+    """Parse the JSON output of journalctl, without the arguments that Ansible's modules log."""
+    for record in map(json.loads, text.splitlines()):
+        source, message = str(record.get("SYSLOG_IDENTIFIER") or record.get("_COMM")), record.get("MESSAGE") or ""
+        message = bytes(message).decode(errors="replace") if isinstance(message, list) else message
+        if not source.startswith("ansible") and not message.startswith("ansible-"):
+            yield int(record["__REALTIME_TIMESTAMP"]) / 1e6, source, message
+
+
+def logs(runner: Runner, hours: int, further: Iterable[str] = ()) -> list[Entry]:
+    """Return the entries of the journal and of every log file, in no particular order."""
+    now = time.time()
+    since = now - hours * 3600
+    argv = ["journalctl", "--quiet", "--output=json", "--output-fields=MESSAGE,SYSLOG_IDENTIFIER,_COMM"]
+    found = list(
+        journal_entries(runner([*argv, f"--since=@{since:.0f}", f"--lines={JOURNAL_LINES}"], timeout=300).stdout)
+    )
+    for path in _matching([*LOGS.split(), *further]):
+        if path.stat().st_mtime >= since:
+            found += entries_of(_tail(path), path.name.partition(".log")[0], now)
+    return [entry for entry in found if entry[0] >= since]

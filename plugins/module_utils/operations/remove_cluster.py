@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan and preconditions of ``remove_cluster.yml``.
+
+The node that stays must have every commit, and no other may be able to come back as a primary (S1).
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ..common.errors import PghaError
+from ..model.cluster import ClusterState, NodeState
+
+UNCHANGED = "Nothing was changed."
+
+
+def _interrupted(cluster: ClusterState, begun: Collection[str]) -> NodeState | None:
+    """Return the primary that an earlier run has stopped, unless the cluster has been in use since."""
+    if len(begun) != 1 or cluster.primaries:
+        return None
+    (node,) = (node for node in cluster.nodes if node.name in begun)
+    others = [other for other in cluster.others(node.name) if other.reached]
+    newer = [other for other in others if (other.data.timeline or 0) > (node.data.timeline or 0)]
+    return None if newer or any(other.service.running for other in others) else node
+
+
+def survivor(cluster: ClusterState, begun: Collection[str], lost: str) -> str:
+    """Return the node that becomes a plain PostgreSQL.
+
+    :param begun: the nodes with the journal of a removal.
+    :param lost: an unreachable node that the operator has given up.
+    :raises PghaError: a precondition fails.
+    """
+    if not cluster.capabilities.streaming:
+        raise PghaError(
+            "The removal is refused: the data is on a disk that only the cluster manager mounts.",
+            next_step=f"see docs/guides/removing.md. {UNCHANGED}",
+        )
+    if away := [node.name for node in cluster.nodes if not node.reached and node.name != lost]:
+        raise PghaError(
+            f"The removal is refused: {away[0]} is unreachable. If it returns, it may fence the primary.",
+            next_step=f"bring it back; or, if it will never be started again, add -e pgha_lost={away[0]}. {UNCHANGED}",
+        )
+    node = cluster.primary or _interrupted(cluster, begun)
+    if node is None:
+        raise PghaError(
+            "The removal is refused: there is not exactly one primary, so the node with every commit is not known.",
+            next_step=f"run the status playbook, and follow its advice. {UNCHANGED}",
+        )
+    if newer := [other.name for other in cluster.nodes if (other.data.timeline or 0) > (node.data.timeline or 0)]:
+        raise PghaError(
+            f"The removal is refused: {newer[0]} was promoted after {node.name}, and may have newer commits.",
+            next_step=f"run the status playbook, and follow its advice. {UNCHANGED}",
+        )
+    return node.name

@@ -1,0 +1,86 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Writes a report with the keys of the module ``crm_info``, and the attributes of Pacemaker's resource agent.
+
+``agent_info`` and ``server_info`` were released with this shape, and the ``cluster_*`` modules take it as an option.
+This is the only place that produces it for pgha-agent and Patroni; ``manager_report`` reads it back. Pure.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import Any
+
+from ..model.manager import Commits, Member, Membership
+from ..model.report import AgentState, ManagerReport
+
+_DATA_STATUS = {Commits.ALL: "STREAMING|SYNC", Commits.ASYNCHRONOUS: "STREAMING|ASYNC", Commits.BEHIND: "DISCONNECT"}
+_PACEMAKER_ONLY: dict[str, Any] = {
+    **dict.fromkeys(("dc", "window"), ""),
+    **{key: [] for key in ("resources", "failures", "unfencing", "constraints", "configured_resources")},
+    "configured_nodes": {},
+}
+
+
+def _attributes(member: Member, *, with_role: bool) -> dict[str, str]:
+    complete = member.commits is Commits.ALL
+    status = "PRI" if member.promoted else ("HS:sync" if complete else "HS:async") if member.streaming else ""
+    of_data = {
+        "pgha-data": "ready",
+        "pgha-role": ("primary" if member.claims_primary else "standby") if with_role else "",
+        "postgresql-data-status": "LATEST" if complete and member.claims_primary else _DATA_STATUS.get(member.commits),
+        "postgresql-status": status,
+        "pgha-unreached": "yes" if member.isolated else "",
+    }
+    found = {
+        **(of_data if member.verified else {}),
+        "pgha-held": member.hold_reason,
+        "pgha-fenced-by-peer": "yes" if member.fenced_before_promotion else "",
+    }
+    return {name: value for name, value in found.items() if value}
+
+
+def _node(member: Member) -> dict[str, Any]:
+    flags = {flag: member.membership is Membership(flag) for flag in ("standby", "maintenance", "pending", "unclean")}
+    return {"name": member.name, "id": member.name, "online": member.connected, **flags, "shutdown": False, "dc": False}
+
+
+def _of_agent(agent: AgentState, *, running: bool) -> dict[str, Any]:
+    action = agent.fence_action
+    properties = {
+        "stonith-enabled": "true" if agent.fencing_enabled else "false",
+        "priority-fencing-delay": f"{round(agent.fence_delay_seconds * 1000)}ms",
+    }
+    return {
+        **_PACEMAKER_ONLY,
+        "changed": False,
+        "fencing": [{"action": "off", **asdict(action), "reason": ""}] if action else [],
+        "properties": properties if running else {},
+        "hardware": agent.hardware,
+        "decision": dict(agent.decision),
+    }
+
+
+def crm_keys(report: ManagerReport) -> dict[str, Any]:
+    """Return the report in the released shape."""
+    notes = report.agent.notes if report.agent else {}
+
+    def attributes(member: Member) -> dict[str, str]:
+        return {**notes.get(member.name, {}), **_attributes(member, with_role=bool(report.agent))}
+
+    own = report.own
+    return {
+        "cluster_running": report.running,
+        "with_quorum": report.quorum,
+        "votes": {"expected": report.votes.expected, "total": report.votes.present} if report.votes else {},
+        "nodes": [_node(member) for member in report.members],
+        "node_attributes": {member.name: attributes(member) for member in report.members if member.has_record},
+        "itself": {own.name: attributes(own)} if own.has_record else {},
+        "promoted": [member.name for member in report.members if member.promoted],
+        "synchronous": [member.name for member in report.members if member.streaming and member.has_all_commits],
+        "properties": {"maintenance-mode": "true" if report.maintenance else "false"},
+        **(_of_agent(report.agent, running=report.running) if report.agent else {}),
+    }

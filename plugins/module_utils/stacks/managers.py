@@ -1,0 +1,47 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Queries a node's cluster manager, whichever product that is.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..agent.control import gateway as agent
+from ..common.errors import PghaError
+from ..common.runner import Runner
+from ..pacemaker import state as pacemaker
+from ..patroni import report as patroni
+from . import fence_probe
+from .crm_keys import crm_keys
+from .fencing_state import Cluster
+
+
+def look(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster | None, pacemaker.Observed | None]:
+    """Return the report of the cluster manager, its view for the fence checks, and Pacemaker's full state."""
+    if kind == "agent":
+        report = crm_keys(agent.look(runner, name))
+        return report, fence_probe.by_agent(report), None
+    if kind == "patroni":
+        found = patroni.look(name)
+        return (
+            {**crm_keys(found.report), "configuration": found.configuration, "zookeeper": found.zookeeper},
+            None,
+            None,
+        )
+    observed = pacemaker.read_state(runner)
+    return pacemaker.as_result(observed), fence_probe.by_pacemaker(observed), observed
+
+
+def has_all_votes(kind: str, name: str, runner: Runner) -> bool:
+    """Return whether the cluster would keep its quorum without any one host."""
+    try:
+        report = look(kind, name, runner)[0]
+    except PghaError:
+        # It is still starting.
+        return False
+    votes, ensemble = report.get("votes") or {}, report.get("zookeeper") or {}
+    return bool(report.get("with_quorum")) and votes.get("total") == votes.get("expected") and all(ensemble.values())

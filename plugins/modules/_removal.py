@@ -1,0 +1,118 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Take a host out of its cluster for good."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _removal
+short_description: Take a host out of its cluster for good
+version_added: 0.3.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - One step of C(remove_cluster.yml). It deletes no data and no backup.
+extends_documentation_fragment:
+  - pgha.cluster.attributes.private
+attributes:
+  check_mode:
+    support: none
+    description: In check mode, the playbook only shows its plan.
+  diff_mode:
+    support: none
+    description: It returns a list of its changes.
+options:
+  state:
+    description: V(stopped) stops a standby, V(plain) restarts the primary under systemd, and V(cleared) stops the
+      remaining services.
+    type: str
+    choices: [stopped, plain, cleared]
+    required: true
+  cluster:
+    description: The name of the cluster.
+    type: str
+    required: true
+  postgres:
+    description: The C(unit), C(data), C(binaries), C(config) and C(port) of a node.
+    type: dict
+  slots:
+    description: The replication slots to drop.
+    type: list
+    elements: str
+    default: []
+  vips:
+    description: The addresses to remove.
+    type: list
+    elements: str
+    default: []
+  node:
+    description: Whether the host is a database node.
+    type: bool
+    default: false
+  zookeeper:
+    description: Whether the host runs the cluster's ZooKeeper.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Take a host out of its cluster for good
+  pgha.cluster._removal:
+    state: cleared
+    cluster: shop
+"""
+
+RETURN = r"""
+done:
+  description: What was changed.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.runner import Runner, run
+from ..module_utils.node.removal import Instance, Removal
+
+
+def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
+    """Run one step."""
+    removal, given = Removal(params["cluster"], runner), params["postgres"]
+    if params["state"] == "cleared":
+        removal.clear_host(params["vips"], node=params["node"], zookeeper=params["zookeeper"])
+    else:
+        data, binaries, config = (Path(given[key]) for key in ("data", "binaries", "config"))
+        instance = Instance(given["unit"], data, binaries, config, int(given["port"]))
+        if params["state"] == "stopped":
+            removal.stop_standby(instance)
+        else:
+            removal.free_primary(instance, params["slots"])
+    return {"changed": bool(removal.done), "done": removal.done}
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "choices": ["stopped", "plain", "cleared"], "required": True},
+            "cluster": {"type": "str", "required": True},
+            "postgres": {"type": "dict"},
+            "slots": {"type": "list", "elements": "str", "default": []},
+            "vips": {"type": "list", "elements": "str", "default": []},
+            "node": {"type": "bool", "default": False},
+            "zookeeper": {"type": "bool", "default": False},
+        },
+        required_if=[("state", "stopped", ["postgres"]), ("state", "plain", ["postgres"])],
+    )
+    finish(module, lambda: work(module.params, run))
+
+
+if __name__ == "__main__":
+    main()

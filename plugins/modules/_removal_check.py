@@ -1,0 +1,92 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check that the cluster can be removed."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _removal_check
+short_description: Check that the cluster can be removed
+version_added: 0.3.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - Runs on the controller, and changes nothing.
+extends_documentation_fragment:
+  - pgha.cluster.discovered
+  - pgha.cluster.attributes.private
+options:
+  begun:
+    description: The nodes with the journal of a removal.
+    type: list
+    elements: str
+    default: []
+  lost:
+    description: An unreachable node that the operator has given up.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Check that the cluster can be removed
+  pgha.cluster._removal_check:
+    servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], 'vote') }}"
+"""
+
+RETURN = r"""
+primary:
+  description: The node that stays.
+  returned: success
+  type: str
+standbys:
+  description: The other nodes that are reachable.
+  returned: success
+  type: list
+  elements: str
+lines:
+  description: The plan.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.operations.remove_cluster import survivor
+from ..module_utils.stacks.registry import read_discovered
+
+
+def decide(params: dict[str, Any]) -> dict[str, Any]:
+    """Return the result for validated parameters."""
+    cluster = read_discovered(params["servers"])
+    primary = survivor(cluster, params["begun"], params["lost"])
+    standbys = [node.name for node in cluster.others(primary) if node.reached]
+    lines = [
+        f"{primary} restarts once, and is then a plain PostgreSQL that starts at boot.",
+        *(f"PostgreSQL on {name} stops, and cannot be started." for name in standbys),
+        f"The VIPs and the proxies stop: clients have to connect to the address of {primary}.",
+        "There is no more failover, WAL archiving or backup. No data directory and no backup is deleted.",
+    ]
+    return {"changed": False, "primary": primary, "standbys": standbys, "lines": lines}
+
+
+ARGUMENTS: dict[str, Any] = {
+    "servers": {"type": "list", "elements": "dict", "required": True},
+    "begun": {"type": "list", "elements": "str", "default": []},
+    "lost": {"type": "str", "default": ""},
+}
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
+    finish(module, lambda: decide(module.params))
+
+
+if __name__ == "__main__":
+    main()
