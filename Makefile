@@ -100,6 +100,10 @@ test-all: venv programs ## Everything, for hours; resumes (PARTS="drbd journey-v
 test-debian-testing: ## The short fault list on Debian testing, which gates nothing (STACK=pacemaker|keepalived|vote)
 	+PGHA_FAULTS=short $(MAKE) molecule-$(STACK) RELEASE=forky
 
+.PHONY: test-newest-ansible
+test-newest-ansible: venv programs ## The journey minimal with the newest Ansible that a Python can run (NEWEST_PYTHON=python3.13)
+	PGHA_CONTROLLER_PYTHON=$(or $(NEWEST_PYTHON),python3.13) $(MAKE) journey-minimal
+
 .PHONY: test-plan
 test-plan: venv ## List the jobs of test-all and how long they take
 	@python -m tests.runner plan
@@ -187,7 +191,11 @@ soak: venv programs ## Random faults and operations under the application's load
 .PHONY: bench
 bench: venv ## Measure deploy time, write outages idle and under load, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench$(if $(PROXY),.proxies,$(if $(WITH_BACKUP),.backups))
-	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) bench-busy)
+	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) bench-busy bench-playbooks)
+
+.PHONY: bench-playbooks
+bench-playbooks: venv ## Measure deploys, a restore and the start of a switchover, beside release 0.2.0 (STACK= RELEASE=)
+	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.playbooks
 
 .PHONY: bench-busy
 bench-busy: venv programs ## Measure outage and time to redundancy under the application's load, beside Patroni (STACK= RELEASE=)

@@ -116,8 +116,14 @@
     - name: Require every vote
       ansible.builtin.import_tasks: tasks/require_votes.yml
 
+    - name: Gather platform facts
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", distribution]
+
     - name: Read the running services
-      ansible.builtin.service_facts:
+      ansible.builtin.include_role:
+        name: pgha.cluster.host
+        tasks_from: facts
 
     - name: Update and reboot the host
       ansible.builtin.include_role:
@@ -134,9 +140,7 @@
       retries: 60
       delay: 2
       changed_when: false
-      loop: >-
-        {{ ansible_facts['services'].values() | selectattr('name', 'match', 'pgha-|keepalived|corosync-qnetd')
-        | selectattr('state', 'eq', 'running') | selectattr('status', 'eq', 'enabled') | map(attribute='name') }}
+      loop: "{{ host_running.split() | select('match', 'pgha-|keepalived|corosync-qnetd') }}"
 
     - name: Wait until it votes again
       ansible.builtin.import_tasks: tasks/require_votes.yml

@@ -24,7 +24,7 @@
         __pgha_backup_kind: full
       when:
         - hostvars[__pgha_backup_primary]['__pgha_stanza'].backups == 0
-        - "'archive_mode' not in hostvars[__pgha_backup_primary]['__pgha_postgres'].postgres.restart_pending"
+        - "'archive_mode' not in hostvars[__pgha_backup_primary]['__pgha_restart_pending']"
 
     # The archiver pauses for a minute after it has failed for lack of a stanza, and rolling_restart.yml would refuse meanwhile.
     - name: Wait for WAL archiving if the first backup needs a restart
@@ -39,7 +39,7 @@
       delay: 3
       when:
         - __pgha_stanza is changed
-        - "'archive_mode' in __pgha_postgres.postgres.restart_pending"
+        - "'archive_mode' in __pgha_restart_pending"
 
     - name: Start the timers
       ansible.builtin.import_tasks: tasks/backup_timers.yml

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Loads the PostgreSQL paths, and sets `__pgha_is_primary` from what PostgreSQL says now.
+# Loads the PostgreSQL paths, and sets `__pgha_is_primary` from what PostgreSQL says. Needs the facts of `discover`.
 - name: Load the PostgreSQL paths of this platform
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
@@ -14,12 +14,16 @@
     port: "{{ postgresql_port }}"
     owner: postgres
   register: __pgha_postgres
-  # In check mode before the first deploy there is no PostgreSQL.
-  when: not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].postgres.running | default(false)
+  # Otherwise the discovered state is current. In check mode before the first deploy there is no PostgreSQL.
+  when: "'nodes' in __pgha_due and not ansible_check_mode"
 
 - name: Record the role
   ansible.builtin.set_fact:
-    __pgha_is_primary: "{{ __pgha_postgres.postgres.role | default('') == 'primary' }}"
+    __pgha_is_primary: "{{ __pgha_instance.role | default('') == 'primary' }}"
+    __pgha_restart_pending: "{{ __pgha_instance.restart_pending | default([]) }}"
+  vars:
+    __pgha_instance: >-
+      {{ __pgha_postgres.postgres | default(lookup('ansible.builtin.vars', 'stack_' ~ pgha_config.stack ~ '_discovered').postgres) }}
 
 - name: Require a primary
   ansible.builtin.assert:

@@ -35,7 +35,8 @@ def repository(cluster, tmp_path_factory):
     return repository
 
 
-def test_the_preflight_names_every_obstacle_at_once_and_changes_nothing(cluster):
+def test_the_preflight_names_every_obstacle_at_once_and_changes_nothing(cluster, application):
+    cluster.declare("application", application.variables)
     db1, db2, witness = (cluster.lab[name] for name in ("db1", "db2", "vote1"))
     db1.must("useradd --uid 2000 postgres")
     db2.must("systemd-run --unit=other python3 -m http.server 8008")

@@ -161,12 +161,11 @@ class LocalProxies:
             "create": "__pgbouncer_create",
             "look": "__pgbouncer_look",
             "warning": "__pgbouncer_pooling.warning",
-            "bypasses": "__pgha_access.bypasses",
-            "strings": f"__pgha_proxies | pgha.cluster.connection_strings(hostvars.n1, '{place}/pgha-pgpool/ca.crt')",
+            "bypasses": "pgha_config.proxy_access.bypasses",
+            "strings": "pgha_config.proxies"
+            f" | pgha.cluster.connection_strings(hostvars.n1, '{place}/pgha-pgpool/ca.crt')",
         }
-        cache = {
-            "ansible.builtin.set_fact": {name: "{{ " + name + " }}" for name in ("pgha_topology", "__pgha_proxies")}
-        }
+        cache = {"pgha.cluster._resolve": {}, "register": "pgha_config"}
         tasks = [cache, show("{" + ", ".join(f"'{name}': {text}" for name, text in derived.items()) + "}")]
         play = {"hosts": "p1", "gather_facts": False, "vars_files": list(map(str, files)), "tasks": tasks}
         (place / "hosts.yml").write_text(yaml.safe_dump(inventory))

@@ -884,7 +884,7 @@ RUN_OPTIONS = frozenset(VARIABLES) - INVENTORY
 
 INTERNAL = frozenset(
     {
-        "addition", "checked", "compared", "config", "new_paths", "replace_data", "restored",
+        "addition", "compared", "config", "new_paths", "replace_data", "restored",
         "data_plan", "drill", "due", "expected", "failover", "health_sources",
         "leaving", "leaving_slot", "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal",
         "restart_order", "secrets", "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology",

@@ -23,9 +23,7 @@ def _interrupted(cluster: ClusterState, begun: Collection[str]) -> NodeState | N
     if len(begun) != 1 or cluster.primaries:
         return None
     (node,) = (node for node in cluster.nodes if node.name in begun)
-    others = [other for other in cluster.others(node.name) if other.reached]
-    newer = [other for other in others if (other.data.timeline or 0) > (node.data.timeline or 0)]
-    return None if newer or any(other.service.running for other in others) else node
+    return None if any(other.service.running for other in cluster.others(node.name)) else node
 
 
 def survivor(cluster: ClusterState, begun: Collection[str], lost: str) -> str:
@@ -45,7 +43,7 @@ def survivor(cluster: ClusterState, begun: Collection[str], lost: str) -> str:
             f"The removal is refused: {away[0]} is unreachable. If it returns, it may fence the primary.",
             next_step=f"bring it back; or, if it will never be started again, add -e pgha_lost={away[0]}. {UNCHANGED}",
         )
-    node = cluster.primary or _interrupted(cluster, begun)
+    node = cluster.primary if len(cluster.primaries) == 1 else _interrupted(cluster, begun)
     if node is None:
         raise PghaError(
             "The removal is refused: there is not exactly one primary, so the node with every commit is not known.",

@@ -27,6 +27,11 @@ def test_the_playbooks_have_verbs() -> None:
     assert {"discover", "observe", "deploy", "start", "switchover", "rebuild_standby"} <= VERBS
 
 
+def test_the_contract_names_exactly_those() -> None:
+    contract = (house.ROOT / "docs/stack-operations.md").read_text(encoding="utf-8").partition("## Operations")[2]
+    assert set(re.findall(r"(?m)^\| `(\w+)` \|", contract)) == VERBS
+
+
 @pytest.mark.parametrize("stack", STACKS)
 def test_a_stack_offers_the_verbs_of_the_playbooks(stack: str) -> None:
     offered = {path.stem for path in (house.ROOT / "roles" / stack / "tasks").glob("*.yml")}

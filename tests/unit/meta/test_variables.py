@@ -8,10 +8,10 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from ansible_collections.pgha.cluster.plugins.filter.configuration import KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import INTERNAL, VARIABLES
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
-GROUPS_AND_TAGS = {"database", "vote", "proxy", "query_result"}
 EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|^ *(?:when|that|until): [^\n]*", re.DOTALL | re.MULTILINE)
 SOURCES = ("playbooks/**/*.yml", "roles/*/*/**/*.yml", "roles/*/templates/**/*")
 
@@ -33,14 +33,20 @@ def in_expressions(pattern: str) -> list[str]:
 
 def test_the_schema_has_exactly_the_variables_that_are_used() -> None:
     places = files(
-        "playbooks/**/*.yml",
-        "roles/stack_*/*/*.yml",
-        "roles/common_*/*/*.yml",
-        "plugins/module_utils/inventory/topology.py",
-        "plugins/module_utils/inventory/proxy_rules.py",
+        "playbooks/**/*.yml", "roles/stack_*/*/*", "roles/common_*/*/*", "plugins/module_utils/inventory/*.py"
     )
-    used = {name for path in places for name in re.findall(r"\bpgha_([a-z0-9_]+)", path.read_text("utf-8"))}
-    assert used - GROUPS_AND_TAGS == {*VARIABLES, *INTERNAL}
+    text = "\n".join(path.read_text("utf-8") for path in places if path.name != "schema.py")
+    resolver = (PROJECT / "plugins/filter/configuration.py").read_text("utf-8")
+    used = {*re.findall(r"\bpgha_(?:config\.)?([a-z0-9_]+)", text), *re.findall(r'self\["(\w+)"\]', resolver)}
+    assert {*VARIABLES, *INTERNAL} - {"config"} <= used
+
+
+def test_every_key_of_the_configuration_that_is_read_exists() -> None:
+    assert not in_expressions(rf"pgha_config\.(?!({'|'.join((*KEYS, 'summary'))})\b)\w+")
+
+
+def test_no_role_reads_a_private_variable_of_the_playbooks() -> None:
+    assert not [path for path in files("roles/*/*/**/*.yml", "roles/*/templates/*") if "__pgha_" in path.read_text()]
 
 
 def test_no_expression_reads_a_variable_that_the_schema_lacks() -> None:
@@ -48,16 +54,15 @@ def test_no_expression_reads_a_variable_that_the_schema_lacks() -> None:
     assert not in_expressions(rf"(?<![\w'\"./-])pgha_(?!({known})\b)\w+")
 
 
-def test_every_variable_is_read_through_the_filter_under_its_own_name() -> None:
-    """The filter ``topology`` normalises the networks itself, and ``pgha_secrets_file`` is resolved per host."""
+def test_every_variable_is_read_from_the_configuration() -> None:
+    """The lab normalises the networks itself, and ``pgha_secrets_file`` is resolved per host."""
     names = "|".join(set(VARIABLES) - {"networks", "secrets_file"})
-    normalised = r" \| pgha\.cluster\.normalise\('\1'\)"
-    assert not in_expressions(rf"(?<![\w'])pgha_({names})\b(?!=)(?!{normalised})")
+    assert not in_expressions(rf"(?<![\w'])pgha_({names})\b(?!=)")
 
 
 def test_no_variable_has_a_default_outside_the_schema() -> None:
     names = "|".join(VARIABLES)
-    read = rf"(?<![\w'])(__)?pgha_({names})\b(\.\w+)*( \| pgha\.cluster\.normalise\('\w+'\))?"
+    read = rf"pgha_config\.({names})\b(\.\w+)*"
     assert not in_expressions(rf"{read} *(\| *(default|d)\b|is (not |un)?defined)")
     assigned = re.compile(rf"^pgha_({names}):", re.MULTILINE)
     assert not [

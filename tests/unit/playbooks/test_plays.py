@@ -17,8 +17,8 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Pl
 from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 PLAYBOOKS = PROJECT / "playbooks"
-NO_VERBS = ("confirm", "converge", "lab", "refuse", "set_up", "set_up_backups", "set_up_clients")
-VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
+NO_VERBS = ("confirm", "converge", "lab", "refuse", "validate", "set_up", "set_up_backups", "set_up_clients")
+VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS and path.stem[0] != "_")
 
 
 @functools.cache
@@ -34,23 +34,26 @@ def plays(playbook: str) -> list[dict[str, Any]]:
 @pytest.mark.parametrize("verb", VERBS)
 def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
     """The controller is not an inventory host, so it finds the secrets only through vars_files."""
-    derived = house.load(PLAYBOOKS / "vars/cluster.yml")
+    derived = set(house.load(PLAYBOOKS / "vars/cluster.yml")) - {"pgha_config"}
     for play in plays(f"{verb}.yml"):
         text = repr(play)
         read = [name for name in derived if name in text]
         assert not read or "vars/cluster.yml" in play.get("vars_files", ()), (play["name"], read)
 
 
-@pytest.mark.parametrize("verb", [verb for verb in VERBS if verb != "monitoring_config"])
-def test_the_first_play_on_the_hosts_checks_that_none_is_excluded(verb: str) -> None:
-    first = next(play for play in plays(f"{verb}.yml") if "pgha_" in play["hosts"])
-    assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/all_servers.yml"
+@pytest.mark.parametrize("verb", [*VERBS, "confirm", "converge", "refuse"])
+def test_a_playbook_begins_with_the_task_that_resolves_the_configuration_and_refuses_a_limit(verb: str) -> None:
+    assert "pgha.cluster._resolve" in plays(f"{verb}.yml")[0]["tasks"][0]
 
 
 @pytest.mark.parametrize("verb", VERBS)
 def test_servers_keep_modules_compiled_and_the_controller_keeps_its_own_python(verb: str) -> None:
     for play in plays(f"{verb}.yml"):
-        wanted = None if play["hosts"] == "localhost" else "{{ pgha_module_environment }}"
+        wanted = (
+            None
+            if "localhost" in play["hosts"] and "hostvars" not in play["hosts"]
+            else "{{ pgha_module_environment }}"
+        )
         assert play.get("environment") == wanted, play["name"]
 
 

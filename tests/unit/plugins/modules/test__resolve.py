@@ -3,8 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The first task of every playbook that changes a cluster, on a real inventory."""
 
+import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory import written
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
 
 UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "secret"}
 
@@ -73,3 +75,50 @@ all:
 def test_a_secret_that_yaml_read_as_a_number_gets_a_warning():
     (warning,) = written.warnings("pgha_fence_devices", [{"level": 1, "secrets": {"password": 342391, "key": "0123"}}])
     assert "secrets.password" in warning and "342391" not in warning
+
+
+def test_the_status_reads_no_unrelated_variable(tmp_path):
+    """One may be wrong, or wait for a password manager that is down."""
+    asked = tmp_path / "asked"
+    users = [{"name": "shop", "password": f"{{{{ lookup('pipe', 'touch {asked}') }}}}"}]
+    wrong = {
+        "pgha_users": users,
+        "pgha_backup": "{{ a_typo }}",
+        "pgha_rejoin": "nonsense",
+        "pgha_tls": {"key": "/none"},
+    }
+    (tmp_path / "more.yml").write_text(yaml.safe_dump({"all": {"vars": wrong}}))
+    playbooks = Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE, tmp_path / "more.yml")
+    assert playbooks.status()["state"] == "unknown"
+    assert "Check the preconditions" in playbooks.run("failover", pgha_target="n1").output
+    assert not asked.exists()
+
+
+def test_a_value_is_resolved_once_unless_it_can_still_change(tmp_path):
+    counted = tmp_path / "counted"
+    host = {
+        "pgha_stack": " Vote",
+        "pgha_cluster_name": f"{{{{ lookup('pipe', 'echo >>{counted}; echo Shop') }}}}",
+        "pgha_memory": "{{ ansible_facts.size | default('1GB') }}",
+        "pgha_clone_max_rate": "{{ postgresql_port | default(1) }}",
+    }
+    values = show(
+        "[pgha_config.stack, pgha_config.cluster_name, pgha_config.memory,"
+        " pgha_config.clone_max_rate, pgha_config.target]"
+    )
+    tasks = [
+        {"pgha.cluster._resolve": {}, "register": "pgha_config"},
+        {"ansible.builtin.set_fact": {"cacheable": True, "size": "8GB"}},
+        {**values, "vars": {"postgresql_port": 64, "pgha_target": "n2"}},
+        show("pgha_config.cluster_name"),
+    ]
+    assert evaluate(tmp_path, {"tasks": tasks}, hosts={"n1": host})[0] == ["vote", "shop", "8GB", 64, "n2"]
+    assert counted.read_text() == "\n"
+
+
+def test_the_result_is_not_printed(tmp_path):
+    result = Playbooks(PROJECT / "inventories/lab_vote", UNREACHABLE | {"lab_fence_password": "Hush6"}).must(
+        "validate", "-v"
+    )
+    assert "cluster " in result.output
+    assert "Hush6" not in result.output

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 
 
@@ -24,7 +25,7 @@ def program(directory: Path, text: str) -> str:
 
 def test_the_status_is_converted(tmp_path: Path) -> None:
     said = {"name": "n1", "peer": "n2", "role": "primary", "reign": 1, "postgres": "primary", "arbiter": "alive"}
-    view = gateway.look(run, "n1", program(tmp_path, f"echo '{json.dumps(said)}'"))
+    view = crm_keys(gateway.look(run, "n1", program(tmp_path, f"echo '{json.dumps(said)}'")))
     assert (view["cluster_running"], view["promoted"]) == (True, ["n1"])
 
 
@@ -33,7 +34,7 @@ def test_the_state_file_is_used_when_the_agent_does_not_respond(
 ) -> None:
     monkeypatch.setattr(gateway, "STATE", tmp_path)
     (tmp_path / "record.json").write_text('{"reign": 2, "role": "primary"}', encoding="utf-8")
-    view = gateway.look(run, "n1", program(tmp_path, "echo 'pgha-agent does not respond' >&2; exit 4"))
+    view = crm_keys(gateway.look(run, "n1", program(tmp_path, "echo 'pgha-agent does not respond' >&2; exit 4")))
     assert view["cluster_running"] is False
     assert view["itself"] == {"n1": {"pgha-data": "ready", "pgha-role": "primary"}}
 

@@ -36,3 +36,11 @@ def test_anything_else_needs_a_full_run(found: list[dict[str, Any]], more: dict[
     result = run_module("cluster_deploy_check", {"servers": servers, "actions": KEPT, "since": SAME, **more})
     assert result["due"] is not said.startswith("Nothing")
     assert " ".join(result["lines"]).startswith(said)
+
+
+@pytest.mark.parametrize(("found", "phases"), [([PRIMARY, STANDBY], ["hosts", "access"]), ([STANDBY, STANDBY], None)])
+def test_only_a_healthy_cluster_skips_phases(found, phases):
+    servers = [{"name": f"n{number}", **node} for number, node in enumerate(found, 1)]
+    changed = {"since": {**SAME, "n1": ["x"]}, "phases": ["access", "hosts", "access"]}
+    result = run_module("cluster_deploy_check", {"servers": servers, "actions": KEPT, **changed})
+    assert (None if result["full"] else result["phases"]) == phases

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 
 
@@ -56,3 +57,26 @@ def test_a_refusal_gives_the_reason_and_the_next_step() -> None:
     assert refused["failed"] is True
     assert "n2 is not a synchronous standby" in refused["msg"]
     assert "-e pgha_accept=long_transaction" in check(age=90.0)["msg"]
+
+
+IDLE, UPDATES = {"updates": 0}, {"updates": 3}
+
+
+def test_only_hosts_with_updates_reboot_and_the_holder_of_the_proxy_vip_is_the_last():
+    hosts = {"n1": IDLE, "n2": {"changed": True}, "p1": {**UPDATES, "holds_vip": True}, "p2": UPDATES, "v1": IDLE}
+    result = check(waiting=False, which="os_updates", hosts=hosts, proxies=["p1", "p2"])
+    assert (result["standbys"], result["primary"], result["hosts"]) == (["n2"], "", ["p2", "p1"])
+
+
+@pytest.mark.parametrize(
+    ("hosts", "refusal", "accept"),
+    [
+        ({"v1": {}}, "v1 is unreachable", None),
+        ({"b1": {"busy": True}}, "A backup job is running on b1", "backup_running"),
+        ({"p1": IDLE}, "p1 is the only proxy host", "proxy_outage"),
+    ],
+)
+def test_a_reboot_that_costs_more_than_a_switchover_is_refused(hosts, refusal, accept):
+    given = {"which": "reboot", "hosts": {"n1": IDLE, "n2": IDLE, **hosts}, "proxies": ["p1"]}
+    assert refusal in check(**given)["msg"]
+    assert check(**given, accept=["backup_running", "proxy_outage"]).get("failed", False) is (accept is None)

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import gateway as agent
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.facts import view_of
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gateway
@@ -19,7 +20,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model impor
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import fence_probe
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import Cluster, of_pacemaker
 from ansible_collections.pgha.cluster.plugins.modules import fence_check
-from ansible_collections.pgha.cluster.tests.support.agent_reports import view_of
 from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import VERSIONS, FakePacemaker, fixture
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 from ansible_collections.pgha.cluster.tests.support.modules import module_with
@@ -219,7 +219,7 @@ def test_a_fence_test_under_pgha_agent(monkeypatch: pytest.MonkeyPatch) -> None:
     """pgha-agent reports the standby as absent while it is off, and as present afterwards."""
     switch = Switch()
 
-    def look(_run: object, _name: str = "") -> dict[str, Any]:
+    def look(_run: object, _name: str = ""):
         heard = {"role": "standby", "postgres": "standby", "reign": 1}
         # Absent at the first query after the power cycle, then present.
         fresh = "on" not in switch.actions or looks.pop(0)

@@ -14,7 +14,10 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import gateway as agent
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Member
+from ansible_collections.pgha.cluster.plugins.module_utils.model.report import ManagerReport
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.modules import server_info
 from ansible_collections.pgha.cluster.tests.support.module_process import start_module
 
@@ -47,7 +50,7 @@ class Tools:
 @pytest.fixture(autouse=True)
 def _no_agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(server_info, "which", lambda program: f"/usr/bin/{program}")
-    monkeypatch.setattr(agent, "look", lambda _run, name="": {"cluster_running": False, "asked": name})
+    monkeypatch.setattr(agent, "look", lambda _run, name="": ManagerReport(Member(name)))
 
 
 def look(**asked: Any) -> dict[str, Any]:
@@ -60,7 +63,7 @@ def look(**asked: Any) -> dict[str, Any]:
 def test_only_requested_facts_are_returned() -> None:
     assert look() == {
         "postgres": {},
-        "crm": {"cluster_running": False, "asked": "n1"},
+        "crm": crm_keys(ManagerReport(Member("n1"))),
         "addresses": ["10.0.0.11", "fe80::1"],
     }
 
@@ -77,9 +80,9 @@ def test_the_cluster_manager_is_queried_once(monkeypatch: pytest.MonkeyPatch) ->
     """The cluster state and the fence checks then refer to the same moment."""
     asked: list[str] = []
 
-    def answer(_run: object, name: str = "") -> dict[str, Any]:
+    def answer(_run: object, name: str = ""):
         asked.append(name)
-        return {"cluster_running": False}
+        return ManagerReport(Member(name))
 
     monkeypatch.setattr(agent, "look", answer)
     assert look(fence_devices=[])["fencing"] == {}

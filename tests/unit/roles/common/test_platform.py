@@ -27,7 +27,7 @@ HOSTS = {
     "bookworm": _platform("Debian", "12.9", expected="postgresql-15"),
     "trixie": _platform("Debian", "13.1", expected="postgresql-17"),
     "bullseye": _platform("Debian", "11.11", postgresql_version="13", expected="postgresql-13"),
-    "noble1": _platform("Ubuntu", "24.04", postgresql_version="16", expected="postgresql-16"),
+    "noble1": _platform("Ubuntu", "24.04", expected="postgresql-16"),
     "noble2": _platform("Ubuntu", "24.04", postgresql_version="16", expected="postgresql-16"),
 }
 
@@ -39,7 +39,7 @@ def test_deploy_warns_once_per_untested_host_and_continues(tmp_path: Path) -> No
         for task in house.mappings(house.load(path))
         if task.get("ansible.builtin.include_role") == {"name": "pgha.cluster.common"}
     ]
-    assert warning[0] in house.mappings(house.load(PROJECT / "playbooks/converge.yml"))
+    assert warning[0] in house.mappings(house.load(PROJECT / "playbooks/_inspect.yml"))
     preflights = [
         {"ansible.builtin.include_role": {"name": f"pgha.cluster.{role}", "tasks_from": "preflight", "public": True}}
         for role in ("host", "postgresql")
@@ -70,3 +70,11 @@ def test_only_the_common_role_manages_packages_and_loads_platform_variables() ->
     pattern = re.compile(r"ansible\.builtin\.(apt|package):|ansible_facts\['os_family'\]")
     paths = house.files("roles/*/tasks/*.yml", "roles/*/handlers/*.yml", "playbooks/*.yml")
     assert {path.parents[1].name for path in paths if pattern.search(path.read_text("utf-8"))} == {"common"}
+
+
+def test_a_python_that_cannot_import_our_modules_is_refused(tmp_path: Path) -> None:
+    facts = {"ansible.builtin.set_fact": {"cacheable": True, "python": {"version_info": "{{ version }}"}}}
+    check = {"ansible.builtin.import_tasks": str(PROJECT / "playbooks/tasks/require_python.yml")}
+    hosts = {"jammy": {"version": [3, 10, 12, "final", 0]}, "bookworm": {"version": [3, 11, 2, "final", 0]}}
+    done = play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": [facts, check]}, hosts=hosts)
+    assert set(re.findall(r"(\w+) has Python ([\d.]+),", done.stdout)) == {("jammy", "3.10")}

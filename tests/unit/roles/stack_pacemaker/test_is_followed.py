@@ -31,7 +31,7 @@ def is_followed(directory: Path, situation: str, system_id: str, history: str, t
     variables = {
         "postgresql_bin_directory": str(directory),
         "postgresql_data_directory": str(directory),
-        "__stack_pacemaker_topology": {"virtual": {"replication": {"address": "10.0.1.100"}}},
+        "pgha_topology": {"virtual": {"replication": {"address": "10.0.1.100"}}},
     }
     script = Template(TEMPLATE.read_text("utf-8")).render(variables)
     return subprocess.run(["sh", "-c", script], stderr=subprocess.DEVNULL, timeout=10, check=False).returncode == 0

@@ -103,7 +103,7 @@ def test_a_lagging_standby_is_not_made_synchronous(tmp_path: Path, mode: str, st
     """The resource agent picks the first streaming standby."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
     answers = """case $* in *67108864*) echo n2 ;; *) printf 'n2|STREAMING|ASYNC\\nn22|STREAMING|ASYNC\\n' ;; esac"""
-    output = run_psql(tmp_path, answers, STANDBYS, __stack_pacemaker_input_replication_mode=mode).stdout
+    output = run_psql(tmp_path, answers, STANDBYS, pgha_replication_mode=mode).stdout
     assert output == f"n2|{state}|ASYNC\nn22|STREAMING|ASYNC\n"
 
 

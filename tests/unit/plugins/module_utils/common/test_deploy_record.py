@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import deploy_record
+from ansible_collections.pgha.cluster.plugins.module_utils.common import deploy_phases, deploy_record
 
 NOW = {"asked": "a", "at": 1000.0, "traces": {"/etc/hosts": "1", "services": "a.service b.service"}}
 
@@ -38,7 +38,7 @@ def changed(**traces: str) -> dict[str, Any]:
     ],
 )
 def test_every_difference_is_reported(record: dict[str, Any], said: list[str]) -> None:
-    assert deploy_record.differences(record, NOW) == said
+    assert deploy_record.compare(record, NOW)[0] == said
 
 
 def _replaced(path: Path) -> None:
@@ -76,3 +76,27 @@ def test_the_fingerprint_of_a_proc_file_is_stable() -> None:
     before = deploy_record.files([name])
     assert before[name].endswith(" 0")
     assert deploy_record.files([name]) == before
+
+
+@pytest.mark.parametrize(
+    ("record", "phases"),
+    [
+        (NOW, []),
+        ({**NOW, "inputs": {"pgha_users": "1"}}, ["pgpool"]),
+        ({**NOW, "inputs": {"postgresql_hba": "1", "haproxy_max_lag": "1"}}, ["access", "haproxy"]),
+        ({**NOW, "inputs": {"pgha_users": "1", "pgha_stack": "1"}}, list(deploy_phases.PHASES)),
+        (changed(**{"/etc/postgresql/15/main/pg_hba.conf": "2"}), ["access"]),
+        (changed(**{"/etc/postgresql/15/main/start.conf": "2"}), list(deploy_phases.PHASES)),
+        (changed(services="pgha-pgbouncer.service"), ["pgbouncer"]),
+        (changed(services="pgha-agent.service"), list(deploy_phases.PHASES)),
+        ({**NOW, "at": 1000.0 - 8 * 86400}, list(deploy_phases.PHASES)),
+    ],
+)
+def test_only_a_change_that_is_known_to_be_local_skips_phases(record, phases):
+    assert deploy_record.compare(record, NOW)[1] == phases
+
+
+def test_the_phase_nodes_never_runs_without_the_facts_and_checks_of_hosts():
+    for phases in (*deploy_phases.VARIABLES.values(), *deploy_phases.STATE.values()):
+        assert "nodes" not in phases or "hosts" in phases
+    assert [deploy_phases.needs_facts([phase]) for phase in ("hosts", "access", "backups")] == [False, False, True]

@@ -12,12 +12,12 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter.fencing import fence_primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.agent import config
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import facts
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import report
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import fence_delay, race
+from ansible_collections.pgha.cluster.tests.support.agent_reports import view_of
 from ansible_collections.pgha.cluster.tests.support.agents import STATUS, settings
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
 
@@ -58,7 +58,7 @@ def test_an_invalid_duration_is_refused_by_name(value: object) -> None:
 )
 def test_pgha_agent_reports_its_delay_only_where_a_race_is_possible(changed: dict[str, Any], seconds: int) -> None:
     told = report.of_cluster(config.config_of(settings(timing={"head_start": 15}, **changed)))
-    assert milliseconds(facts.view_of(STATUS | told)["properties"]["priority-fencing-delay"], -1) == seconds * 1000
+    assert milliseconds(view_of(STATUS | told)["properties"]["priority-fencing-delay"], -1) == seconds * 1000
 
 
 def test_both_cib_templates_have_the_delay_of_the_devices(tmp_path: Path) -> None:
@@ -69,7 +69,7 @@ def test_both_cib_templates_have_the_delay_of_the_devices(tmp_path: Path) -> Non
         (line,) = re.findall(r"priority-fencing-delay=\{\{.*?\}\}", template)
         for device, witness, delay in cases:
             primitives = fence_primitives([{"name": "d", "server": "n1", **device}], "/nowhere", [])
-            known = {"line": line, "fencing_primitives": primitives, f"__stack_{stack}_topology": {"vote": witness}}
+            known = {"line": line, "fencing_primitives": primitives, "pgha_topology": {"vote": witness}}
             tasks.append({"assert": {"that": f"line == 'priority-fencing-delay={delay}'"}, "vars": known})
     played = play_here(tmp_path, {"hosts": "all", "gather_facts": False, "tasks": tasks})
     assert played.returncode == 0, played.stdout

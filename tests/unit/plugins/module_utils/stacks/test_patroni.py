@@ -10,6 +10,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_sta
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni import settings
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni.report import report_of
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.patroni import PatroniStack
 
 NODES = ("db-1", "db-2", "db-3")
@@ -29,7 +30,9 @@ def answers(roles, *, up=NODES, down=(), configuration=None):
     for name in up:
         gateway = Gateway(name, dict.fromkeys(NODES, ""), 8009, {}, 2281, "", "", "")
         leads = "leader" in roles.values()
-        crm = report_of(gateway, {"state": "running"}, cluster_of(roles), leader if leads else {}, verified=True)
+        crm = crm_keys(
+            report_of(gateway, {"state": "running"}, cluster_of(roles), leader if leads else {}, verified=True)
+        )
         crm["zookeeper"] = {one: one not in down for one in ("db-1", "db-2", "v1")}
         crm["configuration"] = configuration or {"synchronous_mode": True}
         role = "primary" if roles.get(name) == "leader" else "standby"

@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdicts of the preflight."""
+
+import time
+from dataclasses import asdict
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.model.ports import Port
+from ansible_collections.pgha.cluster.plugins.module_utils.operations import preflight
+from ansible_collections.pgha.cluster.plugins.modules import _preflight_check
+
+PORT = asdict(Port("n1", "PostgreSQL", 5432))
+DEBIAN = {"os_family": "Debian", "distribution": "Debian", "distribution_major_version": "12"}
+DEVICE = {"name": "bmc", "server": "n2", "agent": "fence_ipmilan"}
+
+
+def obstacles(facts=None, clock=0, other=None, **probes):
+    def host(name, facts, probes, now):
+        found = {"started": now, "ended": now, "blocked": [], "fencing": [], **probes}
+        return {"name": name, "node": True, "facts": DEBIAN | facts, "probes": found}
+
+    now = time.time()
+    hosts = [host("n1", facts or {}, probes, now + clock), host("n2", {}, other or {}, now)]
+    return _preflight_check.decide({"hosts": hosts, "ports": [PORT], "since": now})["obstacles"]
+
+
+@pytest.mark.parametrize(
+    ("found", "expected"),
+    [
+        ({}, []),
+        ({"facts": {"python": {"version_info": [3, 10, 12]}}}, ["python"]),
+        ({"facts": {"os_family": "RedHat"}}, ["platform"]),
+        ({"facts": {"distribution_major_version": "13"}}, ["platform"]),
+        ({"clock": 60}, ["clock"]),
+        ({"clock": -60}, ["clock"]),
+        ({"free_bytes": {"/srv": preflight.MIN_FREE_BYTES - 1}}, ["space"]),
+        ({"listeners": {"5432/tcp": "docker.service"}}, ["port"]),
+        ({"listeners": {"5432/tcp": "postgresql@15-main.service", "22/tcp": "ssh.service"}}, []),
+        ({"taken_vips": ["10.0.0.100"]}, ["vip"]),
+        ({"taken_vips": ["10.0.0.100"], "other": {"own_vips": ["10.0.0.100"]}}, []),
+        ({"fencing": [DEVICE]}, []),
+        ({"fencing": [{**DEVICE, "power": "off"}]}, ["fencing"]),
+        ({"root": False, "removes_ipc": True, "blocked": [PORT]}, ["root", "remove_ipc", "firewall"]),
+    ],
+)
+def test_every_obstacle_is_reported(found, expected):
+    assert obstacles(**found) == expected

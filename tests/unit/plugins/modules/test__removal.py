@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a removal, with real PostgreSQL processes."""
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
+from ansible_collections.pgha.cluster.plugins.module_utils.node import removal
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import plain, start_guard
+from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+
+
+def only_reads(argv, **options):
+    assert argv[0].endswith("pg_controldata"), argv
+    return run(argv, **options)
+
+
+def test_a_node_whose_role_has_changed_since_the_plan_is_not_touched(tmp_path, monkeypatch):
+    monkeypatch.setattr(removal, "JOURNAL", tmp_path / "journal")
+    (tmp_path / start_guard.NAME).touch()
+    with local_postgres() as primary:
+        standby, steps = primary.standby(), removal.Removal("shop", only_reads)
+        with pytest.raises(PghaError, match="promoted"):
+            steps.stop_standby(removal.Instance("unit", primary.data, primary.bin, tmp_path, primary.port))
+        with pytest.raises(PghaError, match="no longer the primary"):
+            steps.free_primary(removal.Instance("unit", standby.data, standby.bin, tmp_path, standby.port), [])
+
+
+def test_the_plain_server_waits_for_no_standby_and_keeps_the_other_settings():
+    with local_postgres() as server:
+        server.sql("ALTER SYSTEM SET synchronous_standby_names = 'n2'", "ALTER SYSTEM SET work_mem = '7MB'")
+        server.stop()
+        (server.data / "conf.d").mkdir()
+        (server.data / "conf.d/50-pgha.conf").write_text(
+            "archive_mode = on\narchive_command = '/usr/local/sbin/pgha-pgbackrest-archive %p'\nmax_connections = 77\n"
+        )
+        (server.data / start_guard.NAME).write_text("include_dir '/no/permit'\n")
+        (server.data / "standby.signal").touch()
+        with (server.data / "postgresql.conf").open("a") as conf:
+            conf.write("include_dir = 'conf.d'\ninclude '/var/lib/pgha/rep_mode.conf' # added by pgsql RA\n")
+            conf.write(f"include_if_exists '{server.data / start_guard.NAME}' # placed by pgha.cluster\n")
+        plain.configure(server.data, server.data)
+        server.start()
+        shown = server.sql(
+            "SHOW work_mem", "SHOW max_connections", "SHOW archive_mode", "SHOW synchronous_standby_names"
+        )
+        assert (shown.split(), server.sql("SELECT pg_is_in_recovery()")) == (["7MB", "77", "off"], "f")
+        assert plain.is_plain(server.data)
