@@ -22,9 +22,9 @@ CONFIGURATION = ROOT / "docs" / "site"
 
 NAVIGATION = {
     "Overview": ["docs/choosing-a-stack", "docs/architecture", "docs/limits", "docs/benchmarks"],
-    "Operation": ["docs/installing", "docs/guides/README", "docs/runbooks/README"],
+    "Operation": ["docs/tutorial", "docs/installing", "docs/guides/README", "docs/runbooks/README"],
     "Look-up": ["docs/reference/README", "Plugins <collection/index>", "docs/glossary", "Changelog <CHANGELOG>"],
-    "Development": ["CONTRIBUTING", "docs/testing", "docs/adr/README"],
+    "Development": ["CONTRIBUTING", "docs/testing", "docs/stack-operations", "docs/adr/README"],
 }
 """The top level of the site. A directory's README adds the pages that its tables link to."""
 

@@ -50,6 +50,7 @@ files:
   /etc/sysctl.d/50-pgha.conf: kernel settings
   /etc/apt/apt.conf.d/52pgha: excludes the cluster's packages from `unattended-upgrades`
   /etc/needrestart/conf.d/pgha.conf: keeps `needrestart` from restarting the cluster's services
+  /etc/needrestart/conf.d/pgha-host.conf: the same for the proxies, the witness and ZooKeeper
   /etc/sudoers.d/pgha-agent: the privileged actions of `pgha-agent`
   /usr/bin/pgha-agent: the [command](cli.md) and daemon
   /usr/local/bin/pgha: the [command](node-services.md) on every node
@@ -63,6 +64,7 @@ files:
   /var/lib/pgha-node: the event log, and the attempts of the automatic rejoin
   /var/lib/pgha-backup: the last check of the repository, and the last verification
   /var/lib/pgha-upgrade.json: the journal of a major upgrade that is not complete
+  /var/lib/pgha-removal: exists while `remove_cluster.yml` restarts the primary
   /var/lib/pgha-copies: disk images saved when a DRBD split brain was resolved
   /var/lib/pgha-deploy-<cluster>.json: the deploy record
   /run/pgha-agent: the control socket of `pgha-agent`

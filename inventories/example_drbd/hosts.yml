@@ -27,7 +27,7 @@ all:
           pgha_disk: /dev/disk/by-id/nvme-eui.0025385b71b00001
           # How the other node powers this one off. Without that proof there is no failover. List one device per power supply
           # path; different levels are tried in order (fencing topology).
-          # An on-board BMC or a hypervisor fails with its host: add a second level (roles/fencing/README.md).
+          # An on-board BMC or a hypervisor fails with its host: add a second level (docs/guides/fencing.md).
           # For a virtual machine, use its hypervisor:
           # pgha_fence_devices:
           #   - name: fence-db1

@@ -25,7 +25,7 @@ all:
           # How the other node powers this one off. Without that proof, no node takes over from an unresponsive one. List one
           # device per power supply path; different levels are tried in order. If neither node has a fence device, set
           # pgha_replication_mode: strict.
-          # An on-board BMC or a hypervisor fails with its host: add a second level (roles/fencing/README.md).
+          # An on-board BMC or a hypervisor fails with its host: add a second level (docs/guides/fencing.md).
           # For a virtual machine, use its hypervisor:
           # pgha_fence_devices:
           #   - name: fence-db1

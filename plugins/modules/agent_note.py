@@ -16,6 +16,7 @@ description:
     This module keeps them in a file on each node.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   name:
     description: The node that the attributes describe.

@@ -16,6 +16,7 @@ description:
   - Takes the memory limit of a container into account. Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

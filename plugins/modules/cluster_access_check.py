@@ -17,6 +17,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   bypasses:
     description: The key C(bypasses) of the result of the filter P(pgha.cluster.proxy_access#filter).

@@ -17,6 +17,7 @@ description:
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
+  - pgha.cluster.attributes.internal
 options:
   operation:
     description: What is to be done.

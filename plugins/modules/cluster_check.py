@@ -17,6 +17,7 @@ description:
   - Accepts values of any type, and normalises them like P(pgha.cluster.normalise#filter) before it checks them.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 attributes:
   check_mode:
     support: full

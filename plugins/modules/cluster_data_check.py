@@ -18,6 +18,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   servers:
     description: The result of the filter P(pgha.cluster.discovered#filter).

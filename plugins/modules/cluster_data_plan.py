@@ -32,6 +32,7 @@ description:
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
+  - pgha.cluster.attributes.internal
 options:
   primary:
     description: The node that the cluster starts from while it has no verified data.

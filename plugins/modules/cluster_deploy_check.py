@@ -18,6 +18,7 @@ description:
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
+  - pgha.cluster.attributes.internal
 options:
   actions:
     description: What each node's data directory needs, as M(pgha.cluster.cluster_data_plan) returns it.

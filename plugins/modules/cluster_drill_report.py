@@ -17,6 +17,7 @@ description:
   - A drill that has not passed is a result, and not a failure of this module.
 extends_documentation_fragment:
   - pgha.cluster.attributes.drill
+  - pgha.cluster.attributes.internal
 options:
   expected:
     description: As for M(pgha.cluster.cluster_status).

@@ -17,6 +17,7 @@ description:
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
+  - pgha.cluster.attributes.internal
 options:
   target:
     description: The node to be rebuilt. Empty for every reachable node that is not streaming.

@@ -19,6 +19,7 @@ description:
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
+  - pgha.cluster.attributes.internal
 options:
   command:
     description: The C(ansible-playbook) command up to the name of the playbook, for advice.

@@ -20,6 +20,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.discovered
   - pgha.cluster.discovered.membership
+  - pgha.cluster.attributes.internal
 options:
   target:
     description: The node to be removed.

@@ -19,6 +19,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.discovered
   - pgha.cluster.discovered.planned
+  - pgha.cluster.attributes.internal
 options:
   which:
     description:

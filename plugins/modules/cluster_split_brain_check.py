@@ -17,6 +17,7 @@ description:
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
+  - pgha.cluster.attributes.internal
 options:
   victim:
     description: The node that discards the writes that its peer lacks.

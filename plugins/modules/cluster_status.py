@@ -18,6 +18,7 @@ description:
   - Changes nothing, except that it writes the report to O(path) and O(html).
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 attributes:
   check_mode:
     support: full

@@ -18,6 +18,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.discovered
   - pgha.cluster.discovered.planned
+  - pgha.cluster.attributes.internal
 options:
   target:
     description: The node that is to become primary. Empty for the standby with the least lag.

@@ -18,6 +18,7 @@ description:
   - Changes nothing.
 extends_documentation_fragment:
   - pgha.cluster.discovered
+  - pgha.cluster.attributes.internal
 """
 
 EXAMPLES = r"""

@@ -27,6 +27,7 @@ description:
   - Run it with C(throttle=1) after the file is installed on every node, so that only one node restarts at a time.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   content:
     description: The content of C(corosync.conf), or in check mode its future content.

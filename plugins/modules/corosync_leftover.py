@@ -20,6 +20,7 @@ description:
   - Fails if the configuration is the packaged one but the CIB contains other nodes, resources or constraints.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   config:
     description: Corosync's configuration file.

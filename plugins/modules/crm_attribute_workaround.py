@@ -22,6 +22,7 @@ description:
   - The former name C(pgha.cluster.crm_attribute_mend) still works.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   path:
     description: Path of C(crm_attribute).

@@ -18,6 +18,8 @@ description:
   - The former name C(pgha.cluster.crm_claim) still works.
 notes:
   - Requires C(cibadmin) and a running cluster on this node.
+extends_documentation_fragment:
+  - pgha.cluster.attributes.internal
 options:
   resource:
     description: The PostgreSQL primitive.

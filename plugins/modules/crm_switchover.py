@@ -23,6 +23,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.poolers
+  - pgha.cluster.attributes.internal
 attributes:
   check_mode:
     support: full

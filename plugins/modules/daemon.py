@@ -20,6 +20,7 @@ description:
   - A file with a timestamp in the future is ignored, because the clock was set back since it changed.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   name:
     description: The name of the unit, with its suffix.

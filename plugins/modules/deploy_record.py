@@ -21,6 +21,7 @@ description:
     the role variables.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   state:
     description: V(recorded) writes the record if anything differs; V(compared) changes nothing.

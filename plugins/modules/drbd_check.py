@@ -19,6 +19,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   servers:
     description: The nodes.

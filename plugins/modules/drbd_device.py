@@ -22,6 +22,7 @@ description:
     Any metadata then counts as this resource's.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   resource:
     description: Name of the resource.

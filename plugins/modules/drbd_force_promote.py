@@ -24,6 +24,7 @@ description:
   - The former name C(pgha.cluster.drbd_claim) still works.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   resource:
     description: Name of the DRBD resource.

@@ -18,6 +18,7 @@ description:
   - Run it as root on every node. It acts only on the primary.
 extends_documentation_fragment:
   - pgha.cluster.attributes.drill
+  - pgha.cluster.attributes.internal
 options:
   state:
     description: V(present) replaces what an earlier drill has left.

@@ -17,6 +17,7 @@ description:
     and a transient systemd unit ends a stall.
 extends_documentation_fragment:
   - pgha.cluster.attributes.drill
+  - pgha.cluster.attributes.internal
 options:
   fault:
     description:

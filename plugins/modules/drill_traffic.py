@@ -20,6 +20,7 @@ requirements:
   - psycopg2
 extends_documentation_fragment:
   - pgha.cluster.attributes.drill
+  - pgha.cluster.attributes.internal
 options:
   state:
     description:

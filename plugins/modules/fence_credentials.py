@@ -20,6 +20,7 @@ description:
   - The diff shows file names, never contents.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   directory:
     description: The directory. It belongs to this module; nothing else may be kept in it.

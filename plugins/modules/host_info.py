@@ -17,6 +17,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   list_packages:
     description: The command that lists packages as C(status:name), with the status C(installed) for installed ones.

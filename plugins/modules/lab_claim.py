@@ -19,6 +19,7 @@ description:
   - Records the lab in its directory, so that a lab created concurrently cannot take the same subnets.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   name:
     description: Name of the lab. Up to 11 lower-case letters and digits, a letter first.

@@ -18,6 +18,7 @@ description:
   - Writes each server's hardware identity and BMC configuration, and the lab's C(known_hosts) file.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   name:
     description: Name of the lab.

@@ -20,6 +20,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.lab
+  - pgha.cluster.attributes.internal
 options:
   files:
     description: Directories that are copied over the root file system, in order.

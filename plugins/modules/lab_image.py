@@ -18,6 +18,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.lab
+  - pgha.cluster.attributes.internal
 options:
   files:
     description: A directory that is copied over the image's root file system.

@@ -19,6 +19,7 @@ description:
   - With O(state=absent) the containers, BMCs and BMC addresses are removed, even those of a partial lab.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   name:
     description: Name of the lab.

@@ -18,6 +18,7 @@ description:
   - Restarts nothing. Give the link to M(pgha.cluster.daemon) for that.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   path:
     description: The directory that holds C(releases) and C(current).

@@ -17,6 +17,7 @@ description:
   - Other keys stay as they are, and so do further entries of a list.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   settings:
     description: The keys and their values.

@@ -18,6 +18,7 @@ description:
   - Changes nothing in a PostgreSQL that is stopped, starting, or a primary.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 attributes:
   check_mode:
     support: full

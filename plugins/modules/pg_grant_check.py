@@ -17,6 +17,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   users:
     description: The roles of C(pgha_users) in canonical form, without passwords.

@@ -17,6 +17,7 @@ description:
   - Fails if the character set of a locale is not the encoding of its database.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   databases:
     description: Mappings with C(locale), and optionally C(encoding), which is UTF8 by default.

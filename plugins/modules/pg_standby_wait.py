@@ -19,6 +19,7 @@ description:
   - Run it as PostgreSQL's operating system user, so that no password is needed.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   data_directory:
     description: The data directory.

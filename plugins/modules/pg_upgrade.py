@@ -17,6 +17,7 @@ description:
   - V(begun) writes the journal C(/var/lib/pgha-upgrade.json), from which the later steps take the paths and the role.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   state:
     description:

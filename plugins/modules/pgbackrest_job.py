@@ -17,6 +17,7 @@ description:
   - Each call waits for a while and returns the progress. Repeat it with the same O(token) until it has finished.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   cluster:
     description: The name of the cluster, which is that of its stanza.

@@ -17,6 +17,7 @@ description:
   - M(pgha.cluster.pgbackrest_job) recovers the copy between V(planned) and V(stopping).
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   cluster:
     description: The name of the cluster, which is that of its stanza.

@@ -16,6 +16,7 @@ description:
   - Run it as C(postgres) on a node. It refuses a stanza that belongs to another database.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   cluster:
     description: The name of the cluster, which is that of its stanza.

@@ -15,6 +15,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   path:
     description: The resource agent. In check mode it need not be installed yet.

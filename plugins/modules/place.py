@@ -19,6 +19,7 @@ description:
     file.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   files:
     description: The files and directories.

@@ -20,6 +20,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.poolers
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

@@ -16,6 +16,7 @@ description:
   - A running server gets its permit first. It needs neither a restart nor a reload.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   config_directory:
     description: The directory of C(postgresql.conf).

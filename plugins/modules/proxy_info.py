@@ -17,6 +17,7 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   hba_file:
     description: A C(pg_hba.conf) to read too.

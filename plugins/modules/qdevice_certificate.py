@@ -20,6 +20,7 @@ description:
   - A changed CA, for example after the witness was reinstalled, causes a new request.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   ca:
     description: The witness's CA certificate, as PEM.

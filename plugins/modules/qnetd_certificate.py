@@ -17,6 +17,7 @@ description:
   - Concurrent requests are signed one at a time.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 attributes:
   idempotent:
     support: partial

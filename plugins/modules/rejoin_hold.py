@@ -18,6 +18,7 @@ description:
   - Does nothing on a node without the automatic rejoin.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

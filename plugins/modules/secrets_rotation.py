@@ -17,6 +17,7 @@ description:
   - Changes no host. The playbook C(rotate_secrets) applies the new passwords.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 attributes:
   diff_mode:
     support: none

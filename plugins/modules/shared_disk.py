@@ -21,6 +21,7 @@ description:
   - Use M(pgha.cluster.shared_disk_check) to verify that the other node sees the same disk.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.attributes.internal
 options:
   device:
     description: The device.

@@ -16,6 +16,7 @@ description:
   - Runs on the controller and does not connect to the host.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
+  - pgha.cluster.attributes.internal
 options:
   msg:
     description: The text of the warning. Ansible shows identical warnings only once, so include the host name.

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The README's install recipe, word for word, and then a first day: a drill, a switchover and a crash.
+"""The commands of the tutorial, word for word, and then a crash.
 
 Only the addresses and the secrets of example_minimal change. Ansible has its default configuration, runs the installed
 archive, and logs in as a user with sudo.
 """
 
 import json
+import os
 import re
 import secrets
 import shlex
@@ -21,6 +22,23 @@ from ansible_collections.pgha.cluster.tests.support.users import SUDO_USER, add_
 
 EXAMPLE = Example("minimal", "jminimal", "10.150")
 VAULT_PASSWORD = secrets.token_hex(8)
+
+
+TUTORIAL = (PROJECT / "docs/tutorial.md").read_text()
+
+
+def blocks(language, *steps):
+    """Return the code blocks of these numbered sections of the tutorial."""
+    sections = [section for section in TUTORIAL.split("\n## ")[1:] if int(section.partition(".")[0]) in steps]
+    return "".join(re.findall(rf"```{language}\n(.*?)```", "".join(sections), re.S))
+
+
+def typed(cluster, home, *steps):
+    """Run sections in a new shell, as the tutorial says."""
+    commands = f". ~/ansible/bin/activate\n{blocks('sh', 1).splitlines()[-1]}\n{blocks('sh', *steps)}"
+    return type_into_a_shell(
+        commands, home, cluster.playbooks.shell_environment(), password=VAULT_PASSWORD, seconds=1200
+    )
 
 
 class UsersPlaybooks(InstalledPlaybooks):
@@ -55,10 +73,12 @@ def home(tmp_path_factory):
     return tmp_path_factory.mktemp("home")
 
 
-def test_the_readme_installs_and_deploys(cluster, application, home):
+def test_the_tutorial_installs_and_deploys(cluster, application, home):
     for server in cluster.lab:
         add_sudo_user(server)
-    recipe = re.search(r"^## Install it$.*?```sh\n(.*?)```", (PROJECT / "README.md").read_text(), re.M | re.S)[1]
+    recipe = blocks("sh", 1, 2, 3, 4)
+    if python := os.environ.get("PGHA_CONTROLLER_PYTHON"):
+        recipe = recipe.replace("python3 -m", f"{python} -m").replace("'ansible==12.*'", "ansible")
     cluster.playbooks = UsersPlaybooks(home, cluster.ssh_options)
     # In place of typing, the editor copies the files that have the lab's addresses and secrets.
     editor = home / "editor"
@@ -68,6 +88,8 @@ def test_the_readme_installs_and_deploys(cluster, application, home):
     output = type_into_a_shell(recipe, PROJECT, environment, password=VAULT_PASSWORD, seconds=1200)
     (cluster.work / "recipe.log").write_text(output)
     assert cluster.password not in (home / "inventory/group_vars/all.yml").read_text() + output
+    for line in blocks("text", 3, 4).replace("192.0.2.", f"{cluster.prefix}.0.").splitlines():
+        assert line.strip() in ("...", *map(str.strip, output.splitlines())), line
     application.must_have_status_ok()
 
 
@@ -80,19 +102,19 @@ def test_the_application_moves_in(cluster, application, home):
     application.start()
 
 
-def test_drill(cluster, application):
+def test_drill(cluster, application, home):
     with application.step("drill"):
-        output = cluster.playbooks.must(
-            "drill", pgha_confirm=cluster.cluster_name, pgha_output_directory=str(cluster.work)
-        ).output
-    [report] = cluster.work.glob("drill-*.json")
+        output = typed(cluster, home, 5)
+    [report] = home.glob("drill-*.json")
     assert [fault["rpo_commits"] for fault in json.loads(report.read_text())["faults"]] == [0] * 5
     # The drill would rebuild a former primary that does not rejoin by itself.
     assert "Copy the primary's data" not in output
 
 
-def test_switchover(application):
-    steps.must_switch_over(application)
+def test_switchover(cluster, application, home):
+    with application.step("switchover") as run:
+        typed(cluster, home, 6)
+        assert cluster.primary().name != run.primary.name
 
 
 def test_crash_and_rejoin(application):

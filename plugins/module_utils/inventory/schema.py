@@ -160,8 +160,9 @@ _CLUSTER = {
         default="sync",
         choices={
             "sync": "Commits wait for a standby. If none is left, the primary runs without a synchronous standby.",
-            "async": "Commits do not wait, and a failover may lose the latest ones. Only on `pacemaker`.",
-            "strict": "Commits always wait for the standby, even while it is down. Only on `keepalived` and `vote`.",
+            "async": "Commits do not wait, and a failover may lose the latest ones. On `pacemaker` and `patroni`.",
+            "strict": "Commits always wait for the standby, even while it is down. On `keepalived`, `vote` and "
+            "`patroni`.",
         },
         uniform=True,
     ),
@@ -263,7 +264,8 @@ _CLUSTER = {
         "str",
         Scope.CLUSTER,
         "What a former primary does after a failover. It acts only if its diverged WAL provably holds no acknowledged "
-        "commit, so never in `async` mode or after `failover.yml`.",
+        "commit, so never in `async` mode or after `failover.yml`. On `patroni`, Patroni rewinds without that "
+        "proof, also after `failover.yml`, and `clone` is refused.",
         spellings.keyword,
         default="rewind",
         choices={

@@ -6,10 +6,13 @@
 from __future__ import annotations
 
 import re
+import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
+import yaml
+from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import INTERNAL, VARIABLES
 from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
 
 from . import house
@@ -68,7 +71,10 @@ def test_variables_in_the_manual_exist() -> None:
         f"{house.name_of(page)}: pgha_{name}"
         for page in house.files("README.md", "docs/*.md")
         for name in re.findall(r"\bpgha_([a-z_]+)", page.read_text(encoding="utf-8"))
-        if name not in VARIABLES and name not in groups_and_roles and f"pgha_{name}" not in series
+        if name not in VARIABLES
+        and name not in INTERNAL
+        and name not in groups_and_roles
+        and f"pgha_{name}" not in series
     ]
     assert not unknown
 
@@ -101,3 +107,24 @@ def test_the_code_mentions_every_file_in_the_reference(sources: dict[Path, str])
     # The code composes most paths, so only the last literal component is compared.
     names = {path: re.findall(r"[\w.-]{5,}", re.sub(r"<\w+>", "/", path))[-1].strip(".-") for path in files}
     assert not [path for path, name in names.items() if name not in code]
+
+
+def test_the_readme_installs_with_commands_of_the_tutorial_which_a_journey_runs() -> None:
+    readme, tutorial = ((house.ROOT / name).read_text(encoding="utf-8") for name in ("README.md", "docs/tutorial.md"))
+    (recipe,) = re.findall(r"^## Install it$.*?```sh\n(.*?)```", readme, re.M | re.S)
+    assert {line.partition("#")[0].strip() for line in recipe.splitlines()} <= set(tutorial.splitlines())
+
+
+def test_the_devices_of_the_fencing_guide_are_valid_and_their_agents_have_those_options() -> None:
+    guide = (house.ROOT / "docs/guides/fencing.md").read_text(encoding="utf-8")
+    examples = [yaml.safe_load(text) for text in re.findall(r"```yaml\n(pgha_fence_devices.*?)```", guide, re.S)]
+    devices = [
+        device_of({**device, "server": "db1"}) for example in examples for device in example["pgha_fence_devices"]
+    ]
+    assert len({device.agent for device in devices}) == 5
+    for device in devices:
+        assert device.agent in house.load(house.ROOT / "roles/fencing/vars/debian_13.yml")["__fencing_agent_packages"]
+        if not (agent := Path("/usr/sbin", device.agent)).exists():
+            pytest.skip("NOT RUN: needs the package fence-agents (tools/prerequisites)")
+        metadata = subprocess.run([agent, "-o", "metadata"], capture_output=True, text=True, check=True).stdout
+        assert {*device.options, *device.secrets} <= set(re.findall(r'parameter name="(\w+)"', metadata)), device.name
