@@ -55,7 +55,9 @@
     - name: Check the confirmation
       ansible.builtin.assert:
         that: pgha_config.confirm == pgha_config.cluster_name
-        fail_msg: "The drill was not confirmed, and nothing was changed. Type {{ pgha_config.cluster_name }}, or add -e pgha_confirm={{ pgha_config.cluster_name }}."
+        fail_msg: >-
+          The drill was not confirmed, and nothing was changed. Type {{ pgha_config.cluster_name }}, or add
+          -e pgha_confirm={{ pgha_config.cluster_name }}.
         quiet: true
 
     # Now, so that a drill does not end without a place for its report.

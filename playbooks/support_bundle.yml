@@ -52,7 +52,9 @@
     - name: Mask the secrets and write the archive
       pgha.cluster._support_bundle:
         path: "{{ pgha_config.output_path }}/support-{{ pgha_config.cluster_name }}-{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}.tar.gz"
-        hosts: "{{ dict(pgha_topology.addresses | zip(pgha_topology.addresses | map('extract', hostvars, ['__pgha_support', 'packed']) | map('default', ''))) }}"
+        hosts: >-
+          {{ dict(pgha_topology.addresses | zip(pgha_topology.addresses | map('extract', hostvars, ['__pgha_support', 'packed'])
+          | map('default', ''))) }}
         texts:
           status.json: "{{ pgha_status.report | to_nice_json }}"
           status.txt: "{{ pgha_status.lines | join('\n') }}"

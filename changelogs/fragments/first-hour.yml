@@ -7,7 +7,7 @@ minor_changes:
   - rolling_restart - ``pgha_restart=os_updates`` and ``reboot`` update and reboot all hosts, one at a time.
   - deploy - it runs only the phases whose variables or files have changed.
   - deploy - ``pgha_packages`` installs extension packages on every node, and the status reports packages that differ.
-  - deploy - it knows the packages of Ubuntu 24.04 and of ``fence_virsh``, and can use a mirror of PGDG. Ubuntu and PGDG remain untested.
+  - deploy - it knows the packages of Ubuntu 24.04 and those of ``fence_virsh``, and can use a mirror of PGDG. Ubuntu and PGDG remain untested.
   - restore - on an installed cluster it no longer ends with a whole deploy, so it does not apply other changes of the inventory.
 bugfixes:
   - deploy - with PGDG, the repository host and the proxy hosts use it too, so that pgBackRest has the same version everywhere.

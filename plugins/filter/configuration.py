@@ -54,8 +54,7 @@ class Resolver:
     def __init__(self, context: Context, late: Iterable[str] = (), known: Mapping[str, Any] | None = None) -> None:
         self._context, self._late, self._known = context, set(late), known
         self._values: dict[str, Any] = {}
-        self._hostvars, self._groups = context.resolve("hostvars"), context.resolve("groups")
-        self._host = context.resolve("inventory_hostname")
+        self._hostvars, self._groups, self._host = context["hostvars"], context["groups"], context["inventory_hostname"]
 
     def __getitem__(self, key: str) -> Any:
         if key not in self._values:
@@ -174,7 +173,7 @@ class Resolver:
 
     def expected(self) -> dict[str, Any]:
         """Return the state that the status compares the cluster with."""
-        topology, sources = self["topology"], self._context.resolve("ansible_inventory_sources")
+        topology, sources = self["topology"], self._context["ansible_inventory_sources"]
         with_device = list(dict.fromkeys(device["server"] for device in topology["fence_devices"]))
         program = str(Path(sys.executable).with_name("ansible-playbook"))
         playbooks = str(PLAYBOOKS.resolve())
@@ -204,7 +203,7 @@ KEYS = (*VARIABLES, *DERIVED)
 def resolved(context: Context, keys: str | Iterable[str], late: Iterable[str] = ()) -> Any:
     """Return one key, those of a list that can be resolved, or with ``*`` all, of which some may be undefined."""
     if isinstance(keys, str) and keys != "*":
-        return Resolver(context, known=context.resolve("pgha_config")).compute(keys)
+        return Resolver(context, known=context["pgha_config"]).compute(keys)
     resolver, found = Resolver(context, late), {}
     for key in KEYS if keys == "*" else keys:
         try:

@@ -188,7 +188,7 @@ def addresses(runner: Runner) -> list[str]:
     if result.rc != 0:
         raise PghaError("The addresses of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
     links = json.loads(result.stdout or "[]")
-    return [one["local"] for link in links for one in link.get("addr_info", []) if one.get("scope") != "host"]
+    return [entry["local"] for link in links for entry in link.get("addr_info", []) if entry.get("scope") != "host"]
 
 
 def unheard(runner: Runner, port: int, own: list[str]) -> list[str]:
@@ -199,7 +199,7 @@ def unheard(runner: Runner, port: int, own: list[str]) -> list[str]:
         raise PghaError("The sockets of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
     # Local address and port are the fourth column; an IPv6 one is in brackets, and may name its interface.
     ends = [line.split()[3].rpartition(":")[0].partition("%")[0].strip("[]") for line in result.stdout.splitlines()]
-    return [one for one in own if not {one, "*", "::" if ":" in one else "0.0.0.0"} & set(ends)]
+    return [address for address in own if not {address, "*", "::" if ":" in address else "0.0.0.0"} & set(ends)]
 
 
 def unit(given: dict[str, Any], runner: Runner) -> dict[str, Any]:
@@ -210,8 +210,8 @@ def unit(given: dict[str, Any], runner: Runner) -> dict[str, Any]:
 
 def owner(user: str, group: str) -> dict[str, Any]:
     """Return the service's user and group with all IDs of this node; empty for a service that runs as root."""
-    users = {one.pw_name: one.pw_uid for one in pwd.getpwall()}
-    groups = {one.gr_name: one.gr_gid for one in grp.getgrall()}
+    users = {entry.pw_name: entry.pw_uid for entry in pwd.getpwall()}
+    groups = {entry.gr_name: entry.gr_gid for entry in grp.getgrall()}
     return {"user": user, "group": group or user, "users": users, "groups": groups} if user else {}
 
 

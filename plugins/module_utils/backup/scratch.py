@@ -73,12 +73,12 @@ def refuse_without_space(backup: BackupSet, place: Path, elsewhere: Mapping[Path
 def tablespaces_of(config: BackupConfig, tool: PgBackRest, backup: BackupSet) -> list[Path]:
     """Return every directory that the backup or its WAL may write to, outside the data directory."""
     named = [*map(Path, (*config.tablespaces, *tool.tablespaces(backup))), *links(config.data).values()]
-    if missing := sorted({str(one) for one in named if not one.is_dir()}):
+    if missing := sorted({str(directory) for directory in named if not directory.is_dir()}):
         raise PghaError(
             f"The tablespace directory {missing[0]} does not exist. The live data is unchanged.",
             next_step="add it to postgresql_tablespace_directories, and create it on every node for postgres",
         )
-    return sorted({one.resolve() for one in named})
+    return sorted({directory.resolve() for directory in named})
 
 
 @dataclass(frozen=True)
@@ -150,7 +150,7 @@ class Scratch:
                     return
                 if restored := re.findall(r'restored log file "(\w+)"', lines.read()):
                     self.progress(f"replaying WAL: {restored[-1]}")
-                if any(spare_bytes(one) < 0 for one in (self.place, self.place / "pg_wal", *self.private.values())):
+                if any(spare_bytes(path) < 0 for path in (self.place, self.place / "pg_wal", *self.private.values())):
                     raise PghaError("Recovery was ended because the disk is nearly full. The live data is unchanged.")
                 time.sleep(POLL_SECONDS)
         if stops and process.returncode == 0:

@@ -28,7 +28,7 @@ def fields(value: Any, **readers: Callable[[Any], Any]) -> Any:
     found = spellings.mapping(value)
     if not isinstance(found, Mapping):
         return found
-    return {key: readers[key](one) if key in readers else one for key, one in found.items()}
+    return {key: readers[key](given) if key in readers else given for key, given in found.items()}
 
 
 def addresses(value: Any) -> Any:
@@ -78,7 +78,7 @@ def _command(value: Any) -> Any:
 
 
 def _recipients(value: Any) -> str:
-    return ", ".join(str(one).strip() for one in spellings.sequence(value))
+    return ", ".join(str(address).strip() for address in spellings.sequence(value))
 
 
 def hooks(value: Any) -> Any:
@@ -126,14 +126,14 @@ def directory(value: Any) -> Any:
 
 def _export_options(value: Any) -> Any:
     found = spellings.words(value)
-    return [spellings.keyword(one) for one in found] if isinstance(found, list) else found
+    return [spellings.keyword(option) for option in found] if isinstance(found, list) else found
 
 
 def _exports(value: Any) -> Any:
     found = spellings.structured(value)
     listed = [found] if isinstance(found, Mapping) else found
     readers = {"path": directory, "clients": network_list, "options": _export_options}
-    return [fields(one, **readers) for one in listed] if isinstance(listed, list) else listed
+    return [fields(export, **readers) for export in listed] if isinstance(listed, list) else listed
 
 
 def service(value: Any) -> Any:
@@ -154,7 +154,7 @@ def rate(value: Any) -> Any:
 
 def risks(value: Any) -> list[Any]:
     """Read a list of risk codes."""
-    return [one.lower().replace("-", "_") if isinstance(one, str) else one for one in spellings.words(value)]
+    return [code.lower().replace("-", "_") if isinstance(code, str) else code for code in spellings.words(value)]
 
 
 def packages(value: Any) -> list[Any]:
@@ -186,7 +186,7 @@ def settings(value: Any) -> Any:
 
 def _subnets(value: Any) -> Any:
     listed = spellings.ip_list(value)
-    return [_subnet(one) for one in listed] if len(listed) > 1 else _subnet(listed[0] if listed else value)
+    return [_subnet(subnet) for subnet in listed] if len(listed) > 1 else _subnet(listed[0] if listed else value)
 
 
 def networks(value: Any) -> Any:
@@ -201,14 +201,14 @@ def tls(value: Any) -> Any:
 
 def rotated(value: Any) -> list[Any]:
     """Read the kinds of secret to rotate, in the singular or the plural."""
-    return [f"{one}s" if one in ("password", "certificate") else one for one in risks(value)]
+    return [f"{kind}s" if kind in ("password", "certificate") else kind for kind in risks(value)]
 
 
 def network_list(value: Any) -> list[Any]:
     """Read a list of networks."""
-    return [spellings.network(one) for one in spellings.ip_list(value)]
+    return [spellings.network(network) for network in spellings.ip_list(value)]
 
 
 def host_list(value: Any) -> list[Any]:
     """Read a list of host addresses."""
-    return [spellings.host(one) for one in spellings.ip_list(value)]
+    return [spellings.host(host) for host in spellings.ip_list(value)]

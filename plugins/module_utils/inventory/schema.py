@@ -547,7 +547,7 @@ _BACKUPS = {
         "Sets up [backups and WAL archiving](../guides/backups.md) with pgBackRest. `true` selects a repository host.",
         backup_readers.backup,
         default={},
-        keys=dict(_backup_key(*one) for one in _BACKUP_KEYS),
+        keys=dict(_backup_key(*row) for row in _BACKUP_KEYS),
         uniform=True,
     ),
 }

@@ -29,13 +29,13 @@ def default_of(name: str) -> Any:
 
 def with_defaults(values: Mapping[str, Any]) -> dict[str, Any]:
     """Add the default of each cluster-wide variable that is missing."""
-    return {name: default_of(name) for name, one in VARIABLES.items() if one.scope is Scope.CLUSTER} | dict(values)
+    return {name: default_of(name) for name, known in VARIABLES.items() if known.scope is Scope.CLUSTER} | dict(values)
 
 
 def with_key_defaults(name: str, element: Mapping[str, Any]) -> dict[str, Any]:
     """Add the default of each nested key that is missing from one element of a variable."""
     keys = VARIABLES[name].keys
-    return {key: copy.copy(one.default) for key, one in keys.items() if one.default is not None} | dict(element)
+    return {key: copy.copy(known.default) for key, known in keys.items() if known.default is not None} | dict(element)
 
 
 def canonical(name: str, value: Any) -> Any:
@@ -59,10 +59,10 @@ def normalise(name: str, value: Any) -> Any:
     if choices and found not in choices and not found == VARIABLES[name].default == "":
         raise PghaError(
             f"Invalid value {value!r} for pgha_{name}.",
-            expected=" or ".join(str(one).lower() for one in choices),
+            expected=" or ".join(str(choice).lower() for choice in choices),
             next_step="correct it in the inventory or on the command line.",
         )
-    if name == "rotate" and (unknown := [one for one in found if one not in list(VARIABLES[name].choices)]):
+    if name == "rotate" and (unknown := [kind for kind in found if kind not in list(VARIABLES[name].choices)]):
         raise PghaError(f"Invalid value {unknown[0]!r} for pgha_rotate.", expected="passwords, certificates or both")
     if name == "log_hours" and (isinstance(found, bool) or not isinstance(found, int) or found < 1):
         raise PghaError(f"Invalid value {value!r} for pgha_log_hours.", expected="a whole number of hours, from 1")

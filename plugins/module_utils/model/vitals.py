@@ -58,7 +58,7 @@ class Vitals:
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:
         """Read plain data, which a newer release may have written."""
-        return cls(**{one.name: data[one.name] for one in fields(cls) if one.name in data})
+        return cls(**{key.name: data[key.name] for key in fields(cls) if key.name in data})
 
     @property
     def damaged(self) -> bool:

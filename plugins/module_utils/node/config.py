@@ -77,7 +77,7 @@ def load(path: Path = PATH) -> NodeConfig:
     """Read the configuration. Unknown keys are ignored, because a newer release may have written them."""
     try:
         data = json.loads(path.read_text(encoding="utf-8"))
-        return NodeConfig(**{one.name: data[one.name] for one in fields(NodeConfig) if one.name in data})
+        return NodeConfig(**{key.name: data[key.name] for key in fields(NodeConfig) if key.name in data})
     except (OSError, ValueError, TypeError) as error:
         raise PghaError(
             f"{path} cannot be read: {error}.", next_step="run the deploy playbook, which writes it"

@@ -17,6 +17,7 @@ import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
@@ -137,7 +138,7 @@ class Removal:
         self.done += [f"dropped the replication slot {name}" for name, _void in dropped]
 
     def _ask(self, instance: Instance, statement: str, *values: object) -> list[tuple[object, ...]]:
-        login = {"host": "/var/run/postgresql", "port": instance.port, "user": SUPERUSER}
+        login: dict[str, Any] = {"host": "/var/run/postgresql", "port": instance.port, "user": SUPERUSER}
         with contextlib.closing(Session(owner=SUPERUSER, **login)) as session:
             return list(session.ask(statement, values, seconds=STOP_SECONDS))
 

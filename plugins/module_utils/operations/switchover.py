@@ -77,7 +77,7 @@ def _target(cluster: ClusterState, target: NodeState, primary: NodeState) -> Ite
             "other_timeline", f"{name} is on timeline {target.data.timeline} and not on {primary.data.timeline}."
         )
     if cluster.config.mode is not Mode.ASYNC and not replica.synchronous:
-        current = next((one.name for one in primary.replication.replicas if one.sync_state == "sync"), "")
+        current = next((replica.name for replica in primary.replication.replicas if replica.sync_state == "sync"), "")
         command = cluster.advice.change_synchronous.format(current=current, name=name)
         hint = f" {current} is. To change that: {command}." if current and command else ""
         yield unsafe("not_synchronous", f"{name} is not a synchronous standby ({replica.sync_state}).{hint}")

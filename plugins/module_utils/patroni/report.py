@@ -24,7 +24,7 @@ Facts = Mapping[str, Any]
 
 def roles_of(cluster: Facts) -> dict[str, str]:
     """Return the role of each member that has a session in ZooKeeper."""
-    return {one["name"]: one["role"] for one in cluster.get("members") or ()}
+    return {member["name"]: member["role"] for member in cluster.get("members") or ()}
 
 
 def leader_of(cluster: Facts) -> str:
@@ -34,7 +34,9 @@ def leader_of(cluster: Facts) -> str:
 
 def streaming_from(leader: Facts) -> set[str]:
     """Return the standbys that have caught up, from the leader's ``/patroni``."""
-    return {one["application_name"] for one in leader.get("replication") or () if one["state"] == "streaming"}
+    return {
+        standby["application_name"] for standby in leader.get("replication") or () if standby["state"] == "streaming"
+    }
 
 
 def is_paused(own: Facts, cluster: Facts) -> bool:

@@ -35,7 +35,7 @@ def _race(run: Runner, answering: list[tuple[dict[str, Any], dict[str, str], flo
         # Only one partition can have quorum.
         return []
     delay = milliseconds(cluster.properties.get("priority-fencing-delay", ""), 0) / 1000
-    level = [one for one in answering if one[0]["level"] == answering[0][0]["level"]]
+    level = [answer for answer in answering if answer[0]["level"] == answering[0][0]["level"]]
     if not race({device["name"]: seconds for device, _params, seconds in level}, delay):
         return []
     # One slow answer may be this node's own load.

@@ -10,7 +10,6 @@ __fencing_agent_packages:
   fence_redfish: [fence-agents-redfish]
   fence_vmware_rest: [fence-agents-vmware-rest]
   fence_virsh: [fence-agents-virsh]
-  fence_virsh: [fence-agents-virsh]
   fence_pve: [fence-agents-pve]
   fence_apc_snmp: [fence-agents-apc-snmp]
   fence_scsi: [fence-agents-scsi]

@@ -40,4 +40,4 @@ argument_specs:
         type: bool
         default: false
         version_added: 0.3.0
-        description: Update pgBackRest. Its protocol needs the same version on every host, and a repository such as PGDG offers a host that is added later only a newer one.
+        description: Update pgBackRest. It needs the same version on every host, and PGDG offers a host that is added later only a newer one.

@@ -16,3 +16,4 @@
 
 - name: Remove the cluster from ZooKeeper
   ansible.builtin.import_tasks: remove_cluster.yml
+  run_once: true

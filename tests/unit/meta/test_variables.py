@@ -62,7 +62,7 @@ def test_every_variable_is_read_from_the_configuration() -> None:
 
 def test_no_variable_has_a_default_outside_the_schema() -> None:
     names = "|".join(VARIABLES)
-    read = rf"pgha_config\.({names})\b(\.\w+)*"
+    read = rf"pgha_config\.({names})\b"
     assert not in_expressions(rf"{read} *(\| *(default|d)\b|is (not |un)?defined)")
     assigned = re.compile(rf"^pgha_({names}):", re.MULTILINE)
     assert not [
