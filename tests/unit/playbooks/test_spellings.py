@@ -47,7 +47,9 @@ def played(place: Path, verb: str, *options: str, inventory: str = "", **variabl
 def test_validation_summarises_the_same_cluster(tmp_path: Path) -> None:
     clean = played(tmp_path, "refuse")
     assert "failed=0" in clean
-    assert played(tmp_path, "refuse", "-e", EXTRA, inventory=ORDINARY) == clean
+    ordinary = played(tmp_path, "refuse", "-e", EXTRA, inventory=ORDINARY)
+    # The hosts finish in any order.
+    assert sorted(ordinary.splitlines()) == sorted(clean.splitlines())
 
 
 def test_status_expects_the_same_cluster(tmp_path: Path) -> None:

@@ -19,11 +19,12 @@ def _tasks(name: str, role: str = "stack_drbd") -> list[dict[str, Any]]:
 
 
 def _included(name: str) -> list[str]:
-    """Return the task files and roles that a file includes, in order."""
+    """Return the task files and roles that a file includes or imports, in order."""
     found = []
     for task in _tasks(name):
-        role = task.get("ansible.builtin.include_role") or {}
-        found.append(task.get("ansible.builtin.include_tasks") or role.get("tasks_from") or role.get("name", ""))
+        role = task.get("ansible.builtin.include_role") or task.get("ansible.builtin.import_role") or {}
+        file = task.get("ansible.builtin.include_tasks") or task.get("ansible.builtin.import_tasks")
+        found.append(file or role.get("tasks_from") or role.get("name", ""))
     return [one for one in found if one]
 
 

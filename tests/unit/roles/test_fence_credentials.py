@@ -11,11 +11,11 @@ import pytest
 import yaml
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
-REMOVAL = {"name": "pgha.cluster.fencing", "tasks_from": "remove_credentials"}
+REMOVAL = {"name": "pgha.cluster.fencing", "tasks_from": "remove_credentials", "public": False}
 CONFIGURING_TASKS = {
     "stack_pacemaker/tasks/start.yml": ("pgha.cluster.crm_config", None),
     "stack_drbd/tasks/start.yml": ("pgha.cluster.crm_config", None),
-    "common_agent/tasks/main.yml": ("ansible.builtin.include_tasks", "install_agent.yml"),
+    "common_agent/tasks/main.yml": ("ansible.builtin.import_tasks", "install_agent.yml"),
 }
 
 
@@ -28,5 +28,5 @@ def test_credentials_are_removed_after_the_device_is_unconfigured(name: str) -> 
     module, wanted = CONFIGURING_TASKS[name]
     tasks = _tasks(name)
     [configured] = [at for at, task in enumerate(tasks) if module in task and wanted in (None, task[module])]
-    [removed] = [at for at, task in enumerate(tasks) if task.get("ansible.builtin.include_role") == REMOVAL]
+    [removed] = [at for at, task in enumerate(tasks) if task.get("ansible.builtin.import_role") == REMOVAL]
     assert removed > configured

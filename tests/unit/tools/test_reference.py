@@ -21,7 +21,8 @@ def test_page_is_current(name):
 def test_only_imported_playbooks_are_left_out():
     sources = {path.stem: path.read_text(encoding="utf-8") for path in (reference.ROOT / "playbooks").glob("*.yml")}
     imported = set(re.findall(r"import_playbook: (\w+)\.yml", "".join(sources.values())))
-    documented = set(re.findall(r"^## (\w+)", reference.render("playbooks.md"), re.MULTILINE))
+    public, _heading, internal = reference.render("playbooks.md").partition("## Internal playbooks")
+    documented = {*re.findall(r"^## (\w+)", public, re.MULTILINE), *re.findall(r"`(\w+)`", internal)}
     assert set(sources) - imported <= documented
 
 

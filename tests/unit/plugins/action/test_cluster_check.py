@@ -18,7 +18,8 @@ SERVERS = [{"name": "n1", "postgres": {"role": "none", "problem": ""}}]
 def test_every_cluster_module_is_routed_to_the_action() -> None:
     routing = yaml.safe_load((PROJECT / "meta/runtime.yml").read_text("utf-8"))["plugin_routing"]["modules"]
     routing = {name: route for name, route in routing.items() if "redirect" not in route}
-    there = {path.stem for path in (PROJECT / "plugins/modules").glob("cluster_*.py")}
+    modules = PROJECT / "plugins/modules"
+    there = {path.stem for pattern in ("cluster_*.py", "_*_check.py") for path in modules.glob(pattern)}
     assert {*routing, "cluster_check"} == there
     assert {one["action_plugin"] for one in routing.values()} == {"pgha.cluster.cluster_check"}
 

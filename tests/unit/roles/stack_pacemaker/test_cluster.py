@@ -64,7 +64,7 @@ def test_a_vip_is_never_the_source_address(address: str, found: int) -> None:
     """Linux prefers the newest IPv6 address, and the peers accept only the node's own addresses."""
     virtual = {kind: {"address": address, "prefix": 24} for kind in ("write", "read", "replication")}
     for stack, addresses in (("pacemaker", 3), ("drbd", 1)):
-        topology = {f"__stack_{stack}_topology": {"virtual": virtual}, f"stack_{stack}_timeouts": derive()}
+        topology = {"pgha_topology": {"virtual": virtual}, f"stack_{stack}_timeouts": derive()}
         topology[f"__stack_{stack}_watchdog_wait"] = 0
         text = rendered(f"stack_{stack}/templates/cluster.crm.j2", **topology)
         assert text.count(f"ip={address} cidr_netmask=24") == addresses

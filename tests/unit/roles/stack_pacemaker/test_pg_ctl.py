@@ -39,6 +39,7 @@ def install(stack: str, tmp_path: Path) -> list[str]:
     real.chmod(0o755)
     variables = {
         "ansible_managed": "Managed",
+        "pgha_config": {"watchdog": {}},
         "postgresql_bin_directory": str(tmp_path),
         "postgresql_port": 5432,
         "postgresql_data_directory": "/d",

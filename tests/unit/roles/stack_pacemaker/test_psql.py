@@ -16,11 +16,14 @@ from jinja2 import Template
 TEMPLATE = PROJECT / "roles/stack_pacemaker/templates/pgha-psql.j2"
 
 
-def run_psql(directory: Path, real: str, sql: str = "SELECT 'a b'", **more: str) -> subprocess.CompletedProcess[str]:
+def run_psql(
+    directory: Path, real: str, sql: str = "SELECT 'a b'", mode: str = "sync", **more: str
+) -> subprocess.CompletedProcess[str]:
     """Run the wrapper with the given script as psql."""
     (directory / "psql").write_text(f"#!/bin/sh\n{real}\n")
     (directory / "psql").chmod(0o755)
     variables = {
+        "pgha_config": {"replication_mode": mode},
         "postgresql_bin_directory": directory,
         "postgresql_data_directory": directory,
         "__stack_pacemaker_caught_up_file": directory / "complete",
@@ -103,7 +106,7 @@ def test_a_lagging_standby_is_not_made_synchronous(tmp_path: Path, mode: str, st
     """The resource agent picks the first streaming standby."""
     (tmp_path / "postmaster.pid").write_text(f"{os.getpid()}\n")
     answers = """case $* in *67108864*) echo n2 ;; *) printf 'n2|STREAMING|ASYNC\\nn22|STREAMING|ASYNC\\n' ;; esac"""
-    output = run_psql(tmp_path, answers, STANDBYS, pgha_replication_mode=mode).stdout
+    output = run_psql(tmp_path, answers, STANDBYS, mode).stdout
     assert output == f"n2|{state}|ASYNC\nn22|STREAMING|ASYNC\n"
 
 

@@ -104,4 +104,4 @@ def test_an_explicit_value_that_shortens_the_tolerance_gives_one_warning() -> No
 @pytest.mark.parametrize("playbook", ["add_standby", "deploy", "reload", "rolling_restart"])
 def test_playbooks_that_apply_settings_validate_first(playbook: str) -> None:
     plays = yaml.safe_load((PROJECT / f"playbooks/{playbook}.yml").read_text("utf-8"))
-    assert plays[0]["ansible.builtin.import_playbook"] == "refuse.yml"
+    assert plays[0]["ansible.builtin.import_playbook"] == "validate.yml"
