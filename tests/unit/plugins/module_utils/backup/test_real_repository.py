@@ -185,6 +185,7 @@ def test_each_file_system_is_budgeted_and_watched(monkeypatch, tmp_path):
             scratch.refuse_without_space(large, space, {other: 2**30})
         scratch.refuse_without_space(large, space, {other: 30 * 2**30})
 
+        as_owner(verify.verify, config, tool, quiet)
         monkeypatch.setattr(pgbackrest, "spare_bytes", lambda _path: -1)
         monkeypatch.setattr(pgbackrest, "WATCH_SECONDS", 0.001)
         with pytest.raises(PghaError, match="The copy was ended because the disk"):
