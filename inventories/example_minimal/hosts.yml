@@ -10,6 +10,7 @@ all:
     pgha_virtual_addresses: {write: 192.0.2.100}
     pgha_client_networks: [192.0.2.0/24]
     pgha_secrets_file: "{{ inventory_dir }}/group_vars/secrets.yml"
+    pgha_playbook_options: --ask-vault-pass  # for the commands that messages suggest
     pgha_users: [{name: shop, password: "{{ vault_shop_password }}"}]
     pgha_databases: [{name: shop, owner: shop}]
 pgha_database:

@@ -62,11 +62,11 @@ lines:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible.module_utils.common.parameters import remove_values
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.ip import HAS_NETADDR
+from ..module_utils.common.redaction import without
 from ..module_utils.inventory import validation
 from ..module_utils.inventory.variables import canonical, canonical_server, conflicting_prefixes
 from ..module_utils.model.inventory import Problem, mapping
@@ -119,9 +119,10 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         raise PghaError(missing_required_lib("netaddr"))
     secrets = _secrets(params["servers"])
     try:
-        return dict(remove_values(_validate(params["servers"], params["values"] or {}), secrets))
+        result = _validate(params["servers"], params["values"] or {})
     except PghaError as error:
-        raise PghaError(remove_values(error.message, secrets), next_step=error.next_step) from None
+        raise PghaError(without(error.message, secrets), next_step=error.next_step) from None
+    return result | {key: [without(line, secrets) for line in result[key]] for key in ("lines", "warnings")}
 
 
 ARGUMENTS: dict[str, Any] = {

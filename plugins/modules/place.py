@@ -32,7 +32,10 @@ options:
         type: path
         required: true
       content:
-        description: The content of the file. Required for a file.
+        description:
+          - The content of the file. Required for a file.
+          - It counts as a secret, which ansible-core 2.22 masks in all later output. So write a file that holds only
+            a number or a name with M(ansible.builtin.copy).
         type: str
       state:
         description: Whether the path is a file or a directory.

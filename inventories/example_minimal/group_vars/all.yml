@@ -6,6 +6,3 @@
 vault_bmc_password: ""
 # The one that the database user shop will get.
 vault_shop_password: ""
-
-# Every playbook then needs this option, so the commands that messages suggest have it too.
-pgha_playbook_options: --ask-vault-pass

@@ -48,10 +48,15 @@ def _spellings(secret: str) -> set[str]:
     }
 
 
-def redacted(text: str, secrets: Iterable[str]) -> str:
-    """Return the text without any secret."""
-    for form, replacement in _FORMS:
-        text = form.sub(replacement, text)
+def without(text: str, secrets: Iterable[str]) -> str:
+    """Return the text without these secrets."""
     for spelling in sorted({text for secret in secrets for text in _spellings(secret)}, key=len, reverse=True):
         text = text.replace(spelling, MASK)
     return text
+
+
+def redacted(text: str, secrets: Iterable[str]) -> str:
+    """Return the text without these secrets, and without whatever has the form of one."""
+    for form, replacement in _FORMS:
+        text = form.sub(replacement, text)
+    return without(text, secrets)

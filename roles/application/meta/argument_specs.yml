@@ -11,10 +11,10 @@ argument_specs:
         type: raw
         default: []
         description: As C(pgha_databases).
+      # Not no_log: from ansible-core 2.22 on, that masks the users' names in all later output.
       application_users:
         type: raw
         default: []
-        no_log: true
         description: As C(pgha_users).
       application_port:
         type: int
