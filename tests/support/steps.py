@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from . import drivers, faults
 from .application import Application
 from .lab import Server, wait_until
 from .proxies import PORTS, READ_PORT
+from .reboots import rebooting
 
 OUTAGE_SECONDS = 120
 STARTED = "SELECT pg_postmaster_start_time()"
@@ -66,6 +67,30 @@ def must_survive_power_cut(application: Application) -> None:
     must_fail_over(application, "power cut", faults.power_cut)
 
 
+def must_archive_after_power_cut(application: Application, repository: Server) -> None:
+    """Cut the primary's power while it holds the archive lock. The next primary must archive before it is back."""
+    cluster = application.cluster
+    lock = f"flock --nonblock /var/lib/pgha-backup/{cluster.cluster_name}/lock/*-archive.lock true"
+    archived = "SELECT last_archived_wal ~ '^[0-9A-F]{24}$' AND last_archived_wal >= '%s' FROM pg_stat_archiver"
+
+    def holds_the_lock(primary: Server) -> bool:
+        primary.ssh("pkill -CONT -f 'archive-push:[l]ocal'")
+        application.ask("SELECT pg_switch_wal()", primary)
+        caught = primary.ssh("timeout 5 sh -c \"until pkill -STOP -f 'archive-push:[l]ocal'; do :; done\"")
+        return caught.rc == 0 and repository.ssh(lock).rc == 1
+
+    @contextlib.contextmanager
+    def fault(primary: Server) -> Iterator[None]:
+        wait_until(lambda: holds_the_lock(primary), 120, "the primary is archiving")
+        with faults.power_cut(primary):
+            yield
+            successor = cluster.other(primary)
+            segment = application.ask("SELECT pg_walfile_name(pg_switch_wal())", successor)
+            wait_until(lambda: application.ask(archived % segment, successor) == "t", 90, "the new primary archives")
+
+    must_fail_over(application, "power cut", fault)
+
+
 def must_survive_standby_loss(application: Application, name: str, fault: Fault) -> None:
     """Keep a fault up on a standby until the load has gone on without it."""
     with application.step(name) as run:
@@ -80,6 +105,24 @@ def must_not_interrupt(application: Application, playbook: str, **variables: obj
     with application.step(playbook) as run:
         run.cluster.playbooks.must(playbook, **variables)
         run.must_stay(1)
+
+
+def must_reboot(application: Application) -> None:
+    """Reboot every host with the playbook: the standby, the former primary, the witness."""
+    with application.step("reboot") as run, rebooting(run.cluster.lab) as order:
+        run.cluster.playbooks.must("rolling_restart", pgha_restart="reboot")
+    assert order == [run.standby.name, run.primary.name, *(server.name for server in list(run.cluster.lab)[2:])]
+
+
+def must_restore(application: Application) -> None:
+    """Restore a cluster without load to a restore point."""
+    cluster = application.cluster
+    application.ask("CREATE TABLE precious AS SELECT generate_series(1, 1000) AS n")
+    application.ask("SELECT pg_create_restore_point('before')")
+    application.ask("DROP TABLE precious")
+    cluster.playbooks.must("restore", pgha_confirm=cluster.cluster_name, pgha_restore_point="before")
+    assert application.ask("SELECT count(*) FROM precious") == "1000"
+    application.must_have_status_ok()
 
 
 def must_serve_driver(application: Application, driver: str, entry: str) -> None:
