@@ -46,5 +46,7 @@ def test_json_is_masked_by_key_and_a_link_is_not_followed(tmp_path, monkeypatch)
     (tmp_path / "a.conf").write_text('{"secret": "Hush", "hooks": {"failover": "Hush"}, "port": 1}')
     (tmp_path / "key").write_text("Hush")
     (tmp_path / "b.conf").symlink_to(tmp_path / "key")
-    text = "".join(support.files().values())
+    texts = list(support.files().values())
+    assert len(texts) == 1
+    text = texts[0]
     assert "Hush" not in text and '"port": 1' in text

@@ -67,11 +67,12 @@ def test_installed_packages_do_not_run_the_package_manager(tmp_path: Path) -> No
 
 
 def test_only_the_common_role_manages_packages_and_loads_platform_variables() -> None:
-    pattern = re.compile(r"ansible\.builtin\.(apt|package):|ansible_facts\['os_family'\]")
+    pattern = re.compile(r"ansible\.builtin\.(?:apt|package):|ansible_facts\['os_family'\]")
     paths = house.files("roles/*/tasks/*.yml", "roles/*/handlers/*.yml", "playbooks/*.yml")
-    # The preflight must go on where the role would refuse the platform.
-    paths = [path for path in paths if path != PROJECT / "playbooks/preflight.yml"]
-    assert {path.parents[1].name for path in paths if pattern.search(path.read_text("utf-8"))} == {"common"}
+    found = {path: pattern.findall(path.read_text("utf-8")) for path in paths}
+    # The preflight reads the family once, because it must go on where the role would refuse the platform.
+    assert found.pop(PROJECT / "playbooks/preflight.yml") == ["ansible_facts['os_family']"]
+    assert {path.parents[1].name for path, matches in found.items() if matches} == {"common"}
 
 
 def test_a_python_that_cannot_import_our_modules_is_refused(tmp_path: Path) -> None:

@@ -17,7 +17,7 @@ TEMPLATE = PROJECT / "roles/stack_pacemaker/templates/pgha-psql.j2"
 
 
 def run_psql(
-    directory: Path, real: str, sql: str = "SELECT 'a b'", mode: str = "sync", **more: str
+    directory: Path, real: str, sql: str = "SELECT 'a b'", mode: str = "sync"
 ) -> subprocess.CompletedProcess[str]:
     """Run the wrapper with the given script as psql."""
     (directory / "psql").write_text(f"#!/bin/sh\n{real}\n")
@@ -29,7 +29,6 @@ def run_psql(
         "__stack_pacemaker_caught_up_file": directory / "complete",
         "__stack_pacemaker_connect_seconds": 2,
         "__stack_pacemaker_query": f"{directory}/psql -c",
-        **more,
     }
     script = Template(TEMPLATE.read_text("utf-8")).render(variables)
     argv = ["sh", "-c", script, "sh", "-c", sql]
