@@ -13,4 +13,5 @@ bugfixes:
   - deploy - with PGDG, the repository host and the proxy hosts use it too, so that pgBackRest has the same version everywhere.
   - deploy - a host with a Python older than 3.11 is refused before anything is changed.
   - deploy - ``needrestart`` no longer restarts the proxies, the witness or ZooKeeper.
-  - backups - when the primary lost its power while it archived to a repository host, its lock there kept the new primary from archiving for half an hour. The lock now ends after 30 s.
+  - backups - when the primary lost its power while it archived to a repository host, its lock there kept the new primary from archiving for
+    half an hour. The lock now ends after 30 s.
