@@ -103,7 +103,6 @@ class Resolver:
         return timeouts.timeouts(
             self["failure_tolerance_seconds"],
             stack=self["stack"],
-            nodes=len(set(self._group("database")) - {self["leaving"]}),
             ping_targets=len(self["ping_targets"]),
             variables=self._hostvars[self._host],
             settings=self["postgresql_settings"],

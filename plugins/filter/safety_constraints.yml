@@ -17,7 +17,7 @@ DOCUMENTATION:
       choices: [streaming, drbd]
       required: true
     mode:
-      description: The replication mode.
+      description: Accepted, and not used.
       type: str
       default: sync
     vips:

@@ -37,7 +37,8 @@ def exporter_port(job: str) -> int:
 
 def safety_constraints(replication: str, mode: str = "sync", vips: Collection[str] = ()) -> str:
     """Return the constraints that status checks, in crmsh syntax."""
-    return "\n".join(map(str, for_drbd() if replication == "drbd" else for_streaming(mode, vips)))
+    del mode  # A released option, on which no constraint depends.
+    return "\n".join(map(str, for_drbd() if replication == "drbd" else for_streaming(vips)))
 
 
 class FilterModule:

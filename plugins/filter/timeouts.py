@@ -29,11 +29,12 @@ def timeouts(
     settings: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """Return the timeouts of one node. Invalid explicit values are left for inventory validation to report."""
+    del nodes  # A released option, on which no timeout depends.
     explicit, _wrong = explicit_of({} if variables is None else variables, settings or {})
     with filter_errors():
         seconds = tolerance_of(tolerance)
     profile = stack_named(stack).inventory_rules.timeouts
-    return asdict(derive(seconds, explicit, profile=profile, nodes=int(nodes), ping_targets=int(ping_targets)))
+    return asdict(derive(seconds, explicit, profile=profile, ping_targets=int(ping_targets)))
 
 
 def agent_timing(timing: Mapping[str, Any]) -> dict[str, Any]:

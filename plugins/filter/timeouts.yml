@@ -19,7 +19,7 @@ DOCUMENTATION:
       type: str
       default: pacemaker
     nodes:
-      description: The number of database nodes.
+      description: Accepted, and not used.
       type: int
       default: 2
     ping_targets:

@@ -55,6 +55,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.ocf import operator
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
 from ..module_utils.pacemaker.forced_promotion import promotion_change
@@ -66,7 +67,9 @@ def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str
     change = promotion_change(gateway.query_cib(), params["resource"], params["node"])
     if change and not check_mode:
         gateway.modify(change)
-    return {"changed": bool(change), "diff": {"before": "", "after": f"{change}\n" if change else ""}}
+    settings = operator.installed()
+    here = settings is not None and settings.name == params["node"] and operator.force(settings, run, check=check_mode)
+    return {"changed": bool(change) or here, "diff": {"before": "", "after": f"{change}\n" if change else ""}}
 
 
 def main() -> None:

@@ -68,7 +68,7 @@ options:
   mode:
     description: The replication mode.
     type: str
-    choices: [sync, async]
+    choices: [sync, strict, async]
     default: sync
   data_directory:
     description: PostgreSQL's data directory.
@@ -154,7 +154,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker.switchover import Options, run_candidate, run_old_primary
+from ..module_utils.ocf.switchover import Options, run_candidate, run_old_primary
 from ..module_utils.postgres.pooler import OPTIONS as POOLER
 
 TEXT: dict[str, Any] = {"type": "str", "required": True}
@@ -181,7 +181,7 @@ def main() -> None:
             "user": TEXT,
             "password_file": path | {"no_log": False},
             "ca_file": path,
-            "mode": {"type": "str", "choices": ["sync", "async"], "default": "sync"},
+            "mode": {"type": "str", "choices": ["sync", "strict", "async"], "default": "sync"},
             "data_directory": path,
             "bin_directory": path,
             "socket_directory": {"type": "path", "default": "/var/run/postgresql"},

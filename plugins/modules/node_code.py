@@ -37,7 +37,7 @@ EXAMPLES = r"""
 - name: Install the promotion guard
   pgha.cluster.node_code:
     programs:
-      /usr/local/sbin/pgha-guard: daemons.promotion_guard
+      /usr/local/sbin/pgha-guard: ocf.guard
 """
 
 RETURN = r"""

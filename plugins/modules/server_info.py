@@ -167,7 +167,7 @@ from ..module_utils.fencing import watchdog
 from ..module_utils.node import config, snapshot
 from ..module_utils.node.backup_watch import local_state
 from ..module_utils.node.inspection import inspect
-from ..module_utils.pacemaker.synchronous_standby import last_synchronous_standby
+from ..module_utils.ocf.operator import last_synchronous_standby
 from ..module_utils.postgres import info as postgres
 from ..module_utils.postgres import pgdata_layout
 from ..module_utils.stacks import drift, fence_probe, managers

@@ -188,13 +188,15 @@ class Cluster:
         }
         wanted = "async" if self.playbooks.variables.get("pgha_replication_mode") == "async" else "sync"
         synchronous = [name for name in self.database if f"{name.lower()} streaming {wanted}" in standbys]
-        if streaming != set(self.database) - {primary} or len(synchronous) != 1:
-            return f"expected all standbys streaming and one of them {wanted}: {standbys}"
-        places = {self.write: primary, self.replication: primary, self.read: synchronous[0]}
-        for address, holder in places.items():
+        quorum = {name for name in self.database if f"{name.lower()} streaming quorum" in standbys}
+        enough = quorum == streaming or (synchronous if wanted == "async" else len(synchronous) == 1)
+        if streaming != set(self.database) - {primary} or not enough:
+            return f"expected all standbys streaming, and one of them {wanted} or all a quorum: {standbys}"
+        places = {self.write: [primary], self.replication: [primary], self.read: [*synchronous, *quorum]}
+        for address, allowed in places.items():
             holders = [name for name, state in states.items() if address in state.addresses]
-            if address and holders != [holder]:
-                return f"{address} is on {holders} and not on {holder}"
+            if address and (len(holders) != 1 or holders[0] not in allowed):
+                return f"{address} is on {holders} and not on {' or '.join(allowed)}"
         return self.stack.unsettled(self.servers(), self.lab[primary])
 
     def node_state(self, server: Server) -> NodeState:

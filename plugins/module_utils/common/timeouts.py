@@ -25,7 +25,8 @@ DEFAULT, LOWEST, HIGHEST = 5.0, 1.0, 60.0
 TOKEN_SLACK_MS = 250
 """An idle ring holds its token for up to 180 ms, and a knet link needs three pings to come up again."""
 LOWEST_TOKEN_MS = 1000
-TWO_NODE_CONSENSUS_MS, CONSENSUS_PER_TOKEN = 300, 1.2
+CONSENSUS_MS = 300
+"""Corosync's default of 1.2 times the token would more than double the time to detect a lost node."""
 QUORUM_MARGIN_MS = 1000
 """The time that a partition needs to learn that it has no quorum."""
 STATUS_INTERVAL_MS = 1000
@@ -131,16 +132,14 @@ def _seconds(ms: float) -> str:
     return f"{round(ms / 1000, 2):g} s"
 
 
-def _detection(token: float, consensus: int | None, nodes: int) -> float:
+def _detection(token: float, consensus: int | None) -> float:
     """Return after how many milliseconds Corosync forms a membership without an unresponsive node."""
-    return token + (consensus or (TWO_NODE_CONSENSUS_MS if nodes <= 2 else CONSENSUS_PER_TOKEN * token))
+    return token + (consensus or CONSENSUS_MS)
 
 
-def _token_within(detection: float, consensus: int | None, nodes: int) -> int:
+def _token_within(detection: float, consensus: int | None) -> int:
     """Return the longest token timeout with which an unresponsive node is detected in that time."""
-    if consensus or nodes <= 2:
-        return int(detection - (consensus or TWO_NODE_CONSENSUS_MS))
-    return int(detection / (1 + CONSENSUS_PER_TOKEN))
+    return int(detection - (consensus or CONSENSUS_MS))
 
 
 def _reply_age(explicit: Explicit, timeout: float) -> float:
@@ -149,7 +148,7 @@ def _reply_age(explicit: Explicit, timeout: float) -> float:
     return min((STATUS_INTERVAL_MS if interval is None else interval) or math.inf, timeout / 2)
 
 
-def _token(tolerance: float, nodes: int, explicit: Explicit, ordered: bool) -> tuple[int, list[str]]:
+def _token(tolerance: float, explicit: Explicit, ordered: bool) -> tuple[int, list[str]]:
     """Return Corosync's token timeout; it is lowered to fit an explicit ``wal_sender_timeout``."""
     wanted, sender = round(tolerance * 1000) + TOKEN_SLACK_MS, explicit.wal_sender_timeout
     if explicit.token is not None:
@@ -157,7 +156,7 @@ def _token(tolerance: float, nodes: int, explicit: Explicit, ordered: bool) -> t
         return explicit.token, [f"corosync_token_ms is {explicit.token}: a longer stall gets a node fenced"] * short
     if not ordered or not sender:
         return wanted, []
-    fitting = _token_within(sender - _reply_age(explicit, sender) - QUORUM_MARGIN_MS, explicit.consensus, nodes)
+    fitting = _token_within(sender - _reply_age(explicit, sender) - QUORUM_MARGIN_MS, explicit.consensus)
     if fitting >= wanted:
         return wanted, []
     token = max(fitting, LOWEST_TOKEN_MS)
@@ -206,9 +205,7 @@ def _postgresql(tolerance: float, explicit: Explicit) -> tuple[dict[str, str | i
 
 
 def _corosync(token: int, consensus: int | None) -> dict[str, int]:
-    # That of two nodes, which is the shortest, for any number: other values would restart corosync-qdevice while a node
-    # joins, and no failover can start until it is back.
-    detection = _detection(token, consensus, nodes=2)
+    detection = _detection(token, consensus)
     # The witness forgets a dead node after 1.5 heartbeats and votes only then: that must happen before Corosync forms
     # the new membership, or the failover waits for it.
     heartbeat = max(800, min(int(detection * 0.6 // 100) * 100, 60_000))
@@ -263,18 +260,16 @@ def derive(
     explicit: Explicit | None = None,
     *,
     profile: Profile | None = None,
-    nodes: int = 2,
     ping_targets: int = 1,
 ) -> Timeouts:
     """Return the timeouts with which a silence shorter than the tolerance has no consequence.
 
     :param tolerance: seconds.
-    :param nodes: database nodes.
     """
     explicit, profile = explicit or Explicit(), profile or Profile()
     ordered = profile.corosync_first
-    token, of_token = _token(tolerance, nodes, explicit, ordered)
-    detection = _detection(token, explicit.consensus, nodes)
+    token, of_token = _token(tolerance, explicit, ordered)
+    detection = _detection(token, explicit.consensus)
     postgresql, of_postgresql = _postgresql(tolerance, explicit)
     extra = max(0, math.ceil(tolerance - DEFAULT))
     drbd, of_drbd = _drbd(tolerance)

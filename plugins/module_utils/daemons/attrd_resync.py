@@ -104,6 +104,10 @@ class Members:
         self._tracker = subprocess.Popen(self._argv, stdin=subprocess.PIPE, stdout=write_end, stderr=subprocess.DEVNULL)
         os.close(write_end)
 
+    def fileno(self) -> int:
+        """Return the descriptor that becomes readable at a change."""
+        return self._output
+
     def changed(self, seconds: float) -> bool:
         """Wait up to ``seconds``; return whether the membership changed, or Corosync stopped or started."""
         if not select.select([self._output], [], [], seconds)[0]:

@@ -161,8 +161,7 @@ _CLUSTER = {
         choices={
             "sync": "Commits wait for a standby. If none is left, the primary runs without a synchronous standby.",
             "async": "Commits do not wait, and a failover may lose the latest ones. On `pacemaker` and `patroni`.",
-            "strict": "Commits always wait for the standby, even while it is down. On `keepalived`, `vote` and "
-            "`patroni`.",
+            "strict": "Commits always wait for a standby, even while none is left. Not on `drbd`.",
         },
         uniform=True,
     ),
@@ -600,6 +599,15 @@ _HOST = {
                 f"`fence_scsi`, and {SLOW_OFF_SECONDS} for other fence agents.",
             ),
         },
+    ),
+    "failover_priority": Variable(
+        "int",
+        Scope.HOST,
+        "From 0 to 100. A failover or switchover prefers the standby with the highest number, which first fetches the "
+        "WAL that it lacks. A node with 0 is never promoted, but commits still wait for it.",
+        spellings.integer,
+        default=1,
+        stacks=("pacemaker",),
     ),
     "disk": Variable(
         "path",

@@ -70,7 +70,7 @@ def _derived(
         explicit, wrong = explicit_of(mapping(server.get("corosync")), mapping(server.get("settings")))
         if profile.corosync_first:
             wrong += _totem_overrides(server)
-        yield derive(tolerance, explicit, profile=profile, nodes=len(database)), wrong
+        yield derive(tolerance, explicit, profile=profile), wrong
 
 
 def _totem_overrides(server: Mapping[str, Any]) -> Iterator[Problem]:

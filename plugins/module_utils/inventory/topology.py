@@ -34,6 +34,7 @@ MAX_LINKS = 8
 
 VIRTUAL_NETWORK = {"write": "public", "read": "public", "replication": "replication"}
 
+PRIORITY = "pgha_failover_priority"
 # The role variables and PostgreSQL settings that validation checks.
 ROLE_VARIABLES = (*timeout_rules.VARIABLES, "corosync_settings")
 SETTINGS = {*timeout_rules.SETTINGS, *OWNED, *OWNED_BY_AGENT, *OWNED_SETTINGS}
@@ -81,6 +82,7 @@ def servers_of(
                     "disk": variables.get("pgha_disk"),
                     "corosync": {one: variables[one] for one in ROLE_VARIABLES if one in variables},
                     "settings": _validated_settings(variables.get("pgha_postgresql_settings")),
+                    **({"failover_priority": variables[PRIORITY]} if PRIORITY in variables else {}),
                     **({"proxy": True} if name in proxy else {}),
                     **({"backup": True} if name in backup else {}),
                 }
@@ -228,7 +230,7 @@ def topology(
         "database_addresses": [address for server in database for address in server["addresses"].values()],
         "all_addresses": [address for server in servers for address in server["addresses"].values()],
         "virtual": _virtual(networks, virtual_addresses),
-        # Where the standbys of the stack pacemaker find the primary.
+        # Where a clone or rewind finds the primary on the stack pacemaker.
         "primary_address": virtual_addresses.get("replication") or virtual_addresses.get("write"),
         "proxies": [server["name"] for server in servers if server.get("proxy")],
         "backup": next((server["name"] for server in servers if server.get("backup")), None),

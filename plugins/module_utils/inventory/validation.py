@@ -11,6 +11,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from .priority_rules import priority_problems
 import itertools
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -186,6 +187,7 @@ def problems(servers: Any, values: Mapping[str, Any]) -> list[Problem]:
     found += shared_devices(servers)
     found += reservations(servers, rules.has_shared_disk(inventory))
     found += settings(servers, stack.capabilities.agent)
+    found += priority_problems(inventory, stack)
     found += rules.problems(inventory)
     return found + timing(servers, values)
 

@@ -41,6 +41,8 @@ class Commits(enum.Enum):
 
     ALL = enum.auto()
     """It was the last primary, or the synchronous standby."""
+    QUORUM = enum.auto()
+    """It is one of several standbys that together have them all."""
     ASYNCHRONOUS = enum.auto()
     CANDIDATE = enum.auto()
     """It would become the synchronous standby if the present one failed."""
@@ -72,6 +74,7 @@ class Member:
     :ivar isolated: it reaches none of the ping targets.
     :ivar fenced_before_promotion: its peer powers it off before it promotes itself.
     :ivar failures: recent failures of the service on it.
+    :ivar priority: its failover priority; 0 if it is never promoted.
     """
 
     name: str
@@ -92,6 +95,7 @@ class Member:
     isolated: bool = False
     fenced_before_promotion: bool = False
     failures: tuple[str, ...] = ()
+    priority: int = 1
 
     @property
     def online(self) -> bool:

@@ -8,6 +8,8 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from ..ocf import operator
+from ..ocf.settings import PATH
 import contextlib
 import datetime
 from pathlib import Path
@@ -17,7 +19,6 @@ from ..common.runner import Runner
 from ..pacemaker import cib
 from ..pacemaker.forced_promotion import READY
 from ..pacemaker.gateway import DISCONNECTED, UNAVAILABLE, Gateway
-from ..pacemaker.synchronous_standby import named_standby
 from .config import NodeConfig
 from .pacemaker_view import in_maintenance, situation_of, view_of
 from .rejoin.plan import Situation
@@ -33,12 +34,13 @@ class PacemakerManager:
     """Implements :class:`.manager.Manager` with Pacemaker's tools.
 
     :param state: the state directory of the resource agent.
+    :param settings: its settings file.
     """
 
     idle_seconds = 5.0
 
-    def __init__(self, config: NodeConfig, runner: Runner, state: Path = RESOURCE_STATE) -> None:
-        self._config, self._run, self._state = config, runner, state
+    def __init__(self, config: NodeConfig, runner: Runner, state: Path = RESOURCE_STATE, settings: Path = PATH) -> None:
+        self._config, self._run, self._settings = config, runner, settings
         self._gateway, self._lock = Gateway(runner), state / "PGSQL.lock"
 
     def hint(self) -> object:
@@ -57,8 +59,9 @@ class PacemakerManager:
             raise PghaError("The CIB could not be read.", ran=argv, said=done.stderr)
         root = cib.read(done.stdout)
         view = view_of(root, self._config, datetime.datetime.now(datetime.UTC))
-        locked, waited = self._lock.exists(), bool(named_standby(self._state))
-        return view, situation_of(root, view, self._config, locked=locked, waited=waited, resuming=resuming)
+        locked = self._lock.exists()
+        doubt = operator.doubt(operator.read(self._settings)) if locked or resuming else ""
+        return view, situation_of(root, view, self._config, locked=locked, doubt=doubt, resuming=resuming)
 
     def _must(self, *argv: str) -> None:
         done = self._run(argv, timeout=SETTLE_SECONDS)
@@ -84,6 +87,8 @@ class PacemakerManager:
         """Remove ``pgha-data``, and wait for a start or stop that is in progress."""
         self._gateway.set_attribute(self._config.name, READY, None, "forever")
         self._gateway.settle(SETTLE_SECONDS)
+        if settings := operator.installed(self._settings):
+            operator.forget(settings)
 
     def join(self) -> None:
         """Clear the lock, the ban and the failures of the old data. ``pgha-data`` comes last, as it allows a start."""

@@ -8,20 +8,20 @@ Pure. This module util is private to the collection.
 
 from __future__ import annotations
 
+from ..ocf.core.attributes import ASYNC, CURRENT, DATA_STATUS, NEVER, QUORUM, SCORE, STATUS, SYNC
 import datetime
 import xml.etree.ElementTree as ET
 from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ..pacemaker import parse
-from ..pacemaker.forced_promotion import ADMIN_EPOCH_STEP, RANK, READY
+from ..pacemaker.forced_promotion import READY
 from ..pacemaker.maintenance import window_end
 from ..pacemaker.model import TRUE
 from .config import NodeConfig
 from .rejoin.plan import Situation
 from .snapshot import PRIMARY, STANDBY, ManagerView
 
-STATUS, DATA_STATUS = "postgresql-status", "postgresql-data-status"
 SERVICES = ("postgresql", "application")
 LOWEST_DISK_SCORE = 10
 """The promotion score of an UpToDate DRBD disk is at least this."""
@@ -71,7 +71,7 @@ def _members(cib: ET.Element) -> dict[str, _Member]:
 
 
 def _is_primary(member: _Member, config: NodeConfig) -> bool:
-    # The resource agent and a switchover set PRI at the promotion. Pacemaker's own role follows seconds later.
+    # pgha-guard sets PRI at the promotion. Pacemaker's own role follows seconds later.
     return member.online and (member.attributes.get(STATUS) == "PRI" if config.streaming else member.runs_service)
 
 
@@ -81,8 +81,9 @@ def _could_take_over(member: _Member, cib: ET.Element, config: NodeConfig) -> bo
     if not member.in_service or _is_primary(member, config):
         return False
     if config.streaming:
-        complete = attributes.get(DATA_STATUS) == f"STREAMING|{config.mode.upper()}"
-        return complete and attributes.get(STATUS, "").startswith("HS:") and "pgha-current" in attributes
+        complete = attributes.get(DATA_STATUS) in ((ASYNC,) if config.mode == "async" else (SYNC, QUORUM))
+        promotable = CURRENT in attributes and attributes.get(SCORE) != NEVER
+        return complete and attributes.get(STATUS, "").startswith("HS:") and promotable
     if cib.find("configuration/resources/clone[@id='disk-clone']") is None:
         return True
     constraints = cib.iterfind("configuration/constraints/rsc_location")
@@ -116,29 +117,19 @@ def view_of(cib: ET.Element, config: NodeConfig, now: datetime.datetime) -> Mana
         planned=switchover,
         primary=primary,
         role=PRIMARY if primary == config.name else STANDBY if standby else "",
-        synchronous=quorum and own.attributes.get(DATA_STATUS) == "STREAMING|SYNC",
+        synchronous=quorum and own.attributes.get(DATA_STATUS) in (SYNC, QUORUM),
         candidates=[name for name, one in members.items() if quorum and _could_take_over(one, cib, config)],
         members={name: one.membership for name, one in members.items()},
     )
 
 
-def _doubt(cib: ET.Element, own: _Member, config: NodeConfig, *, waited: bool) -> str:
-    if config.mode == "async":
-        return "replication is asynchronous, so only this node may have some acknowledged commits"
-    # The node's rank is the admin_epoch of its last term as primary, and only failover.yml adds a whole step.
-    rank = own.attributes.get(RANK, "")
-    if int(cib.get("admin_epoch", "0")) - (int(rank) if rank.isdecimal() else 0) >= ADMIN_EPOCH_STEP:
-        return "the primary was promoted by the operator, so only this node may have some acknowledged commits"
-    return "" if waited else "this node ran without a synchronous standby, so only it may have some commits"
-
-
 def situation_of(
-    cib: ET.Element, view: ManagerView, config: NodeConfig, *, locked: bool, waited: bool, resuming: bool
+    cib: ET.Element, view: ManagerView, config: NodeConfig, *, locked: bool, doubt: str, resuming: bool
 ) -> Situation:
     """Return whether this node is a former primary that may rejoin.
 
     :param locked: PGSQL.lock exists.
-    :param waited: its commits waited for a synchronous standby until it stopped being primary.
+    :param doubt: why it may hold acknowledged commits that the primary lacks.
     :param resuming: an automatic rejoin has removed ``pgha-data`` and has not finished.
     """
     own = _members(cib).get(config.name)
@@ -152,4 +143,4 @@ def situation_of(
         # Only a node that has joined the primary's partition has the current CIB.
         return Situation(needed=True, obstacle="there is no primary to stream from")
     obstacle = "maintenance mode or standby mode is on" if view.paused or view.switchover or not own.in_service else ""
-    return Situation(needed=True, doubt=_doubt(cib, own, config, waited=waited), obstacle=obstacle)
+    return Situation(needed=True, doubt=doubt, obstacle=obstacle)

@@ -42,7 +42,7 @@ ON_NODES = (
 PROXIES = ("pgha-pgpool", "pgha-pgbouncer", "pgha-haproxy")
 MANAGER_STATE = (
     "/var/lib/pgha-agent", "/var/lib/pacemaker/cib", "/var/lib/pgha/patroni", "/var/lib/pgha-node",
-    "/etc/pgha/node.json",
+    "/var/lib/pgha-guard", "/etc/pgha/node.json",
 )  # fmt: skip
 """Set aside, so that a later deploy finds an existing database and no cluster."""
 CREDENTIALS_AND_HOLDS = ("/etc/pgha/fencing", "/etc/apt/apt.conf.d/52pgha")

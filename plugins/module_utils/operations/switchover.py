@@ -54,6 +54,8 @@ def _membership(cluster: ClusterState, target: NodeState) -> Iterator[Reason]:
     if not member.current:
         # The cluster manager demotes a node that it would not have promoted itself.
         yield unknown("not_current", cluster.advice.stale_record.format(name=name))
+    if not member.priority:
+        yield unsafe("never_promoted", f"pgha_failover_priority of {name} is 0.")
     if member.failures:
         yield unsafe("failed", f"operations have failed on {name}: {'; '.join(member.failures)}.")
 
@@ -157,7 +159,7 @@ def switchover_verdict(cluster: ClusterState, target: str, accepted: Collection[
 
 
 def choose(cluster: ClusterState) -> str:
-    """Return the eligible standby with the least lag; empty if none is eligible."""
+    """Return the eligible standby with the highest priority, and then the least lag; empty if none is eligible."""
     primary = cluster.primary
     if primary is None:
         return ""
@@ -166,7 +168,12 @@ def choose(cluster: ClusterState) -> str:
         for node in cluster.others(primary.name)
         if not switchover_verdict(cluster, node.name, ACCEPTABLE).blocks
     ]
-    return min(eligible, key=lambda name: (name in cluster.damaged, cluster.replica(name).lag_bytes or 0), default="")
+    priorities = {node.name: node.member.priority for node in cluster.nodes}
+
+    def rank(name: str) -> tuple[bool, int, int]:
+        return name in cluster.damaged, -priorities[name], cluster.replica(name).lag_bytes or 0
+
+    return min(eligible, key=rank, default="")
 
 
 def refusal(operation: str, reasons: Iterable[Reason]) -> PghaError:

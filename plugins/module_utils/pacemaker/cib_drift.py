@@ -43,11 +43,8 @@ def _postgresql(cib: ET.Element, mode: str) -> Iterator[str]:
         return
     params, meta = _pairs(primitive, "instance_attributes"), _pairs(clone, "meta_attributes")
     if primitive.get("provider") != "pgha":
-        yield "the resource postgresql does not use the wrapper ocf:pgha:pgsql"
-    for name in ("pgctl", "psql"):
-        if "/pgha-" not in params.get(name, ""):
-            yield f"the parameter {name} of the resource postgresql is not our wrapper"
-    for pairs, name, wanted in ((params, "rep_mode", mode), (meta, "promoted-max", "1"), (meta, "notify", "true")):
+        yield "the resource postgresql does not use the resource agent ocf:pgha:pgsql"
+    for pairs, name, wanted in ((params, "rep_mode", mode), (meta, "promoted-max", "1")):
         if pairs.get(name) != wanted:
             yield f"{name} of the resource postgresql is {pairs.get(name, 'not set')} instead of {wanted}"
     for one in primitive.iterfind("operations/op"):
@@ -84,7 +81,7 @@ def drift(
             yield text, f"on any node: crm configure edit, and remove requires={requires}"
     if streaming:
         kinds = [kind for kind in PRIMARY_VIPS if _has(cib, f"{kind}-address")] if vips is None else vips
-        found = [*_constraints(cib, for_streaming(mode, kinds)), *_postgresql(cib, mode)]
+        found = [*_constraints(cib, for_streaming(kinds)), *_postgresql(cib, mode)]
     else:
         found = [*_constraints(cib, for_drbd() if _has(cib, "disk-clone") else [])]
     yield from ((text, "") for text in found)

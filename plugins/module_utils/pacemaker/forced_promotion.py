@@ -4,8 +4,7 @@
 """The CIB change for a forced promotion: one node has the latest data, and no other node does.
 
 A lost node returns with its own copy of the CIB, which may mark its data as the latest, and which wins if it has more
-changes. So ``admin_epoch`` is raised above that of every other copy. pgha-guard also raises it when the primary loses a
-peer, but only by one, so the operator's decision takes precedence.
+changes. So ``admin_epoch`` is raised above that of every other copy.
 
 Pure: takes the CIB and returns the change.
 
@@ -18,13 +17,13 @@ import xml.etree.ElementTree as ET
 
 from ..common.errors import PghaError
 from .cib import configuration, read, write
-from .pgsql_state import DATA_STATUS, DISCONNECTED, LATEST
 
+DATA_STATUS, LATEST, DISCONNECTED = "data-status", "LATEST", "DISCONNECT"
 READY = "pgha-data"
 RANK = "pgha-rank"
-"""The ``admin_epoch`` that a node set last, so that its pgha-guard need not raise it again."""
+"""The ``admin_epoch`` of a node's last forced promotion."""
 ADMIN_EPOCH_STEP = 1000
-"""The increment for a forced promotion. No primary loses its standbys this often before it rejoins its peers."""
+"""The increment for a forced promotion. Release 0.2.0 also adds one whenever the primary loses a standby."""
 
 
 def raise_admin_epoch(cib: ET.Element) -> ET.Element:

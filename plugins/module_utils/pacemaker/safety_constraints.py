@@ -39,7 +39,6 @@ class Ban:
     name: str
     resource: str
     expressions: tuple[tuple[str, str, str], ...]
-    operator: str = "or"
     promoted: bool = True
 
     def __str__(self) -> str:
@@ -48,7 +47,7 @@ class Ban:
             for attribute, operation, value in self.expressions
         )
         role = " $role=Promoted" if self.promoted else ""
-        return f"location {self.name} {self.resource} rule{role} -inf: {f' {self.operator} '.join(terms)}"
+        return f"location {self.name} {self.resource} rule{role} -inf: {' or '.join(terms)}"
 
     def is_intact(self, element: ET.Element) -> bool:
         """Return whether the constraint in the CIB still bans what this one does."""
@@ -96,35 +95,14 @@ class Order:
         return element.get("kind", "Mandatory") == "Mandatory"
 
 
-def for_streaming(mode: str, vips: Collection[str]) -> list[Constraint]:
-    """Return the constraints of a cluster with streaming replication.
+def for_streaming(vips: Collection[str]) -> list[Constraint]:
+    """Return the constraints of a cluster with streaming replication. The resource agent decides who may be promoted.
 
     :param vips: the kinds of VIP in the inventory.
     """
-    clone, status = "postgresql-clone", "postgresql-data-status"
-    complete = ("LATEST", "STREAMING|SYNC", *(("STREAMING|ASYNC",) if mode == "async" else ()))
-    constraints: list[Constraint] = [
-        # S2: a node with unverified data does not start PostgreSQL at all.
-        Ban(
-            "data-must-be-proven",
-            clone,
-            (("pgha-data", "not_defined", ""), ("pgha-data", "ne", "ready")),
-            promoted=False,
-        ),
-        # The resource agent decides from the local CIB, which is stale on a node that has been offline.
-        Ban("memory-must-be-current", clone, (("pgha-current", "not_defined", ""),)),
-        # The resource agent checks the data status only when it sets the score. A score from when the node was alone
-        # survives its rejoining.
-        Ban(
-            "only-with-every-commit",
-            clone,
-            ((status, "defined", ""), *((status, "ne", value) for value in complete)),
-            operator="and",
-        ),
-        # A standby can be streaming and synchronous before it accepts connections. Promoting it then would fail and
-        # restart its replay.
-        Ban("only-who-answers", clone, (("postgresql-status", "eq", "STOP"),)),
-    ]
+    clone, unverified = "postgresql-clone", (("pgha-data", "not_defined", ""), ("pgha-data", "ne", "ready"))
+    # S2: a node with unverified data does not start PostgreSQL at all.
+    constraints: list[Constraint] = [Ban("data-must-be-proven", clone, unverified, promoted=False)]
     for kind in (kind for kind in PRIMARY_VIPS if kind in vips):
         constraints.append(Colocation(f"{kind}-with-primary", f"{kind}-address", clone))
         constraints.append(Order(f"promote-before-{kind}", f"{kind}-address", clone, symmetrical=False))

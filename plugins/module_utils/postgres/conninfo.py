@@ -21,16 +21,22 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from . import auto_conf, pgdata
-from .gateway import Session, acting_as
+from ..common.identity import acting_as
+from .gateway import Session
 
 IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"
 _PAIR = re.compile(r"(\w+)\s*=\s*('(?:[^'\\]|\\.)*'|(?:[^\s\\]|\\.)*)")
 
 
+def parameters(conninfo: str) -> dict[str, str]:
+    """Return the parameters of a connection string without quoted values."""
+    return dict(_PAIR.findall(conninfo))
+
+
 def merged(conninfo: str, options: str) -> str:
     """Return the connection string with these options set; unchanged if it already has them."""
-    current = dict(_PAIR.findall(conninfo))
-    wanted = current | dict(_PAIR.findall(options))
+    current = parameters(conninfo)
+    wanted = current | parameters(options)
     return conninfo if wanted == current else " ".join(f"{key}={value}" for key, value in wanted.items())
 
 

@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from ..common.identity import acting_as
 import contextlib
 import os
 import pwd
@@ -198,27 +199,9 @@ class PoolerConsole(Session):
 
 
 @contextlib.contextmanager
-def acting_as(user: str) -> Iterator[None]:
-    """Temporarily switch to another operating system user, for peer authentication."""
-    if not user:
-        yield
-        return
-    try:
-        wanted = pwd.getpwnam(user).pw_uid
-    except KeyError as unknown:
-        raise PghaError(f"The user {user} does not exist.", next_step="run the deploy playbook") from unknown
-    before = os.geteuid()
-    os.seteuid(wanted)
-    try:
-        yield
-    finally:
-        os.seteuid(before)
-
-
-@contextlib.contextmanager
-def _replication(parameters: dict[str, Any]) -> Iterator[Any]:
+def _replication(parameters: dict[str, Any], seconds: float = COPY_QUERY_SECONDS) -> Iterator[Any]:
     factory = load_driver().extras.PhysicalReplicationConnection
-    with connection(COPY_QUERY_SECONDS, connection_factory=factory, **parameters) as opened:
+    with connection(seconds, connection_factory=factory, **parameters) as opened:
         yield opened
 
 
@@ -227,13 +210,13 @@ def _show(cursor: Any, setting: str) -> str:
     return str(cursor.fetchone()[0])
 
 
-def source(parameters: dict[str, Any], catalog_user: str = "", slot: str = "") -> Source:
+def source(parameters: dict[str, Any], catalog_user: str = "", slot: str = "", seconds: float = COPY_QUERY_SECONDS) -> Source:
     """Identify the primary over a replication connection, and get its size.
 
     :param catalog_user: a role that can connect to the database ``postgres``; empty to skip the size.
     :param slot: the replication slot that should retain WAL for the standby; empty for none.
     """
-    with _replication(parameters) as opened:
+    with _replication(parameters, seconds) as opened:
         cursor = opened.cursor()
         cursor.execute("IDENTIFY_SYSTEM")
         identifier, timeline, position = cursor.fetchone()[:3]

@@ -31,8 +31,6 @@ from .shutdown import Shutdown
 from .wal_files import waldump
 
 APPLICATION = "pgha switchover"
-INFORMED = f"{APPLICATION}, left behind"
-"""The old primary's application_name once its node has recorded that its data is no longer current."""
 PROMOTE_RETRY_SECONDS = 0.1
 MAX_FLUSH_LAG_BYTES = 16 * 1024 * 1024
 """If the standby lags by more than one WAL segment, catching up would dominate the write outage."""
@@ -54,7 +52,6 @@ SLOT = (
 PEER_CONNECTED = (
     "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE starts_with(application_name, %s) AND client_addr IS NOT NULL)"
 )
-PEER_IN_RECOVERY = "SELECT pg_is_in_recovery(), set_config('application_name', %s, false)"
 STREAM_STATE = """
 SELECT pg_last_wal_replay_lsn()::text, pg_last_wal_receive_lsn()::text,
        EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), received_tli,
@@ -94,7 +91,7 @@ def stop_blocker(row: Any, standby: str, mode: str) -> str:
         return "this node is no longer the primary"
     if state != "streaming":
         return f"{standby} is not streaming from this node"
-    if mode == "sync" and sync_state not in ("sync", "quorum"):
+    if mode != "async" and sync_state not in ("sync", "quorum"):
         return f"{standby} is not a synchronous standby ({sync_state})"
     if behind is None or behind > MAX_FLUSH_LAG_BYTES:
         return f"{standby} is {behind if behind is not None else 'an unknown number of'} bytes behind"
@@ -155,13 +152,10 @@ class OldPrimary:
             self._shutdown.step()
         return pgdata.postmaster_pid(self.data_directory) is None
 
-    def standby_is_promoted(self, informed: bool) -> bool:
-        """Return whether the candidate accepts writes. No response counts as no.
-
-        :param informed: this node has recorded that its data is no longer current. The candidate waits for that.
-        """
+    def standby_is_promoted(self) -> bool:
+        """Return whether the candidate accepts writes. No response counts as no."""
         try:
-            return not self.peer.ask(PEER_IN_RECOVERY, (INFORMED if informed else APPLICATION,))[0][0]
+            return not self.peer.ask("SELECT pg_is_in_recovery()")[0][0]
         except PghaError:
             return False
 
@@ -202,10 +196,6 @@ class Candidate:
         """Return whether the old primary's side is connected to this server."""
         return bool(self._local.ask(PEER_CONNECTED, (APPLICATION,))[0][0])
 
-    def old_primary_is_informed(self) -> bool:
-        """Return whether the old primary has recorded that its data is no longer current."""
-        return bool(self._local.ask(PEER_CONNECTED, (INFORMED,))[0][0])
-
     def stream_has_ended(self) -> bool:
         """Return whether streaming has stopped. While it runs, remember the replay position."""
         replayed, received, streaming, timeline, self._segment_bytes = self._local.ask(STREAM_STATE)[0]
@@ -227,26 +217,3 @@ class Candidate:
         argv = waldump(*where, self._before, self._end, segment_bytes=self._segment_bytes)
         # pg_waldump exits with an error at the end of the WAL, which is expected here.
         return ends_in_shutdown(self._runner(argv, timeout=20).stdout, self._end)
-
-    def promote(self, deadline: float) -> None:
-        """Promote this server and wait until it accepts writes."""
-        requested_at = 0.0
-
-        def promoted() -> bool:
-            nonlocal requested_at
-            if not self._local.ask("SELECT pg_is_in_recovery()")[0][0]:
-                return True
-            # Repeat the request: if it arrives while the server handles the loss of the stream, the server can sleep
-            # for seconds before acting on it. pg_promote's own wait is not used, because it polls only every 100 ms.
-            if time.monotonic() - requested_at > PROMOTE_RETRY_SECONDS:
-                requested_at = time.monotonic()
-                with contextlib.suppress(PghaError):
-                    self._local.ask(PROMOTE)
-            return False
-
-        wait_until(promoted, deadline, "this server is promoted")
-
-    def make_slots(self, names: list[str]) -> None:
-        """Create the standbys' slots, which retain WAL from the last checkpoint or restartpoint on."""
-        for name in names:
-            self._local.ask(SLOT, (name, name))

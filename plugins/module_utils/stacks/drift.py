@@ -42,12 +42,14 @@ FILES = (
     "/usr/lib/pgha/pgha-agent-hand",
     "/usr/lib/pgha/current",
     "/usr/lib/pgha/releases/*/pgha/daemons/*.py",
+    "/usr/lib/pgha/releases/*/pgha/ocf/*.py",
     "/usr/lib/pgha/releases/*/pgha/postgres/shutdown.py",
     "/usr/bin/pgha-agent",
     "/etc/pgha/agent.json",
     "/etc/pgha/fence.json",
     "/etc/pgha/node.json",
     "/etc/pgha/patroni.json",
+    "/etc/pgha/pgsql.json",
     "/etc/pgha/zookeeper/zoo.cfg",
     "/etc/patroni/config.yml",
     "/etc/pgha/standby.conninfo",
@@ -164,8 +166,8 @@ def look(
                 step = f"check again in 30 s; or, if it persists, on {name}: {PROGRAM.name} settle"
                 here.append(("PostgreSQL is stopped and has a start permit, so that anything can start it", step))
     found = [(f"drift on {name}: {text}", step) for text, step in here]
-    if data_directory and capabilities.corosync and (traces or cib is not None):
-        found += [(f"on {name}, {one}", HOOK_STEP) for one in agent_hooks.problems(replication=capabilities.streaming)]
+    if data_directory and not capabilities.streaming and (traces or cib is not None):
+        found += [(f"on {name}, {one}", HOOK_STEP) for one in agent_hooks.problems()]
     if cib is not None:
         changed = cib_drift.drift(
             cib, streaming=capabilities.streaming, mode=given["mode"], fenced=fenced, vips=given.get("vips")

@@ -29,6 +29,7 @@ SERVICE_RESOURCES = ("postgresql", "application", "filesystem")
 _COMMITS = {
     "LATEST": Commits.ALL,
     "STREAMING|SYNC": Commits.ALL,
+    "STREAMING|QUORUM": Commits.QUORUM,
     "STREAMING|ASYNC": Commits.ASYNCHRONOUS,
     "STREAMING|POTENTIAL": Commits.CANDIDATE,
     "DISCONNECT": Commits.BEHIND,

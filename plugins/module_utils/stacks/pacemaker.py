@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from ..ocf.core.attributes import CURRENT, PRIORITY
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
@@ -25,7 +26,7 @@ from .node_facts import Facts
 
 
 def _promotion_guard(cluster: ClusterState) -> Iterator[Finding]:
-    """Report the nodes that are not promoted because their ``pgsql-data-status`` may be stale."""
+    """Report the nodes that are not promoted because their data status may be stale."""
     if not cluster.manager.quorum:
         return
     connected = [node.member for node in cluster.nodes if node.member.connected]
@@ -46,7 +47,7 @@ def _promotion_guard(cluster: ClusterState) -> Iterator[Finding]:
 
 
 class PacemakerStack(ManagerReportStack):
-    """Pacemaker promotes one of several PostgreSQL instances through ``ocf:heartbeat:pgsql``."""
+    """Pacemaker promotes one of several PostgreSQL instances through ``ocf:pgha:pgsql``."""
 
     name = "pacemaker"
     capabilities = Capabilities(corosync=True, scalable=True, always_starts_as_standby=True)
@@ -54,9 +55,10 @@ class PacemakerStack(ManagerReportStack):
     inventory_rules = PacemakerRules()
 
     def read_member(self, member: Member, attributes: Facts, report: Facts) -> Member:
-        """Each node has its own copy of the CIB. pgha-guard marks it as current, until the next boot."""
+        """pgha-guard marks a node's data status as current while it hears from enough other nodes."""
         member = pacemaker_cib.read_member(member, attributes, report)
-        return replace(member, current=attributes.get("pgha-current") == "yes")
+        priority = str(attributes.get(PRIORITY, ""))
+        return replace(member, current=attributes.get(CURRENT) == "yes", priority=int(priority) if priority.isdecimal() else 1)
 
     def never_joined(self, node: NodeState, own_report: Facts) -> bool:
         """A former member would have a data directory."""

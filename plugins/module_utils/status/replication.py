@@ -63,14 +63,17 @@ def has_failover_candidate(cluster: ClusterState) -> bool:
     lacking = {Commits.BEHIND}
     if cluster.config.mode is not Mode.ASYNC:
         lacking |= {Commits.ASYNCHRONOUS, Commits.CANDIDATE}
-    return any(node.member.commits not in lacking for node in _protecting_standbys(cluster))
+    return any(node.member.commits not in lacking and node.member.priority for node in _protecting_standbys(cluster))
 
 
 def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
     """Report lost redundancy, and writes that are blocked for lack of a standby."""
     name, strict = primary.name, cluster.config.mode is Mode.STRICT
     if primary.reached and not has_failover_candidate(cluster):
-        yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {name} is the only node with the latest commits")
+        excluded = [node.name for node in _protecting_standbys(cluster) if not node.member.priority]
+        cause = f"pgha_failover_priority is 0 on {' and '.join(excluded)}, so no standby can take over"
+        only = f"{name} is the only node with the latest commits"
+        yield Finding(Code.NOT_REDUNDANT, f"NOT REDUNDANT: {cause if excluded else only}")
     if _protecting_standbys(cluster):
         return
     if primary.member.hold_reason:

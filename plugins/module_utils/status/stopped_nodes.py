@@ -27,12 +27,12 @@ def needs_manual_failover(cluster: ClusterState, node: NodeState) -> bool:
 
 def _successor(cluster: ClusterState, name: str) -> str:
     """Return another node that the cluster manager is about to promote, even if it is still starting."""
-    enough = (Commits.ALL, Commits.ASYNCHRONOUS) if cluster.config.mode is Mode.ASYNC else (Commits.ALL,)
+    enough = (Commits.ALL, Commits.ASYNCHRONOUS if cluster.config.mode is Mode.ASYNC else Commits.QUORUM)
     for node in cluster.others(name):
         member = node.member
         available = (node.role is Role.STOPPED and not member.failures) or node.is_standby or node.replaying
         # A stale record may show every commit for a node that is days behind. Such a node is never promoted.
-        if available and member.commits in enough and member.current and member.verified and member.connected:
+        if available and member.commits in enough and member.current and member.verified and member.connected and member.priority:
             return node.name
     return ""
 

@@ -29,7 +29,11 @@ JOURNAL = Path("/var/lib/pgha-upgrade.json")
 BEGUN, SWITCHED = "begun", "switched"
 PRIMARY, STANDBY, PASSIVE = "primary", "standby", "passive"
 START_SECONDS = 900
-REPOINTED = (Path("/etc/pgha/agent.json"), Path("/etc/pgha/node.json"), start_guard.PROGRAM)
+REPOINTED = (
+    *(Path(f"/etc/pgha/{name}.json") for name in ("agent", "node", "pgsql")),
+    Path("/run/pgha-guard/instance.json"),
+    start_guard.PROGRAM,
+)
 """What the VIPs, the health endpoints and the start need. The deploy that follows writes the rest."""
 UNITS = Path("/etc/systemd/system")
 IN_PACEMAKER = 'echo $$ >/sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs; exec "$@"'

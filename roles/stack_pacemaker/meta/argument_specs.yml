@@ -13,8 +13,8 @@ argument_specs:
         description: C(address) and C(prefix) of a VIP for a clone of C(pgha-haproxy.service); empty for no such clone.
       stack_pacemaker_monitor_seconds:
         type: int
-        default: 1
-        description: Monitor interval of the primary, in seconds. The monitor detects a crash after half of it on average.
+        default: 10
+        description: Monitor interval of the primary, in seconds; that of a standby is one more. A crash is reported at once.
       stack_pacemaker_failure_timeout_seconds:
         type: int
         default: 60

@@ -15,6 +15,10 @@
       pgha-data:
     wait: "{{ stack_pacemaker_wait_seconds }}"
 
+- name: Withdraw the node's vote until it has caught up
+  pgha.cluster._pgsql_record:
+    state: rebuilt
+
 - name: Copy the primary's data
   pgha.cluster.pg_standby:
     data_directory: "{{ postgresql_data_directory }}"

@@ -18,8 +18,7 @@
   pgha.cluster.crm_force_promote:
     node: "{{ inventory_hostname }}"
 
-# No other node can contradict that now. pgha-guard cannot know this, and in async mode it never sets pgha-current on a node without
-# peers, so Pacemaker would promote no node.
+# For a cluster that still has the resource agent of release 0.2.0, whose constraints require it.
 - name: Mark the node's CIB as current
   pgha.cluster.crm_node:
     name: "{{ inventory_hostname }}"
@@ -46,7 +45,6 @@
     state: cleaned
     wait: "{{ stack_pacemaker_wait_seconds }}"
 
-# The resource agent needs four monitor runs first, which are three seconds apart unless triggered.
 - name: Wait until the node is promoted
   pgha.cluster.crm_resource:
     name: postgresql

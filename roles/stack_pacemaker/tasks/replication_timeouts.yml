@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Sets the timeouts of the standby's connection, both for the running server and, in the file that files/pgsql reads, for the next start.
+# Sets the timeouts of the standby's connection, both for the running server and, in the file that pgha-guard reads, for the next start.
 # Corosync must detect a lost node before the primary drops its standby, so they are raised before the token timeout and lowered after it.
 - name: Apply the replication timeouts
   pgha.cluster.pg_conninfo:

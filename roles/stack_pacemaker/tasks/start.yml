@@ -31,6 +31,16 @@
     tasks_from: watchdog_wait
   when: pgha_config.watchdog | length > 0
 
+- name: Install the resource agent on the primary
+  pgha.cluster.node_code:
+    programs: "{{ {__stack_pacemaker_agent: 'ocf.resource_agent'} }}"
+  when: __stack_pacemaker_promoted_here
+
+- name: Begin the first term, on a new cluster or one of an earlier release
+  pgha.cluster._pgsql_record:
+    state: "{{ 'primary' if __stack_pacemaker_first_primary else 'taken_over' }}"
+  when: __stack_pacemaker_first_primary or __stack_pacemaker_promoted_here
+
 - name: Configure the cluster
   pgha.cluster.crm_config:
     name: pgha
@@ -55,6 +65,12 @@
     msg: "{{ __stack_pacemaker_cib.lines | default(['Check mode does not install the fence agents, so the CIB changes cannot be simulated.']) }}"
   run_once: true
   when: ansible_check_mode and __stack_pacemaker_cib.lines | default('unknown') | length > 0
+
+# Only now, when no action of the former resource agent can still be running.
+- name: Remove the helpers of the former resource agent
+  pgha.cluster._pgsql_record:
+    state: cleaned
+  when: not pgha_data_plan.first
 
 - name: Disable sbd if watchdog fencing is turned off
   ansible.builtin.include_role:

@@ -24,7 +24,6 @@
     state_directory: "{{ __stack_pacemaker_state }}"
     addresses: "{{ __stack_pacemaker_primary_vips }}"
     poolers: "{{ pgha_config.all_poolers | default(pgha_config.poolers) }}"
-    slots: "{{ pgha_topology.slots | dict2items | rejectattr('key', 'eq', pgha_switchover.target) | map(attribute='value') }}"
   vars:
     __stack_pacemaker_peer: "{{ pgha_switchover.target if inventory_hostname == pgha_switchover.primary else pgha_switchover.primary }}"
   async: "{{ 0 if ansible_check_mode else 900 }}"

@@ -2,14 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Wait for the primary
   block:
-    # The resource agent needs four monitor runs before a promotion, which are three seconds apart unless triggered.
-    - name: Trigger the monitors that the first promotion needs
-      pgha.cluster.crm_resource:
-        name: postgresql
-        state: promoted
-        wait: "{{ stack_pacemaker_wait_seconds }}"
-      when: __stack_pacemaker_first_primary
-
     - name: Wait until one node is promoted
       pgha.cluster.crm_info:
       register: __stack_pacemaker_crm

@@ -2,35 +2,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 __stack_pacemaker_virtual: "{{ pgha_topology.virtual.values() | map(attribute='address') }}"
 
-# Where Pacemaker looks for resource agents of the provider pgha.
-__stack_pacemaker_agents: /usr/lib/ocf/resource.d/pgha
+__stack_pacemaker_agent: /usr/lib/ocf/resource.d/pgha/pgsql
 __stack_pacemaker_guard: /usr/local/sbin/pgha-guard
-# The resource agent, its helpers and its state directory.
+__stack_pacemaker_settings:
+  name: "{{ inventory_hostname }}"
+  bin_directory: "{{ postgresql_bin_directory }}"
+  addresses: "{{ pgha_topology.peers }}"
+  priority: "{{ pgha_config.failover_priority }}"
+  mode: "{{ pgha_config.replication_mode }}"
+  tolerance: "{{ stack_pacemaker_timeouts.tolerance }}"
+  hang_seconds: "{{ 30 + stack_pacemaker_timeouts.pacemaker.extra_seconds }}"
+  watchdog: "{{ pgha_config.watchdog | length > 0 }}"
+  conninfo: user={{ postgresql_replication_user }} {{ __stack_pacemaker_standby_conninfo }}
 __stack_pacemaker_agent_files:
-  # The path that files/pgsql calls.
-  - path: /usr/local/sbin/pgha-is-superseded
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.template', 'pgha-is-superseded.j2') }}"
-  # The path that files/pgsql and pgha-pg-ctl call.
-  - path: /usr/local/sbin/pgha-is-overtaken
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.template', 'pgha-is-overtaken.j2') }}"
   - {path: "{{ __stack_pacemaker_state }}", state: directory, owner: postgres, group: postgres, mode: "0700"}
-  - {path: "{{ __stack_pacemaker_agents }}", state: directory, mode: "0755"}
-  - path: "{{ __stack_pacemaker_agents }}/pgsql"
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.file', 'pgsql', rstrip=false) }}"
-  - path: "{{ __stack_pacemaker_pg_ctl }}"
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.template', 'pgha-pg-ctl.j2') }}"
-  - path: "{{ __stack_pacemaker_psql }}"
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.template', 'pgha-psql.j2') }}"
-  # The path that files/pgsql calls.
-  - path: /usr/local/sbin/pgha-is-followed
-    mode: "0755"
-    content: "{{ lookup('ansible.builtin.template', 'pgha-is-followed.j2') }}"
-  # Only needed at boot, so it needs no reload.
+  - {path: /etc/pgha, state: directory, mode: "0755"}
+  - {path: /etc/pgha/pgsql.json, mode: "0644", content: "{{ __stack_pacemaker_settings | to_nice_json }}\n"}
   - {path: /etc/systemd/system/pacemaker.service.d, state: directory, mode: "0755"}
   - path: /etc/systemd/system/pacemaker.service.d/pgha-data.conf
     mode: "0644"
@@ -39,52 +26,24 @@ __stack_pacemaker_guard_files:
   - path: /etc/systemd/system/pgha-guard.service
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-guard.service.j2') }}"
-# The path that files/pgsql checks. Not for DRBD, which may suspend I/O until a lost node is fenced.
+# The path that the resource agent checks. Not for DRBD, which may suspend I/O until a lost node is fenced.
 __stack_pacemaker_disk_hang_file: "{{ '/run/resource-agents/pgha-disk-hangs' if pgha_config.stack == 'pacemaker' else '' }}"
-__stack_pacemaker_guard_socket: /run/pgha-guard/ask
-# The resource agent's state directory. Not configurable: the agent adds an include to postgresql.conf for every directory that it has
-# ever used, and a stale file that disables synchronous replication could take effect again.
+# The directory of PGSQL.lock and of the replication settings. Not configurable: postgresql.conf would keep including a stale file.
 __stack_pacemaker_state: /var/lib/pgha
-# The synchronous_standby_names that pgha-pg-ctl last put into effect.
-__stack_pacemaker_mode_in_effect: "{{ __stack_pacemaker_state }}/rep_mode.in_force"
-# The content of that file, and of rep_mode.conf, when there is no synchronous standby.
-__stack_pacemaker_no_sync_standby: "synchronous_standby_names = ''"
-# Records whether the synchronous standby also has all earlier commits.
-__stack_pacemaker_caught_up_file: "{{ __stack_pacemaker_state }}/complete"
-# For scripts that have the pinned settings in $session. Not exported there: PostgreSQL would pass them on to its own connections.
-__stack_pacemaker_query: >-
-  PGOPTIONS="$session" {{ postgresql_bin_directory }}/psql -XAtq -h /var/run/postgresql -p {{ postgresql_port }} -d postgres -c
 # Flushes dirty buffers before a stop, while clients still work. If the shutdown checkpoint took minutes, the resource agent would
 # escalate to an immediate shutdown. The second checkpoint writes what changed during the first.
 __stack_pacemaker_before_stop: >-
-  /usr/sbin/runuser -u postgres -- {{ __stack_pacemaker_psql }} -q -h /var/run/postgresql -p {{ postgresql_port | default(5432) }} -d postgres
-  -c CHECKPOINT -c CHECKPOINT
-# Terminates the queries that block WAL replay on a standby, as in plugins/module_utils/postgres/switchover.py.
-__stack_pacemaker_cancel_conflicts_sql: >-
-  SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-  WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()
-  AND NOT starts_with(application_name, 'pgha') AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-  AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 'BufferPin')))
-# The resource agent connects under the node's name in lower case.
-__stack_pacemaker_standby_names: "{{ pgha_topology.database | join(' ') | lower }}"
-__stack_pacemaker_pg_ctl: /usr/local/sbin/pgha-pg-ctl
-__stack_pacemaker_psql: /usr/local/sbin/pgha-psql
-# How long to retry while PostgreSQL is out of connections. Less than the monitor timeout.
-__stack_pacemaker_connect_seconds: 10
-# The start timeout exceeds the 90 seconds after which files/pgsql moves a recovery to the background. The recovery itself gets a week.
+  /usr/sbin/runuser -u postgres -- /usr/bin/psql -Xq -h /var/run/postgresql -p {{ postgresql_port | default(5432) }} -d postgres
+  -c "SET statement_timeout = 0" -c CHECKPOINT -c CHECKPOINT
 __stack_pacemaker_start_seconds: 120
-__stack_pacemaker_recovery_seconds: 604800
 # A promotion ends when all WAL is replayed. Commits wait for the standby's flush, not its replay, which can be minutes behind after
 # a bulk load. A timeout would abort the replay and start it again.
 __stack_pacemaker_promote_seconds: 14400
 
-# The password comes from the password file; no part of a connection string is a secret. files/pgsql adds the timeouts.
+# The password comes from the password file; no part of a connection string is a secret. pgha-guard adds the timeouts.
 __stack_pacemaker_standby_conninfo: >-
   {{ ['passfile=' ~ postgresql_password_file, 'sslmode=verify-ca', 'sslrootcert=' ~ postgresql_config_directory ~ '/pgha-ca.crt',
   'connect_timeout=3', 'dbname=postgres'] | join(' ') }}
-# For the queries of our scripts to the primary, which time out after five seconds.
-__stack_pacemaker_conninfo: >-
-  {{ __stack_pacemaker_standby_conninfo }} tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 keepalives_count=3
 
 # The VIPs that move with the primary.
 __stack_pacemaker_primary_vips: >-
@@ -98,9 +57,8 @@ __stack_pacemaker_primary_vips: >-
 # The resource agent's states for a streaming standby.
 __stack_pacemaker_streaming_states: ['HS:sync', 'HS:async', 'HS:potential']
 
-# The final states of a standby. With several standbys only one is synchronous, and it can be any of them.
-__stack_pacemaker_must_be_synchronous: "{{ pgha_config.replication_mode == 'sync' and pgha_topology.database | length == 2 }}"
-__stack_pacemaker_settled_states: "{{ ['HS:sync', 'HS:potential'] if __stack_pacemaker_must_be_synchronous | bool else __stack_pacemaker_streaming_states }}"
+# The state of a standby that the primary has admitted.
+__stack_pacemaker_settled_states: "{{ ['HS:async'] if pgha_config.replication_mode == 'async' else ['HS:sync'] }}"
 
 # Allowed sources per port when pgha_firewall is on. Corosync uses one port per link.
 __stack_pacemaker_ports:
@@ -117,10 +75,10 @@ __stack_pacemaker_ports:
     ports: ["{{ postgresql_port | default(5432) }}"]
     sources: "{{ pgha_topology.all_addresses + pgha_config.client_networks }}"
 
-# An earlier run or the resource agent has changed files that the running PostgreSQL has not loaded.
+# An earlier run has changed files that the running PostgreSQL has not loaded.
 __stack_pacemaker_reload_pending: >-
-  {{ not ansible_check_mode and stack_pacemaker_discovered.postgres.running | default(false)
-  and (stack_pacemaker_discovered.postgres.reload_pending or __stack_pacemaker_cib.adopted | default([]) | length > 0) }}
+  {{ not ansible_check_mode and stack_pacemaker_discovered.postgres.running | default(false) and stack_pacemaker_discovered.postgres.reload_pending }}
+__stack_pacemaker_promoted_here: "{{ inventory_hostname in stack_pacemaker_discovered.crm.promoted | default([]) }}"
 
 __stack_pacemaker_hardware: "{{ stack_pacemaker_discovered.crm.hardware | default('') }}"
 __stack_pacemaker_attributes: "{{ stack_pacemaker_discovered.crm.node_attributes[inventory_hostname] | default({}) }}"

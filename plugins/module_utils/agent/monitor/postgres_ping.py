@@ -103,6 +103,18 @@ def ping_socket(path: str, user: str, database: str, seconds: float) -> StartupR
     return StartupResponse.ABSENT if message is None else response_of(message)
 
 
+def forks(path: str, seconds: float) -> bool:
+    """Return whether the postmaster behind a Unix socket serves a new connection. Nothing is logged, and no slot used."""
+    with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as opened:
+        opened.settimeout(seconds)
+        try:
+            opened.connect(path)
+            opened.sendall(SSL_REQUEST)
+            return bool(opened.recv(1))
+        except OSError:
+            return False
+
+
 def ping_tcp(host: str, port: int, seconds: float) -> Answer:
     """Ping PostgreSQL over TCP. The timeout applies separately to connecting and to the response."""
     try:

@@ -54,31 +54,28 @@ def pid_file_of(instance: Instance) -> Path:
     return Path(instance.socket_directory) / f"{name}.pid"
 
 
-def connector(instance: Instance) -> Connect:
-    """Return a function that opens a local session.
+def open_session(parameters: dict[str, Any]) -> SqlSession:
+    """Open a local session, even if there is no free connection slot.
 
-    Clients can use up every connection slot, especially while their commits wait for a lost standby, and the agent must
+    Clients can use up every slot, especially while their commits wait for a lost standby, and the cluster manager must
     still connect to release them. Replication connections have their own slots (max_wal_senders) and also accept SQL.
     """
+    try:
+        return Session(**parameters)
+    except PghaError as refused:
+        # The server refused the connection. The driver hides the SQLSTATE, but any other cause just fails again.
+        if refused.__cause__ is not None:
+            with contextlib.suppress(PghaError):
+                return _ordinary_or(Session(**parameters, replication="database"), parameters)
+        raise
+
+
+def connector(instance: Instance) -> Connect:
+    """Return a function that opens a session of the agent's role."""
 
     def connect(database: str = "postgres", options: str = "") -> SqlSession:
-        parameters: dict[str, Any] = {
-            "host": instance.socket_directory,
-            "port": instance.port,
-            "user": ROLE,
-            "dbname": database,
-            "options": options,
-            "application_name": "pgha-agent",
-            "patience": QUERY_SECONDS,
-        }
-        try:
-            return Session(**parameters)
-        except PghaError as refused:
-            # The server refused the connection. The driver hides the SQLSTATE, but any other cause just fails again.
-            if refused.__cause__ is not None:
-                with contextlib.suppress(PghaError):
-                    return _ordinary_or(Session(**parameters, replication="database"), parameters)
-            raise
+        login = {"host": instance.socket_directory, "port": instance.port, "user": ROLE, "dbname": database}
+        return open_session({**login, "options": options, "application_name": "pgha-agent", "patience": QUERY_SECONDS})
 
     return connect
 

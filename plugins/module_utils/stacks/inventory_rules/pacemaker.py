@@ -18,23 +18,15 @@ from .corosync import CorosyncRules
 
 
 class PacemakerRules(CorosyncRules):
-    """Two or more nodes, whose standbys find the primary through the replication VIP or else the write VIP."""
+    """Two or more nodes. A clone finds the primary through the replication VIP, or else the write VIP."""
 
     vips: ClassVar[Mapping[str, str]] = {**CorosyncRules.vips, "replication": "replication"}
     runs_proxy_clone = True
-    modes = ("sync", "async")
-    refused_modes: ClassVar[Mapping[str, str]] = {
-        "strict": "the resource agent turns synchronous replication off when the standby is lost; the stacks "
-        "keepalived and vote support strict"
-    }
+    modes = ("sync", "strict", "async")
+    has_priorities = True
 
     def warnings(self, inventory: Inventory) -> Iterator[str]:
-        """Also warn about an unused replication network and about asynchronous replication."""
+        """Also warn about asynchronous replication."""
         yield from super().warnings(inventory)
-        if "replication" in inventory.values["networks"].keys() - inventory.values["virtual_addresses"].keys():
-            yield "There is no replication VIP, so the standbys stream over the public network."
         if inventory.values["replication_mode"] == "async":
             yield "pgha_replication_mode is async: a failover may lose the last commits."
-            if len(inventory.nodes) > 2:
-                # The resource agent cannot determine which standby has the most WAL.
-                yield "With async and more than two nodes, the cluster does not fail over automatically."

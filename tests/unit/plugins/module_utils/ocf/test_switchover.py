@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-import xml.etree.ElementTree as ET
 from collections.abc import Callable, Mapping
-from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -16,10 +14,15 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import maintenance, pgsql_state, switchover, vips
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import requests, switchover
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Record
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import maintenance, vips
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import APPLICATION, INFORMED
 from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import FakePacemaker, fixture
 
 STANDBY_STATE = (False, "streaming", "sync", 0, 0)
@@ -50,17 +53,14 @@ class Session:
 
 
 class Cluster(FakePacemaker):
-    """A cluster that accepts any maintenance window and stores node attributes."""
+    """A cluster that accepts any maintenance window."""
 
     printed = ""
     members: tuple[str, ...] = ("pm-t1", "pm-t2")
 
-    def __init__(self, record: str) -> None:
+    def __init__(self) -> None:
         super().__init__(fixture("3.0", "cib-healthy.xml"), fixture("3.0", "crm_mon-healthy.xml"))
         self.monitor = (self.monitor or "").replace('maintenance-mode="false"', 'maintenance-mode="true"')
-        self._crm_attribute(
-            ["", "--node=pm-t1", "--name=postgresql-data-status", f"--update={record}", "--lifetime=forever"], "", {}
-        )
 
     def __call__(self, argv: Any, **more: Any) -> Completed:
         if argv[0].endswith(("pg_waldump", "ip", "sh")):
@@ -74,21 +74,27 @@ class Cluster(FakePacemaker):
     def _cibadmin(self, argv: list[str], stdin: str, env: Mapping[str, str]) -> Completed:
         return Completed(0, "", "") if "--query" not in argv else super()._cibadmin(argv, stdin, env)
 
-    def record(self, node: str) -> str:
-        found = ET.fromstring(self.cib).find(
-            f"configuration/nodes/node[@uname='{node}']/instance_attributes/nvpair[@name='postgresql-data-status']"
-        )
-        return "" if found is None else found.get("value", "")
+
+@pytest.fixture
+def asked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """The requests to pgha-guard, which grants them."""
+    settings = Settings("pm-t2", "/bin", record_directory=str(tmp_path / "record"), run_directory=str(tmp_path / "run"))
+    Store(settings).update(lambda record: election.forced(record, "pm-t1", 0))
+    monkeypatch.setattr(switchover.operator, "installed", lambda: settings)
+    found: list[str] = []
+    monkeypatch.setattr(requests, "ask", lambda _place, request, _seconds: found.append(request) or requests.OK)
+    return found
 
 
 @pytest.fixture
-def options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Options:
+def options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, asked: list[str]) -> switchover.Options:
+    monkeypatch.setattr(Processes, "was_shut_down", lambda _processes: True)
     # Shorten the timeouts that these tests let expire. The others keep their values, as the machine may be busy.
     for name in ("PROMOTED_SECONDS", "RELEASE_SECONDS"):
         monkeypatch.setattr(switchover, name, 0.2)
     monkeypatch.setattr(maintenance.MaintenanceWindow, "is_open", lambda _window: True)
     monkeypatch.setattr(maintenance.MaintenanceWindow, "has_begun", lambda _window, _before: True)
-    (tmp_path / pgsql_state.LOCK_FILE).touch()
+    (tmp_path / "PGSQL.lock").touch()
     return switchover.Options(
         primary="pm-t1",
         standby="pm-t2",
@@ -98,7 +104,6 @@ def options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> switchover.Optio
         state_directory=tmp_path,
         resource="postgresql",
         addresses=(vips.Vip("write-address", "10.0.0.100", 24),),
-        slots=("pgha_n1",),
         maintenance_seconds=60,
         timeout=60,
         socket={"host": "local"},
@@ -111,42 +116,19 @@ def connect(monkeypatch: pytest.MonkeyPatch, local: Session, peer: Session) -> N
     monkeypatch.setattr(switchover, "Session", lambda **given: local if given["host"] == "local" else peer)
 
 
-@pytest.mark.parametrize(("record", "guarded"), [("LATEST", False), ("DISCONNECT", True)])
-def test_a_primary_whose_standby_dies_restarts_only_if_the_standby_was_never_promoted(
-    options: switchover.Options, monkeypatch: pytest.MonkeyPatch, record: str, guarded: bool
-) -> None:
-    """The standby marks the primary DISCONNECT before it promotes."""
-
-    def gone() -> Any:
-        raise PghaError("no answer")
-
-    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
-    connect(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
-    pids = [4711]
-    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
-    signals: list[int] = []
-    monkeypatch.setattr("os.kill", lambda pid, _sign: signals.append(pid))
-    cluster = Cluster(record)
-    with pytest.raises(PghaError, match="until pm-t2 was promoted"):
-        switchover.run_old_primary(options, cluster)
-    assert signals == [4711]
-    assert (options.state_directory / pgsql_state.LOCK_FILE).exists() is guarded
-    assert cluster.ran("crm_resource"), "the resources were not refreshed"
-
-
 def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
     options: switchover.Options, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Clients wait for the VIPs. A server that is still stopping has not yet shut down cleanly."""
     local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
     connect(monkeypatch, local, Session({"pg_is_in_recovery": lambda: (False,)}))
-    cluster = Cluster("LATEST")
+    cluster = Cluster()
     cluster.printed = "2: eth0    inet 10.0.0.100/24 scope global eth0"
     seen: list[tuple[bool, bool]] = []
 
     def pid(_directory: Path) -> int | None:
         given_up = any(argv[:3] == ["ip", "address", "delete"] for argv in cluster.calls)
-        seen.append((given_up, (options.state_directory / pgsql_state.LOCK_FILE).exists()))
+        seen.append((given_up, (options.state_directory / "PGSQL.lock").exists()))
         return 4711 if len(seen) < 4 else None
 
     monkeypatch.setattr(pgdata, "postmaster_pid", pid)
@@ -154,7 +136,7 @@ def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
     monkeypatch.setattr(maintenance.MaintenanceWindow, "is_open", lambda _window: False)
     phases = switchover.run_old_primary(options, cluster)
     assert seen == [(False, True), (True, True), (True, True), (True, True)]
-    assert not (options.state_directory / pgsql_state.LOCK_FILE).exists()
+    assert not (options.state_directory / "PGSQL.lock").exists()
     assert list(phases) == ["checkpoint", "rest", "handover", "addresses", "end"]
 
 
@@ -166,7 +148,7 @@ def test_a_primary_that_fails_the_final_check_does_not_stop(
     connect(monkeypatch, local, Session({}))
     monkeypatch.setattr("os.kill", lambda *_given: pytest.fail("the primary was stopped"))
     with pytest.raises(PghaError, match="pm-t2 is not a synchronous standby"):
-        switchover.run_old_primary(options, Cluster("LATEST"))
+        switchover.run_old_primary(options, Cluster())
 
 
 def watching(*, streams: int) -> dict[str, Callable[[], Any]]:
@@ -181,17 +163,16 @@ def watching(*, streams: int) -> dict[str, Callable[[], Any]]:
 
 
 def test_a_standby_without_the_shutdown_checkpoint_does_not_promote(
-    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
+    options: switchover.Options, monkeypatch: pytest.MonkeyPatch, asked: list[str]
 ) -> None:
     monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.2)
     local = Session(watching(streams=3))
     connect(monkeypatch, local, Session({}))
-    cluster = Cluster("LATEST")
+    cluster = Cluster()
     cluster.printed = COMMIT
     with pytest.raises(PghaError, match="Not promoted"):
         switchover.run_candidate(options, cluster)
-    assert not [statement for statement in local.asked if "pg_promote" in statement]
-    assert cluster.record("pm-t1") == "LATEST", "the old primary may have to restart"
+    assert not asked
     assert not [argv for argv in cluster.calls if argv[0] == "sh"]
 
 
@@ -201,33 +182,9 @@ def test_a_standby_whose_primary_aborts_does_not_promote(
     there = iter([True, True, False])
     local = Session({**watching(streams=100000), "client_addr IS NOT NULL": lambda: (next(there),)})
     connect(monkeypatch, local, Session({}))
-    cluster = Cluster("LATEST")
+    cluster = Cluster()
     with pytest.raises(PghaError, match="pm-t1 aborted before it stopped"):
         switchover.run_candidate(options, cluster)
-    assert cluster.record("pm-t1") == "LATEST"
-
-
-def test_the_old_primary_is_marked_disconnect_before_the_promotion(
-    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    cluster = Cluster("LATEST")
-    cluster.printed = SHUTDOWN
-    recorded: list[str] = []
-    monkeypatch.setattr(pgsql_state, "acting_as", lambda _user: nullcontext())
-
-    def promote() -> Any:
-        recorded.append(cluster.record("pm-t1"))
-        return (True,)
-
-    local = Session({**watching(streams=3), "pg_promote": promote, "pg_is_in_recovery": lambda: (not recorded,)})
-    connect(monkeypatch, local, Session({}))
-    phases = switchover.run_candidate(options, cluster)
-    assert recorded == ["DISCONNECT"]
-    assert cluster.record("pm-t2") == "LATEST"
-    assert list(phases) == ["stop", "promotion", "addresses"]
-    first = next(statement for statement in local.asked if "pg_promote" in statement or "_slot(" in statement)
-    assert "pg_create_physical_replication_slot" in first, "a later slot would not retain the divergence point"
-    assert (options.state_directory / pgsql_state.LOCK_FILE).exists()
 
 
 def pooled(options: switchover.Options, said: list[str]) -> switchover.Options:
@@ -250,7 +207,7 @@ def test_poolers_pause_just_before_the_stop_and_resume_after_an_abort(
     local = Session({"FROM (VALUES (%s))": lambda: next(rows), "client_addr IS NOT NULL": lambda: (True,)})
     connect(monkeypatch, local, Session({}))
     with pytest.raises(PghaError, match="not a synchronous standby"):
-        switchover.run_old_primary(pooled(options, said), Cluster("LATEST"))
+        switchover.run_old_primary(pooled(options, said), Cluster())
     assert said == ["SHOW CONFIG", "PAUSE", "RESUME"]
 
 
@@ -268,7 +225,7 @@ def test_the_old_primary_resumes_poolers_if_the_new_one_dies(
     monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
     monkeypatch.setattr("os.kill", lambda *_given: None)
     with pytest.raises(PghaError, match="until pm-t2 was promoted"):
-        switchover.run_old_primary(pooled(options, said), Cluster("LATEST"))
+        switchover.run_old_primary(pooled(options, said), Cluster())
     assert said == ["SHOW CONFIG", "PAUSE", "RESUME"]
 
 
@@ -279,9 +236,8 @@ def test_the_standby_resumes_poolers_whether_or_not_it_was_promoted(
     said: list[str] = []
     if printed == COMMIT:
         monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.2)
-    cluster = Cluster("LATEST")
+    cluster = Cluster()
     cluster.printed = printed
-    monkeypatch.setattr(pgsql_state, "acting_as", lambda _user: nullcontext())
     promoted = iter([True, *[False] * 9])
     local = Session({**watching(streams=3), "pg_promote": lambda: (True,), "in_recovery": lambda: (next(promoted),)})
     connect(monkeypatch, local, Session({}))
@@ -291,58 +247,15 @@ def test_the_standby_resumes_poolers_whether_or_not_it_was_promoted(
 
 
 def test_interrupted_streaming_is_not_a_shutdown(options: switchover.Options, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The primary is in its first checkpoint, which may take minutes. Marked DISCONNECT, it would be demoted."""
+    """The primary is in its first checkpoint, which may take minutes."""
     monkeypatch.setattr(maintenance.MaintenanceWindow, "has_begun", lambda _window, _before: False)
     connect(monkeypatch, Session({"application_name": lambda: (True,)}), Session({}, ended=True))
-    candidate = "ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover.Candidate"
+    candidate = "ansible_collections.pgha.cluster.plugins.module_utils.ocf.switchover.Candidate"
     for name in ("old_primary_is_connected", "stream_has_ended"):
         monkeypatch.setattr(f"{candidate}.{name}", lambda _taker: True)
-    cluster = Cluster("LATEST")
+    cluster = Cluster()
     with pytest.raises(PghaError, match="before its shutdown had started"):
         switchover.run_candidate(options, cluster)
-    assert cluster.record("pm-t1") == "LATEST"
-
-
-def test_no_promotion_before_the_old_primary_has_the_cib_update(
-    options: switchover.Options, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Corosync's packets are lost and PostgreSQL's are not, so the CIB update never reaches the other node."""
-
-    class Uninformed(Session):
-        def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]:
-            if values == (INFORMED,):
-                return [(False,)]
-            return super().ask(statement, values, seconds=seconds)
-
-    monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.5)
-    local = Uninformed(watching(streams=3))
-    connect(monkeypatch, local, Session({}))
-    cluster = Cluster("LATEST")
-    cluster.printed = SHUTDOWN
-    with pytest.raises(PghaError, match="has confirmed its demotion"):
-        switchover.run_candidate(options, cluster)
-    assert not [statement for statement in local.asked if "pg_promote" in statement]
-
-
-@pytest.mark.parametrize("record", ["LATEST", "DISCONNECT"])
-def test_the_old_primary_reports_whether_its_cib_has_the_update(
-    options: switchover.Options, monkeypatch: pytest.MonkeyPatch, record: str
-) -> None:
-    told: list[Any] = []
-
-    class Peer(Session):
-        def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]:
-            told.extend(values)
-            return [(len(told) < 2,)]
-
-    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
-    connect(monkeypatch, local, Peer({}))
-    pids = [4711]
-    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
-    monkeypatch.setattr("os.kill", lambda *_given: None)
-    monkeypatch.setattr(maintenance.MaintenanceWindow, "is_open", lambda _window: False)
-    switchover.run_old_primary(options, Cluster(record))
-    assert told == 2 * [APPLICATION if record == "LATEST" else INFORMED]
 
 
 @pytest.mark.parametrize("members", [("pm-t1", "pm-t2"), ("pm-t2",)])
@@ -352,16 +265,52 @@ def test_a_standby_ends_maintenance_mode_if_its_primary_is_dead(
     """Otherwise failover waits until the window expires. A primary that is alive may still have to stop."""
     monkeypatch.setattr(switchover, "FINAL_WAL_SECONDS", 0.2)
     connect(monkeypatch, Session(watching(streams=3)), Session({}))
-    cluster = Cluster("LATEST")
+    cluster = Cluster()
     cluster.members = members
     with pytest.raises(PghaError, match="Not promoted"):
         switchover.run_candidate(options, cluster)
     assert bool(cluster.ran("crm_resource")) is (len(members) == 1)
 
 
-def test_an_error_in_the_background_is_not_lost() -> None:
-    def fail() -> None:
-        raise PghaError("no quorum")
+@pytest.mark.parametrize("clean", [True, False])
+def test_a_primary_whose_standby_dies_loses_its_lock_only_after_a_clean_shutdown(options, monkeypatch, clean):
+    def gone() -> Any:
+        raise PghaError("no answer")
 
-    with pytest.raises(PghaError, match="no quorum"):
-        switchover.in_background(fail)()
+    local = Session({"FROM (VALUES (%s))": lambda: STANDBY_STATE, "client_addr IS NOT NULL": lambda: (True,)})
+    connect(monkeypatch, local, Session({"pg_is_in_recovery": gone}))
+    pids, cluster = [4711], Cluster()
+    monkeypatch.setattr(pgdata, "postmaster_pid", lambda _directory: pids.pop() if pids else None)
+    monkeypatch.setattr(Processes, "was_shut_down", lambda _processes: clean)
+    monkeypatch.setattr("os.kill", lambda *_given: None)
+    with pytest.raises(PghaError, match="until pm-t2 was promoted"):
+        switchover.run_old_primary(options, cluster)
+    assert (options.state_directory / "PGSQL.lock").exists() is not clean
+    assert cluster.ran("crm_resource"), "the resources were not refreshed"
+
+
+def test_the_standby_is_promoted_by_an_election_in_the_term_that_it_began_in(options, monkeypatch, asked):
+    cluster = Cluster()
+    cluster.printed = SHUTDOWN
+    connect(monkeypatch, Session(watching(streams=3)), Session({}))
+    assert list(switchover.run_candidate(options, cluster)) == ["stop", "promotion", "addresses"]
+    assert asked == [f"promote {election.FORCED_STEP}", "refresh"]
+
+
+def test_a_standby_that_loses_the_election_takes_no_vip(options, monkeypatch):
+    cluster = Cluster()
+    cluster.printed = SHUTDOWN
+    connect(monkeypatch, Session(watching(streams=3)), Session({}))
+    monkeypatch.setattr(requests, "ask", lambda *_given: "another node has been promoted in the meantime")
+    with pytest.raises(PghaError, match="Not promoted: another node"):
+        switchover.run_candidate(options, cluster)
+    assert not [argv for argv in cluster.calls if argv[0] in ("sh", "ip")]
+
+
+@pytest.mark.parametrize("side", [switchover.run_old_primary, switchover.run_candidate])
+def test_a_cluster_that_is_not_migrated_yet_is_refused(options, side):
+    Store(switchover.operator.installed()).write(Record())
+    cluster = Cluster()
+    with pytest.raises(PghaError, match="resource agent of an earlier release"):
+        side(options, cluster)
+    assert not cluster.calls

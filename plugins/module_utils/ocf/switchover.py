@@ -1,14 +1,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Both sides of a switchover under Pacemaker: the PostgreSQL steps, the CIB updates, and their order.
+"""Both sides of a switchover under Pacemaker, and their order.
 
-Left to Pacemaker, the write outage would be a stop, two rounds of promotion notifications and the resource agent's
-whole-second sleeps. So the two nodes switch roles themselves in maintenance mode, and Pacemaker probes them afterwards.
+Left to Pacemaker, the write outage would include a transition and the stop and start of each VIP. So the two nodes
+switch roles themselves in maintenance mode, and Pacemaker probes them afterwards.
 
-Either side may die or lose contact with the other. Before the standby is promoted, the old primary is marked DISCONNECT
-and confirms that its own CIB has that change. Whichever node survives, Pacemaker then promotes no node that lacks a
-commit.
+Either side may die or lose contact with the other. The standby is promoted through an election, as in a failover, so
+the old primary cannot win one afterwards.
 
 This module util is private to the collection.
 """
@@ -16,8 +15,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Mapping
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -26,13 +24,17 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.wait import wait_until
+from ..pacemaker import cib, parse
+from ..pacemaker.gateway import Gateway
+from ..pacemaker.maintenance import MaintenanceWindow
+from ..pacemaker.vips import Vip, acquire, interfaces, release
 from ..postgres.gateway import Session
 from ..postgres.pooler import Poolers
 from ..postgres.switchover import APPLICATION, Candidate, OldPrimary
-from .gateway import Gateway
-from .maintenance import MaintenanceWindow
-from .pgsql_state import NodeAttributes, lock_file, write_primary_files
-from .vips import Vip, acquire, interfaces, release
+from . import operator, requests
+from .core.attributes import STATUS
+from .processes import Processes
+from .store import Store
 
 OWNER = "postgres"
 START_SECONDS = 60.0
@@ -59,7 +61,6 @@ class Options:
     state_directory: Path
     resource: str
     addresses: tuple[Vip, ...]
-    slots: tuple[str, ...]
     maintenance_seconds: float
     timeout: float
     socket: Mapping[str, Any]
@@ -78,7 +79,6 @@ class Options:
             state_directory=Path(given["state_directory"]),
             resource=given["resource"],
             addresses=tuple(Vip(**one) for one in given["addresses"]),
-            slots=tuple(given["slots"]),
             maintenance_seconds=float(given["rest"]),
             timeout=float(given["timeout"]),
             socket={"host": given["socket_directory"], "port": given["port"], "user": OWNER},
@@ -114,12 +114,20 @@ class PhaseTimer:
         self._since = now
 
 
-def in_background(work: Callable[[], None]) -> Callable[[], None]:
-    """Start work in a thread; return a function that waits for it and raises its error."""
-    pool = ThreadPoolExecutor(1)
-    future = pool.submit(work)
-    pool.shutdown(wait=False)
-    return future.result
+def _store() -> Store:
+    settings = operator.installed()
+    store = settings and Store(settings)
+    if not store or not store.record().config.term:
+        raise PghaError(
+            "Nothing was stopped: this node still has the resource agent of an earlier release.",
+            next_step="run the deploy playbook, and then the switchover again",
+        )
+    return store
+
+
+def _refresh(store: Store) -> None:
+    """Have the promotion score written, which Pacemaker acts on when maintenance mode ends."""
+    requests.ask(store.socket, requests.REFRESH, operator.REFRESH_SECONDS)
 
 
 @contextmanager
@@ -131,9 +139,7 @@ def _sessions(options: Options) -> Iterator[tuple[Session, Session]]:
 def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
     """Run the old primary's side."""
     options = replace(options, poolers=options.poolers.checked())
-    gateway = Gateway(run)
-    window = MaintenanceWindow(gateway, run, options.resources)
-    attributes = NodeAttributes(gateway, options.resource)
+    store, window = _store(), MaintenanceWindow(Gateway(run), run, options.resources)
     with _sessions(options) as (local, peer):
         old_primary = OldPrimary(local, peer, options.standby, options.mode, options.data_directory)
         clock = PhaseTimer()
@@ -154,13 +160,15 @@ def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
             options.poolers.pause()
             old_primary.check()
             clock.end_phase("rest")
-            _hand_over(options, old_primary, attributes, clock, run, held=held, ends=ends)
-            attributes.mark_stopped(options.primary)
+            _hand_over(options, old_primary, clock, run, held=held, ends=ends)
         except PghaError:
             options.poolers.resume()
-            _remove_lock_if_safe(options, attributes)
+            _remove_lock_if_clean(options)
+            _refresh(store)
             window.close()
             raise
+    _remove_lock_if_clean(options)
+    _refresh(store)
     # The new primary ends maintenance mode. If it has died, this node does.
     try:
         wait_until(lambda: not window.is_open(), ends, "maintenance mode has ended", 0.5)
@@ -173,7 +181,6 @@ def run_old_primary(options: Options, run: Runner) -> dict[str, int]:
 def _hand_over(
     options: Options,
     old_primary: OldPrimary,
-    attributes: NodeAttributes,
     clock: PhaseTimer,
     run: Runner,
     *,
@@ -181,14 +188,11 @@ def _hand_over(
     ends: float,
 ) -> None:
     old_primary.stop()
-    stopped, informed = 0.0, False
+    stopped = 0.0
 
     def promoted() -> bool:
-        nonlocal stopped, informed
-        # Only the local CIB counts: in a partitioned cluster the standby's update does not arrive here.
-        with suppress(PghaError):
-            informed = informed or attributes.is_disconnected(options.primary)
-        if old_primary.standby_is_promoted(informed):
+        nonlocal stopped
+        if old_primary.standby_is_promoted():
             return True
         if old_primary.has_stopped():
             stopped = stopped or time.monotonic()
@@ -209,8 +213,6 @@ def _hand_over(
     # The last WAL record has arrived; only WAL archiving may still be running here.
     wait_until(old_primary.has_stopped, ends, "PostgreSQL has stopped", 0.05)
     clock.end_phase("end")
-    # Clean shutdown: this node has no WAL that the new primary lacks.
-    lock_file(options.state_directory).unlink(missing_ok=True)
 
 
 def _not_promoted(options: Options) -> PghaError:
@@ -220,23 +222,24 @@ def _not_promoted(options: Options) -> PghaError:
     )
 
 
-def _remove_lock_if_safe(options: Options, attributes: NodeAttributes) -> None:
-    """Remove PGSQL.lock so that Pacemaker can restart this node, if it shut down and the standby was not promoted.
+def _remove_lock_if_clean(options: Options) -> None:
+    """Remove PGSQL.lock after a shutdown. pgha-guard then decides whether this node can follow the next primary."""
+    processes = Processes(options.data_directory)
+    if processes.postmaster() is None and processes.was_shut_down():
+        (options.state_directory / "PGSQL.lock").unlink(missing_ok=True)
 
-    The standby marks this node DISCONNECT before it promotes, and times out before this node does.
-    """
-    latest = attributes.is_latest(options.primary)
-    stopped = not (options.data_directory / "postmaster.pid").exists()
-    if stopped and latest:
-        lock_file(options.state_directory).unlink(missing_ok=True)
+
+def _promote(store: Store, term: int) -> None:
+    answer = requests.ask(store.socket, f"{requests.PROMOTE} {term}", FINAL_WAL_SECONDS)
+    if answer != requests.OK:
+        raise PghaError(f"{answer or 'pgha-guard did not finish in time'}.")
 
 
 def run_candidate(options: Options, run: Runner) -> dict[str, int]:
     """Run the candidate's side."""
     options = replace(options, poolers=options.poolers.checked())
-    gateway = Gateway(run)
-    attributes = NodeAttributes(gateway, options.resource)
-    window = MaintenanceWindow(gateway, run, options.resources)
+    store, gateway = _store(), Gateway(run)
+    window, term = MaintenanceWindow(gateway, run, options.resources), store.record().config.term
     # Read before the primary can see this node, and therefore before it starts maintenance mode.
     before = window.stored_end()
     with _sessions(options) as (local, peer):
@@ -246,24 +249,22 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
         )
         _wait_for_shutdown(options, candidate, peer)
         clock = PhaseTimer()
-        recorded = in_background(lambda: attributes.mark_disconnected(options.primary, window, before))
+        if not window.has_begun(before):
+            # Pacemaker would take a promotion for a failure of this standby.
+            raise PghaError(
+                f"WAL streaming from {options.primary} ended before its shutdown had started. Nothing was changed.",
+                next_step="run the status playbook, and repeat the switchover when the standby is streaming",
+            )
         try:
-            _wait_for_final_wal(options, candidate, recorded)
+            _wait_for_final_wal(options, candidate)
             clock.end_phase("stop")
+            _promote(store, term)
         except PghaError as unproven:
             options.poolers.resume()
-            recorded()
-            attributes.mark_latest(options.primary)
             if not gateway.is_member(options.primary):
                 # The old primary is dead and cannot end maintenance mode.
                 window.close()
             raise _promotion_refused(unproven) from unproven
-        # Before the promotion: from then on, only a clean shutdown leaves this node's data safe to restart.
-        write_primary_files(options.state_directory, OWNER)
-        # Afterwards a slot would begin at the promotion's checkpoint, past the divergence point.
-        with suppress(PghaError):
-            candidate.make_slots(list(options.slots))
-        candidate.promote(time.monotonic() + FINAL_WAL_SECONDS)
         clock.end_phase("promotion")
         with suppress(PghaError):
             wait_until(
@@ -274,8 +275,8 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
         acquire(run, options.addresses)
         options.poolers.resume()
         clock.end_phase("addresses")
-        _finish_promotion(options, candidate, attributes)
-    _wait_for_old_primary(options, attributes)
+    _refresh(store)
+    _wait_for_old_primary(options, gateway)
     window.close()
     return clock.phases
 
@@ -301,32 +302,24 @@ def _wait_for_shutdown(options: Options, candidate: Candidate, peer: Session) ->
     wait_until(begun, time.monotonic() + 2 * options.timeout + options.maintenance_seconds, f"{options.primary} stops")
 
 
-def _wait_for_final_wal(options: Options, candidate: Candidate, recorded: Callable[[], None]) -> None:
-    """Wait until all of the old primary's WAL has arrived, and its CIB marks it DISCONNECT."""
+def _wait_for_final_wal(options: Options, candidate: Candidate) -> None:
+    """Wait until all of the old primary's WAL has arrived."""
     wait_until(candidate.stream_has_ended, time.monotonic() + options.timeout, f"{options.primary} has stopped")
     deadline = candidate.streamed_at + FINAL_WAL_SECONDS
-    wait_until(candidate.has_shutdown_checkpoint, deadline, f"the shutdown checkpoint of {options.primary} has arrived")
-    recorded()
 
-    def informed() -> bool:
+    def arrived() -> bool:
         # After a longer stall on this side, the old primary may have stopped waiting.
-        return time.monotonic() < deadline and candidate.old_primary_is_informed()
+        return candidate.has_shutdown_checkpoint() and time.monotonic() < deadline
 
-    wait_until(informed, deadline, f"{options.primary} has confirmed its demotion")
-
-
-def _finish_promotion(options: Options, candidate: Candidate, attributes: NodeAttributes) -> None:
-    """Create the slots and set the node attributes, as the resource agent does when it promotes."""
-    candidate.make_slots(list(options.slots))
-    attributes.mark_latest(options.standby)
-    attributes.mark_primary(options.standby)
+    wait_until(arrived, deadline, f"the shutdown checkpoint of {options.primary} has arrived")
 
 
-def _wait_for_old_primary(options: Options, attributes: NodeAttributes) -> None:
+def _wait_for_old_primary(options: Options, gateway: Gateway) -> None:
     """Wait until the old primary has stopped: Pacemaker would treat one that is still stopping as failed."""
 
-    deadline = time.monotonic() + PROMOTED_SECONDS
-    try:
-        wait_until(lambda: not attributes.is_primary(options.primary), deadline, f"{options.primary} has stopped", 0.2)
-    except PghaError:
-        attributes.mark_stopped(options.primary)
+    def stopped() -> bool:
+        transient = parse.parse_attributes(cib.read(gateway.query_cib())).get(options.primary, ({}, {}))[1]
+        return transient.get(STATUS) != "PRI"
+
+    with suppress(PghaError):
+        wait_until(stopped, time.monotonic() + PROMOTED_SECONDS, f"{options.primary} has stopped", 0.1)

@@ -1,0 +1,102 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The two configuration files by which the resource agent controls replication.
+
+They belong to PostgreSQL's user, who could plant symbolic links, so root never reads or writes there.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from ..common.files import write_atomically
+from ..common.identity import acting_as
+from ..model.replication import slot_name
+from ..postgres import auto_conf
+from .core.decide import Upstream
+from .settings import Instance, Settings
+
+CATCH_UP_NAME = "pgha+election"
+"""The application_name of a candidate that fetches WAL. It is no host name, so no commit waits for it."""
+
+
+def _text(path: Path) -> str:
+    return path.read_text(encoding="utf-8", errors="surrogateescape") if path.exists() else ""
+
+
+class ConfFiles:
+    """Reads and writes them. Each method that writes returns whether the file has changed."""
+
+    def __init__(self, settings: Settings, instance: Instance) -> None:
+        self._settings, self._instance = settings, instance
+        self.recovery, self.synchronous = Path(instance.tmpdir, "recovery.conf"), Path(instance.tmpdir, "rep_mode.conf")
+
+    def _write(self, path: Path, text: str) -> bool:
+        with acting_as(self._settings.owner):
+            if changed := _text(path) != text:
+                write_atomically(path, text, 0o644)
+        return changed
+
+    def set_synchronous(self, names: str) -> bool:
+        """Set ``synchronous_standby_names``."""
+        return self._write(self.synchronous, auto_conf.assigned("", {"synchronous_standby_names": names}))
+
+    def has_synchronous(self) -> bool:
+        """Return whether the file names a standby."""
+        with acting_as(self._settings.owner):
+            return '"' in _text(self.synchronous)
+
+    def _identity(self, upstream: Upstream) -> str:
+        name = self._settings.name.lower() if upstream.confirms else CATCH_UP_NAME
+        return f"host={self._settings.addresses[upstream.name]} port={self._instance.pgport} application_name={name} "
+
+    def set_upstream(self, upstream: Upstream) -> bool:
+        """Set where the standby streams from. The timeouts of an existing connection are left to the deploy."""
+        wanted = {"primary_conninfo": "", "primary_slot_name": "", "recovery_target_timeline": "latest"}
+        if upstream.name in self._settings.addresses:
+            identity = self._identity(upstream)
+            with acting_as(self._settings.owner):
+                if identity in _text(self.recovery):
+                    return False
+            timeouts = _text(Path(self._settings.timeouts_file)).strip()
+            wanted["primary_conninfo"] = f"{identity}{self._settings.conninfo} {timeouts}".strip()
+            wanted["primary_slot_name"] = slot_name(self._settings.name) if upstream.confirms else ""
+        return self._write(self.recovery, auto_conf.assigned("", wanted))
+
+    def is_detached(self) -> bool:
+        """Return whether the standby has no upstream."""
+        with acting_as(self._settings.owner):
+            return "primary_conninfo = ''" in _text(self.recovery)
+
+    def include(self) -> bool:
+        """Make postgresql.conf include both files, which must exist."""
+        main = Path(self._instance.config)
+        with acting_as(self._settings.owner):
+            text = _text(main)
+            missing = [
+                path
+                for path in (self.recovery, self.synchronous)
+                if not re.search(rf"(?m)^\s*include\s*=?\s*'{re.escape(str(path))}'", text)
+            ]
+            if missing:
+                with main.open("a", encoding="utf-8") as file:
+                    file.write("".join(f"\ninclude '{path}' # placed by pgha.cluster\n" for path in missing))
+        return bool(missing)
+
+    def remove_overrides(self) -> bool:
+        """Remove what ALTER SYSTEM has set for replication, because that file outranks ours."""
+        with acting_as(self._settings.owner):
+            text = auto_conf.read(self._instance.data)
+            if found := any(map(auto_conf.is_connection, auto_conf.names(text))):
+                auto_conf.replace(self._instance.data, auto_conf.without(text, auto_conf.is_connection))
+        return found
+
+    def mark(self, path: Path) -> None:
+        """Create an empty file durably, such as standby.signal."""
+        with acting_as(self._settings.owner):
+            if not path.exists():
+                write_atomically(path, "", 0o600)

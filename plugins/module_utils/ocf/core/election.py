@@ -1,0 +1,177 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Who may become the primary: a node that is proven to have every acknowledged commit.
+
+Pacemaker chooses the candidate, once the old primary is stopped or fenced. Pure.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Set as AbstractSet
+from dataclasses import replace
+
+from .model import ALONE, Configuration, Data, Observation, Postgres, Quorum, Record, Report
+
+CATCH_UP_SECONDS = 3.0
+"""How long a candidate that could win fetches WAL from a node that is ahead, which would otherwise need a rewind."""
+FORCED_STEP = 1000
+"""A forced promotion raises the term by this much, to stay above any term that the lost nodes may have started."""
+
+
+def is_admitted(config: Configuration, report: Report) -> bool:
+    """Return whether a standby has been admitted since its last start."""
+    return bool(report.token) and config.admitted.get(report.name) == report.token
+
+
+def _elects(config: Configuration, quorum: Quorum, voted: AbstractSet[str], covered: AbstractSet[str]) -> bool:
+    """Return whether these nodes overlap every set that can have confirmed a commit, or can win another election."""
+    if config.primary in covered and len(voted & set(quorum.voters)) >= quorum.size:
+        return True
+    return len(covered & set(quorum.voters)) > len(quorum.voters) - quorum.size
+
+
+def may_have_been_dropped(o: Observation) -> bool:
+    """Return whether this is the only standby, and was away: a primary drops a fenced one without telling it."""
+    return any(len(quorum.voters) == 1 for quorum in o.config.quorums) and not is_admitted(o.config, o.own)
+
+
+def is_elected(o: Observation, voted: AbstractSet[str] = frozenset(), covered: AbstractSet[str] = frozenset()) -> bool:
+    """Return whether these votes, and this node's own, elect it.
+
+    :param covered: the voters that have no WAL that this node lacks.
+    """
+    config = o.config
+    if o.record.data is not Data.COMPLETE or not config.includes(o.name):
+        return False
+    voted, covered = {o.name, *voted}, {o.name, *covered}
+    if config.primary not in covered and may_have_been_dropped(o):
+        return False
+    return all(_elects(config, quorum, voted, covered) for quorum in config.quorums)
+
+
+def _votes(o: Observation) -> list[Report]:
+    """Return the reports of the nodes that have voted for this one in its current term."""
+    ballot = (o.record.term, o.name)
+    voters = (one for one in o.others.values() if (one.record.term, one.record.vote) == ballot)
+    return [one for one in voters if o.record.vote == o.name and one.record.data is not Data.NEW]
+
+
+def is_covered(o: Observation, voter: Report) -> bool:
+    """Return whether this node has all of a voter's WAL, and the voter can confirm no more."""
+    mine, theirs = o.own.position, voter.position
+    return voter.detached and mine is not None and theirs is not None and theirs <= mine
+
+
+def can_supply(o: Observation, other: Report) -> bool:
+    """Return whether a node is ahead of this one on the same history, and can send the rest."""
+    mine, theirs = o.own.position, other.position
+    if mine is None or theirs is None or other.postgres is not Postgres.STANDBY:
+        return False
+    return theirs[0] == mine[0] and theirs > mine
+
+
+def donor(o: Observation) -> str:
+    """Return the voter with the newest WAL, if a candidate should fetch WAL from it."""
+    ahead = [one for one in _votes(o) if o.own.candidate and can_supply(o, one)]
+    return max(ahead, key=lambda one: one.end or 0).name if ahead else ""
+
+
+def first_quorums(o: Observation) -> tuple[Quorum, ...]:
+    """Return the quorums with which this node would begin its term: those that elect it, with the roles exchanged."""
+    config = o.config
+    if config.primary == o.name:
+        return config.quorums
+    # Every election includes the only standby, so its own record keeps the others from winning one.
+    if [quorum.voters for quorum in config.quorums] == [(o.name,)] and o.policy.mode != "strict":
+        return (ALONE,)
+    return tuple(
+        replace(quorum, voters=tuple(sorted({config.primary, *quorum.voters} - {o.name}))) for quorum in config.quorums
+    )
+
+
+def _as_primary(record: Record, config: Configuration) -> Record:
+    term = config.term
+    return replace(
+        record, term=term, vote=config.primary, config=config, follows=term, follows_from=0, wal_term=term,
+        enforced=config.quorums[0], data=Data.COMPLETE, electors=(), stray=False,
+    )  # fmt: skip
+
+
+def _won(o: Observation, electors: AbstractSet[str]) -> Record:
+    record, old = o.record, o.config
+    lossy = old.primary != o.name and not old.synchronous
+    config = Configuration(
+        record.term,
+        primary=o.name,
+        quorums=first_quorums(o),
+        parent=o.own.position[0] if o.own.position else record.last_followed,
+        lossy_term=record.term if lossy else old.lossy_term,
+    )
+    return replace(_as_primary(record, config), electors=tuple(sorted(electors)))
+
+
+def forced(record: Record, name: str, highest_term: int) -> Record:
+    """Return the record of a node that the operator, or the first deploy, makes the primary without an election."""
+    term = max(record.term, highest_term) + FORCED_STEP
+    return _as_primary(record, Configuration(term, primary=name, parent=record.last_followed, lossy_term=term))
+
+
+def has_won(o: Observation) -> bool:
+    """Return whether this node holds the newest term, and PostgreSQL is still to be promoted in it."""
+    config = o.config
+    newest = all(one.record.term <= config.term for one in (o.own, *o.others.values()))
+    return config.primary == o.name and not config.start and newest and o.record.data is Data.COMPLETE
+
+
+def may_promote(o: Observation) -> bool:
+    """Return whether this node has won, and its electors know that."""
+    return o.own.candidate and has_won(o) and not o.record.electors
+
+
+def _knows_result(o: Observation, elector: str) -> bool:
+    return elector in o.others and o.others[elector].record.config.term == o.config.term
+
+
+def _with_ballot(o: Observation) -> Record:
+    """Start a new term, unless this node's last ballot is still open."""
+    record, others = o.record, [one.record for one in o.others.values()]
+    contested = any(one.term > record.term or (one.term == record.term and one.vote != o.name) for one in others)
+    if record.vote == o.name and record.term > record.config.term and not contested:
+        return record
+    return replace(record, term=max(one.term for one in (record, *others)) + 1, vote=o.name)
+
+
+def campaign(o: Observation) -> Record:
+    """Return the record of a candidate after its next step."""
+    if has_won(o):
+        known = all(_knows_result(o, elector) for elector in o.record.electors)
+        return replace(o.record, electors=()) if known else o.record
+    o = replace(o, own=replace(o.own, record=_with_ballot(o)))
+    votes = _votes(o)
+    voted, covered = {one.name for one in votes}, {one.name for one in votes if is_covered(o, one)}
+    if not is_elected(o, voted, covered) or (donor(o) and o.candidate_for < CATCH_UP_SECONDS):
+        return o.record
+    return _won(o, voted)
+
+
+def _is_open(o: Observation, candidate: str, term: int) -> bool:
+    """Return whether a candidate may still win a term."""
+    theirs = o.others[candidate].record if candidate in o.others else Record()
+    given_up = theirs.term > term or (theirs.term == term and theirs.vote != candidate)
+    return term > o.config.term and not given_up
+
+
+def vote(o: Observation) -> Record:
+    """Return the record of a node that is neither primary nor candidate, after it has seen the open ballots."""
+    record = replace(o.record, promises={name: term for name, term in o.record.promises.items() if _is_open(o, name, term)})
+    if record.electors or (record.vote == o.name and record.term > o.config.term):
+        # Its own promotion was given up, which releases its voters.
+        return replace(record, term=record.term + 1, vote="", electors=())
+    ballots = [(one.record.term, one.name) for one in o.others.values() if one.candidate and one.record.vote == one.name]
+    term, candidate = max(ballots, default=(0, ""))
+    if term <= record.term:
+        return record
+    return replace(record, term=term, vote=candidate, promises={**record.promises, candidate: term})

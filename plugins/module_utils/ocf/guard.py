@@ -1,0 +1,272 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The pgha-guard service: the resident part of the resource agent. See docs/adr/resource-agent.md.
+
+It connects a standby to its primary, keeps ``synchronous_standby_names``, takes part in elections, and writes the node
+attributes. It polls fast after any change and slowly otherwise. While it is down, PostgreSQL runs on unchanged.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import logging
+import os
+import select
+import socket
+import sys
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
+from ..common.sd_notify import keep_alive
+from ..daemons.attrd_resync import Members
+from . import requests
+from .cluster import Cluster, View
+from .core import attributes, election, primary
+from .core.model import Membership, Observation, Postgres, Report
+from .node import LOG, Node
+from .settings import PATH, Settings
+from .stalls import StallDetector
+from .store import Store
+
+USAGE = "usage: pgha-guard serve|show [SETTINGS_FILE]"
+PROMOTING_SECONDS, SHORTEST_PAUSE, LONGEST_PAUSE = 0.005, 0.02, 1.0
+IDLE_REPORT_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
+SHORTEST_VIEW_SECONDS = 0.25
+MEMBERSHIP_SECONDS = 15.0
+"""How long the CIB is watched after Corosync's membership has changed: fencing follows."""
+INQUORATE_SECONDS = 1.0
+"""The witness may take a moment to vote after the primary is lost."""
+ELECTION_SECONDS = 15.0
+"""An election that makes no progress for this long, plus the tolerance, has failed."""
+
+
+@dataclass
+class Promotion:
+    """A request to promote.
+
+    :ivar term: the term that must still be the newest; None for any.
+    :ivar end: the end of the local WAL when it last grew, at ``advanced_at``.
+    """
+
+    client: socket.socket
+    term: int | None
+    began: float
+    advanced_at: float
+    end: int | None = None
+
+
+def _reply(client: socket.socket, text: str) -> None:
+    with client, contextlib.suppress(OSError):
+        client.sendall(text.encode())
+
+
+def is_settled(o: Observation) -> bool:
+    """Return whether this node waits for nothing that another node or Pacemaker would have to tell it."""
+    config = o.config
+    if o.own.postgres is Postgres.PRIMARY:
+        running = {one.name for one in o.others.values() if one.token}
+        return config.quorums == (primary.wanted(o),) and running == set(config.admitted)
+    return o.primary_runs and (o.own.postgres is Postgres.STOPPED or election.is_admitted(config, o.own))
+
+
+class Guard:
+    """The main loop."""
+
+    def __init__(self, settings: Settings, runner: Runner = run, clock: Callable[[], float] = time.monotonic) -> None:
+        self._settings, self._run, self._clock = settings, runner, clock
+        self._store, self._cluster = Store(settings), Cluster(runner)
+        self._store.prepare()
+        self._stalls = StallDetector(self._store.heartbeat, settings.tolerance)
+        self._node: Node | None = None
+        self._promotion: Promotion | None = None
+        self._refreshing: list[socket.socket] = []
+        self._reports: dict[str, Report] = {}
+        self._view: View | None = None
+        self._written: dict[tuple[str, str], str | None] = {}
+        self._seen: object = None
+        self._settled = False
+        self._inquorate_since: float | None = None
+        self._changed_at = self._members_changed_at = clock()
+        self._reports_at = self._view_at = -1e9
+
+    def _read_view(self, now: float) -> None:
+        unsettled = not self._settled or now - self._members_changed_at < MEMBERSHIP_SECONDS
+        pause = min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), 2.0) if unsettled else IDLE_VIEW_SECONDS
+        if now - self._view_at < pause or (self._promotion and self._view):
+            return
+        self._view, self._view_at = self._cluster.view(), now
+        if self._view is not None:
+            known = self._view.attributes
+            self._written = {(node, name): value for node in known for name, value in known[node].items()}
+            self._inquorate_since = None if self._view.quorate else self._inquorate_since or now
+
+    def _give_up_admission(self, now: float) -> None:
+        """Do that if the primary may have dropped this standby without telling it."""
+        inquorate = self._inquorate_since is not None and now - self._inquorate_since > INQUORATE_SECONDS
+        exposed = len(self._settings.addresses) == 2 and self._settings.mode != "strict"
+        if (self._stalls.has_stalled() or inquorate) and exposed:
+            with self._store.locked():
+                if self._store.record().config.admitted.get(self._settings.name) == self._store.token():
+                    LOG.warning(
+                        "this node %s: it needs a new admission", "has no quorum" if inquorate else "has stalled"
+                    )
+                    self._store.renew_token()
+
+    def _write_attributes(self, o: Observation) -> None:
+        wanted = {(o.name, name): value for name, value in attributes.of_node(o).items()}
+        wanted |= {(name, attributes.DATA_STATUS): attributes.DISCONNECTED for name in attributes.outdated(o)}
+        for (node, name), value in wanted.items():
+            known = self._view is not None and node in self._view.attributes
+            if known and self._written.get((node, name)) != value:
+                if not self._cluster.set_attribute(node, name, value):
+                    return
+                self._written[node, name] = value
+
+    def _refusal(self, o: Observation, promotion: Promotion) -> str:
+        if o.own.postgres is not Postgres.STANDBY:
+            return f"PostgreSQL is {o.own.postgres}"
+        if o.own.end != promotion.end:
+            promotion.end, promotion.advanced_at = o.own.end, self._clock()
+        waited = self._clock() - promotion.advanced_at
+        if election.may_promote(o) or waited < ELECTION_SECONDS + self._settings.tolerance:
+            return ""
+        return "this node is not proven to have every acknowledged commit; run the status playbook"
+
+    def _answer_promotion(self, o: Observation, promotion: Promotion) -> None:
+        promoted = o.own.postgres is Postgres.PRIMARY and o.config.primary == o.name
+        if (answer := requests.OK if promoted else self._refusal(o, promotion)) and (not promoted or o.config.start):
+            LOG.warning("%s", "promoted" if promoted else f"not promoted: {answer}")
+            _reply(promotion.client, answer)
+            self._promotion = None
+
+    def _step_node(self, node: Node, now: float) -> None:
+        name, promotion = self._settings.name, self._promotion
+        if not self._settled or self._refreshing or promotion or now - self._reports_at > IDLE_REPORT_SECONDS:
+            self._reports, self._reports_at = self._cluster.reports(), now
+        self._read_view(now)
+        self._give_up_admission(now)
+        others = {one: report for one, report in self._reports.items() if one in self._settings.peers}
+        terms = [one.record.config.term for one in others.values() if one.record.config.primary != name]
+        if promotion and promotion.term is not None and max(terms, default=0) > promotion.term:
+            _reply(promotion.client, "another node has been promoted in the meantime")
+            promotion = self._promotion = None
+        # A stale view must not let the primary drop a standby that has come back since.
+        fresh = self._view is not None and self._clock() - self._view_at < 2.5
+        membership = self._view.membership if self._view and fresh else Membership()
+        o = node.act(node.observe(others, membership, now - promotion.began if promotion else None))
+        if promotion:
+            self._answer_promotion(o, promotion)
+        if self._reports.get(name) != o.own and self._cluster.publish(o.own):
+            self._reports[name] = o.own
+        if self._promotion is None and o.config.term:
+            self._write_attributes(o)
+        receiver = node.row and (node.row.receiver, node.row.streaming)
+        seen = (o.own, others, o.setting, o.proof, receiver, self._view and self._view.membership)
+        self._settled = (
+            seen == self._seen
+            and is_settled(o)
+            and (o.own.postgres is not Postgres.STANDBY or bool(node.row and node.row.streaming))
+        )
+        if seen != self._seen:
+            self._seen, self._changed_at = seen, self._clock()
+
+    def step(self) -> None:
+        """Observe and act once."""
+        instance = self._store.instance()
+        if instance and (self._node is None or self._node.instance != instance):
+            if self._node:
+                self._node.monitor.close()
+            self._node = Node(self._settings, instance, self._run, self._clock)
+        try:
+            if self._node:
+                self._step_node(self._node, self._clock())
+        except (PghaError, OSError) as error:
+            # For example a full disk. Nothing was done that depends on what failed.
+            LOG.error("%s", error)
+            time.sleep(LONGEST_PAUSE)
+        while self._refreshing:
+            _reply(self._refreshing.pop(), requests.OK)
+
+    def _accept(self, listener: socket.socket) -> None:
+        client, _address = listener.accept()
+        client.settimeout(1.0)
+        words: list[str] = []
+        with contextlib.suppress(OSError):
+            words = client.recv(100).decode(errors="replace").split()
+        if words[:1] == [requests.PROMOTE] and self._promotion is None:
+            term = int(words[1]) if words[1:] and words[1].isdigit() else None
+            self._promotion = Promotion(client, term, self._clock(), self._clock())
+        elif words == [requests.REFRESH]:
+            self._refreshing.append(client)
+        else:
+            client.close()
+
+    def _pause(self) -> float:
+        since = self._clock() - self._changed_at
+        if self._promotion:
+            return min(max(since / 20, PROMOTING_SECONDS), 0.1)
+        return LONGEST_PAUSE if self._settled else min(max(since / 10, SHORTEST_PAUSE), LONGEST_PAUSE)
+
+    def wait(self, listener: socket.socket, members: Members) -> None:
+        """Sleep until the next poll, a request, a membership change, or the exit of the postmaster or WAL receiver."""
+        node, watched = self._node, [listener.fileno(), members.fileno()]
+        with contextlib.ExitStack() as opened:
+            for pid in filter(None, (node.postmaster, node.row.receiver if node.row else None) if node else ()):
+                with contextlib.suppress(ProcessLookupError):
+                    watched.append(os.pidfd_open(pid))
+                    opened.callback(os.close, watched[-1])
+            requester = [self._promotion.client.fileno()] if self._promotion else []
+            ready = select.select([*watched, *requester], [], [], self._pause())[0]
+        if ready:
+            self._changed_at, self._settled = self._clock(), False
+        if self._promotion and requester[0] in ready:
+            LOG.warning("the request to promote was withdrawn")
+            self._promotion.client.close()
+            self._promotion = None
+        if members.fileno() in ready and members.changed(0):
+            self._members_changed_at = self._clock()
+        if listener.fileno() in ready:
+            self._accept(listener)
+
+    def serve(self, settings_file: Path) -> None:
+        """Run until the settings change; systemd then starts the service again."""
+        self._store.socket.unlink(missing_ok=True)
+        self._stalls.start()
+        with socket.socket(socket.AF_UNIX) as listener:
+            listener.bind(str(self._store.socket))
+            listener.listen()
+            members, written = Members(), settings_file.stat().st_mtime_ns
+            while self._promotion or settings_file.stat().st_mtime_ns == written:
+                keep_alive()
+                self.step()
+                self.wait(listener, members)
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Run the service, or show the local record and all reports; the exit status is 2 for invalid arguments."""
+    logging.basicConfig(format="%(message)s")
+    if len(arguments) not in (1, 2) or arguments[0] not in ("serve", "show"):
+        LOG.error(USAGE)
+        return 2
+    path = Path(arguments[1]) if arguments[1:] else PATH
+    try:
+        settings = Settings.load(path)
+        if arguments[0] == "serve":
+            Guard(settings).serve(path)
+        else:
+            reports = {name: asdict(report) for name, report in Cluster(run).reports().items()}
+            sys.stdout.write(
+                json.dumps({"record": asdict(Store(settings).record()), "reports": reports}, indent=2) + "\n"
+            )
+    except (PghaError, OSError) as error:
+        LOG.error("%s", error)
+        return 1
+    return 0

@@ -1,0 +1,246 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One step of pgha-guard on the local PostgreSQL: observe it, decide, store the record, and apply the result.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+
+from ..common.runner import Runner
+from ..model.replication import slot_name
+from ..postgres import start_guard
+from ..postgres.switchover import PROMOTE, PROMOTE_RETRY_SECONDS, SLOT
+from . import overtaken
+from .conf_files import ConfFiles
+from .core import decide, election
+from .core.model import Membership, Observation, Postgres, Record, Report
+from .monitor import Monitor, Row
+from .progress import SettingProof, Standbys
+from .settings import Instance, Settings
+from .store import Store
+
+LOG = logging.getLogger("pgha-guard")
+DROP_SLOTS = (
+    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ANY (%s) AND NOT active"
+)
+SCAN_AFTER_SECONDS = 2.0
+"""A stopped node reads its WAL only if there is no primary after this long, which leaves the CPU to a failover."""
+
+
+def _describe(record: Record) -> str:
+    config = record.config
+    quorums = " and ".join(quorum.setting or "no standby" for quorum in config.quorums)
+    vote = f", voted for {record.vote} in term {record.term}" if record.vote and record.term > config.term else ""
+    admitted = ", ".join(config.admitted) or "none"
+    return (
+        f"term {config.term}: primary {config.primary}, commits wait for {quorums}, admitted: {admitted}; "
+        f"local data {record.data}, of term {record.last_followed}{vote}"
+    )
+
+
+class Node:
+    """The local PostgreSQL under the protocol.
+
+    :ivar row: the result of the last poll.
+    :ivar postmaster: the postmaster at that time.
+    """
+
+    def __init__(self, settings: Settings, instance: Instance, runner: Runner, clock: Callable[[], float]) -> None:
+        self.instance, self._settings, self._run, self._clock = instance, settings, runner, clock
+        self._store, self._files = Store(settings), ConfFiles(settings, instance)
+        self._policy = settings.policy
+        self.monitor = Monitor(settings, instance, runner, clock)
+        self.row: Row | None = None
+        self.postmaster: int | None = None
+        self._state, self._changed_at, self._streamed_at, self._asked_at = Postgres.STOPPED, clock(), -1e9, -1e9
+        self._proof, self._standbys = SettingProof(), Standbys(clock())
+        self._advanced_at = -1e9
+        self._slots_for: object = None
+
+    def _poll(self, token: str) -> Postgres:
+        processes = self.monitor.processes
+        postmaster = processes.postmaster()
+        if postmaster != self.postmaster:
+            self.monitor.close()
+            # A file that is older than the postmaster has been in effect since its start.
+            file = self._files.synchronous
+            unchanged = file.exists() and file.stat().st_mtime < processes.started_at() + 1
+            self._proof = SettingProof(waits=unchanged and self._files.has_synchronous())
+        self.postmaster, self.row = postmaster, self.monitor.row() if postmaster and token else None
+        if postmaster is None:
+            state = Postgres.UNMANAGED if processes.has_single_user() else Postgres.STOPPED
+        elif not token:
+            state = Postgres.UNMANAGED
+        else:
+            state = (
+                Postgres.STANDBY if (self.row.recovering if self.row else processes.is_standby()) else Postgres.PRIMARY
+            )
+        if state is not self._state:
+            self._state, self._changed_at, self._standbys = state, self._clock(), Standbys(self._clock())
+            self._proof = SettingProof(waits=self._proof.waits)
+        return state
+
+    def _is_detached(self) -> bool:
+        if self._state is Postgres.STOPPED:
+            return True
+        if self._state is not Postgres.STANDBY or not self._files.is_detached():
+            return False
+        if self.row is None:
+            return not self.monitor.processes.has_receiver()
+        return self.row.has_no_upstream and self.row.receiver is None
+
+    def _with_wal(self, o: Observation) -> Observation:
+        """Add the end of the local WAL, if an election or a change of the primary needs it."""
+        elects = not o.primary_runs or decide.is_bound_by_vote(o) or o.own.candidate
+        if self._state is Postgres.STOPPED:
+            needed = elects and (
+                decide.is_bound_by_vote(o) or self._clock() - self._changed_at > SCAN_AFTER_SECONDS
+            )
+        else:
+            # The only standby needs no election. One that still receives WAL has a primary that it cannot hear of.
+            receives = self._clock() - self._advanced_at < 0.2 and not o.own.candidate
+            needed = decide.changes_term(o) or (elects and not receives and not election.is_elected(o))
+        if not needed or self._state not in (Postgres.STOPPED, Postgres.STANDBY) or not o.config.term:
+            return o
+        # In this order: the end counts only if it was measured after the last WAL had arrived.
+        detached = self._is_detached()
+        key = (self.postmaster, self._changed_at, detached, o.record.follows)
+        o = replace(o, own=replace(o.own, end=self.monitor.end_of_wal(self.row, key), detached=detached))
+        if decide.changes_term(o) and detached and decide.fits(o) is None:
+            return replace(o, on_timeline=self.monitor.is_on_timeline_of(o.config.primary, key))
+        return o
+
+    def observe(self, others: Mapping[str, Report], membership: Membership, candidate_for: float | None) -> Observation:
+        """Poll PostgreSQL.
+
+        :param candidate_for: the seconds since a promotion was requested; None if none is.
+        """
+        token, record, before = self._store.token(), self._store.record(), self.row
+        state, row, now = self._poll(token), self.row, self._clock()
+        token = "" if state is Postgres.STOPPED else token
+        if row and row.streaming:
+            self._streamed_at = now
+            if before and before.received != row.received:
+                self._advanced_at = now
+        o = Observation(
+            self._policy,
+            Report(self._settings.name, record, state, token, candidate_for is not None),
+            others,
+            membership,
+            locked=self.instance.lock.exists(),
+            candidate_for=candidate_for or 0.0,
+            streaming=self._streamed_at >= max(self._changed_at, now - self._settings.tolerance),
+            setting=row.setting if row else None,
+        )
+        if row:
+            self._proof.observe(row, decide.quorum(o), self.monitor.checkpointer_has_reloaded)
+        if row is None or state is not Postgres.PRIMARY:
+            return self._with_wal(o)
+        tokens = {name: others[name].token if name in others else "" for name in self._settings.peers}
+        self._store.set_sender_pids([row.senders[name.lower()][0] for name in tokens if name.lower() in row.senders])
+        start = 0 if record.config.start else self.monitor.start_of_timeline()
+        return replace(o, start=start, proof=self._proof.position, senders=self._standbys.observe(row, tokens, now))
+
+    def _reload(self) -> None:
+        if start_guard.PROGRAM.exists() and not start_guard.PERMIT.exists():
+            self._run([str(start_guard.PROGRAM), "bind"], timeout=10)
+        self.monitor.processes.reload()
+
+    def _configure(self, o: Observation) -> bool:
+        """Write PostgreSQL's files; return whether it must reload."""
+        files, changed = self._files, False
+        if o.own.postgres is Postgres.STANDBY and not election.has_won(o):
+            changed = files.set_upstream(upstream := decide.upstream(o))
+            if changed:
+                LOG.warning("streaming from %s", upstream.name or "no node")
+        if o.own.candidate:
+            changed |= files.remove_overrides()
+        changed |= files.set_synchronous(decide.quorum(o).setting)
+        if o.setting not in (None, decide.quorum(o).setting):
+            changed |= files.include()
+        return changed
+
+    def _keep_slots(self, o: Observation) -> None:
+        """A primary has a slot for each standby. On a standby they would retain WAL forever."""
+        names = [slot_name(name) for name in self._settings.peers]
+        statements: list[tuple[str, tuple[object, ...]]]
+        if o.own.postgres is Postgres.PRIMARY:
+            running = [one for one in o.others.values() if one.name in self._settings.peers and one.token]
+            wanted: object = (self.postmaster, sorted((one.name, one.token) for one in running))
+            statements = [(SLOT, (slot_name(one.name),) * 2) for one in running]
+        elif o.own.candidate:
+            # Before the promotion, whose checkpoint is past the point from which the others need WAL.
+            wanted, statements = (self.postmaster, "candidate"), [(SLOT, (name, name)) for name in names]
+        elif self.row and self.row.streaming:
+            wanted, statements = (self.postmaster, o.config.term), [(DROP_SLOTS, ([*names, slot_name(o.name)],))]
+        else:
+            return
+        if self.row and wanted != self._slots_for:
+            self._slots_for = wanted
+            for statement, values in statements:
+                self.monitor.ask(statement, values)
+
+    def _promote(self, o: Observation) -> None:
+        quorum = o.record.enforced
+        if (self.row and self.row.setting != quorum.setting) or (quorum.waits and not self._proof.waits):
+            return
+        # Repeated: a request that arrives while recovery retries the lost primary is only seen after a sleep.
+        if self._clock() - self._asked_at > (PROMOTE_RETRY_SECONDS if self.row else 1.0):
+            self._asked_at = self._clock()
+            self._files.mark(self.instance.lock)
+            if self.row is None or self.monitor.ask(PROMOTE) is None:
+                self.monitor.request_promotion()
+
+    def _stop_stale_primary(self) -> None:
+        LOG.error("PostgreSQL runs as a primary here, but another node holds the term: stopping it")
+        if self._settings.watchdog and self.instance.lock.exists():
+            overtaken.reset(self._run)
+        elif not self.instance.lock.exists():
+            self._store.write(replace(decide.rebuilt(self._store.record()), stray=True))
+        self._files.mark(self.instance.lock)
+        self.monitor.processes.kill()
+
+    def _watch_for_hang(self) -> None:
+        since = self.monitor.silent_since
+        if since is not None and self._clock() - since > self._settings.hang_seconds:
+            self._store.hangs.touch()
+        else:
+            self._store.hangs.unlink(missing_ok=True)
+
+    def act(self, o: Observation) -> Observation:
+        """Decide, and apply the decision; return the observation with the new record."""
+        self._watch_for_hang()
+        record = decide.advance(o)
+        if self._settings.watchdog and o.own.postgres is Postgres.PRIMARY and record.enforced != o.record.enforced:
+            overtaken.reset_if_overtaken(self._settings, self.instance, self._run)
+        with self._store.locked():
+            token = self._store.token() if o.own.postgres is not Postgres.STOPPED else ""
+            if (self._store.record(), token) != (o.record, o.own.token):
+                # An action of the resource agent came in between.
+                return replace(o, own=replace(o.own, candidate=False, end=None, detached=False))
+            if record != o.record:
+                self._store.write(record)
+                if _describe(record) != _describe(o.record):
+                    LOG.warning("%s", _describe(record))
+            o = replace(o, own=replace(o.own, record=record))
+            if not record.config.term or o.own.postgres not in (Postgres.STANDBY, Postgres.PRIMARY):
+                return o
+            if o.own.postgres is Postgres.PRIMARY and not decide.may_be_primary(record, o.name):
+                self._stop_stale_primary()
+                return o
+            if decide.has_diverged(o):
+                LOG.error("this standby has WAL that %s lacks, and needs a rewind", o.config.primary)
+                self._files.mark(self.instance.lock)
+            if self._configure(o):
+                self._reload()
+            self._keep_slots(o)
+            if election.may_promote(o) and o.own.postgres is Postgres.STANDBY:
+                self._promote(o)
+        # It may have been connected just now.
+        return replace(o, own=replace(o.own, detached=o.own.detached and not decide.upstream(o).name))

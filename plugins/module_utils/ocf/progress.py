@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Follows a primary and its standbys over time: who keeps up, and from when on commits wait. No I/O.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+
+from ..postgres.switchover import MAX_FLUSH_LAG_BYTES
+from .core.model import Quorum, Sender
+from .monitor import Row
+
+FAR_BEHIND_BYTES = 4 * MAX_FLUSH_LAG_BYTES
+"""A standby that lags more does not keep up, if another one does. A failover to it would take too long."""
+
+
+class SettingProof:
+    """Proves that the backends of one postmaster act on ``synchronous_standby_names``.
+
+    :param waits: the postmaster was started with a value that is not empty.
+    """
+
+    def __init__(self, *, waits: bool = False) -> None:
+        self.waits = waits
+        self._quorum: Quorum | None = None
+        self._seen = 0
+        self.position: int | None = None
+
+    def observe(self, row: Row, quorum: Quorum, checkpointer_has_reloaded: Callable[[], bool]) -> None:
+        """Take one poll into account. Two are needed, because each process reloads at its own time."""
+        self.waits = self.waits and bool(row.setting)
+        if quorum != self._quorum or row.setting != quorum.setting:
+            self._quorum, self._seen, self.position = quorum, 0, None
+        if row.setting != quorum.setting or self.position is not None:
+            return
+        self._seen = self._seen + 1 if not row.setting or self.waits or checkpointer_has_reloaded() else 0
+        if self._seen >= 2:
+            self.waits, self.position = bool(row.setting), row.position
+
+
+class Standbys:
+    """The standbys of one primary."""
+
+    def __init__(self, now: float) -> None:
+        self._began = now
+        self._kept_up: dict[str, float] = {}
+        self._flushed: dict[str, int] = {}
+        self._since: dict[str, tuple[str, int]] = {}
+
+    def observe(self, row: Row, tokens: Mapping[str, str], now: float) -> dict[str, Sender]:
+        """Take one poll into account.
+
+        :param tokens: that of each other node, as read before the poll; empty if it is not known.
+        """
+        flushed = {name: row.senders[name.lower()][1] for name in tokens if name.lower() in row.senders}
+        best, found = max(flushed.values(), default=0), {}
+        for name, token in tokens.items():
+            position = flushed.get(name)
+            if position is None:
+                self._since.pop(name, None)
+                found[name] = Sender(stalled_for=now - self._kept_up.get(name, self._began))
+                continue
+            # A frozen standby stays connected until wal_sender_timeout, but its position stops advancing.
+            moves = position >= row.position or position != self._flushed.get(name)
+            if moves and best - position <= FAR_BEHIND_BYTES:
+                self._kept_up[name] = now
+            self._flushed[name] = position
+            if self._since.get(name, (None,))[0] != token:
+                self._since[name] = token, row.position
+            close, stalled_for = row.position - position <= MAX_FLUSH_LAG_BYTES, now - self._kept_up.get(name, self._began)
+            found[name] = Sender(position, close, stalled_for, position >= self._since[name][1])
+        return found

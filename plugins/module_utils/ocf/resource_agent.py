@@ -1,0 +1,258 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The OCF resource agent ocf:pgha:pgsql. See docs/adr/resource-agent.md.
+
+Pacemaker starts this program for each action, so it imports little. It opens no connection to PostgreSQL, and only a
+promotion needs pgha-guard.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import enum
+import os
+import sys
+import time
+from collections.abc import Mapping, Sequence
+from dataclasses import fields, replace
+from pathlib import Path
+
+from ..agent.monitor.postgres_ping import forks
+from ..common.errors import PghaError
+from ..common.runner import Runner, run
+from . import metadata, requests
+from .conf_files import ConfFiles
+from .core import attributes, decide
+from .core.model import Observation, Policy, Postgres, Record, Report
+from .processes import Processes
+from .settings import PATH, Instance, Settings
+from .store import Store
+
+PERMIT = Path("/usr/local/sbin/pgha-start-permit")
+LOCKED_OUT = "My data may be inconsistent: this node has WAL that the primary may lack, and needs a rewind or a clone"
+"""Status recognises the first words."""
+OPEN_SECONDS = 20
+"""A start succeeds after this long if PostgreSQL is still replaying WAL, which can take hours. Pacemaker begins no other
+action during a start, not even a failover."""
+SHUTDOWN_SECONDS, ASYNC_SHUTDOWN_SECONDS = 30.0, 600.0
+"""Until a fast shutdown becomes an immediate one. In async mode, WAL that has not been sent by then is lost."""
+REFRESH_SECONDS, GUARD_SECONDS = 5.0, 30.0
+MARGIN_SECONDS = 5.0
+"""An action gives up this long before Pacemaker's timeout, so that it can say why."""
+
+
+class Exit(enum.IntEnum):
+    """The exit statuses of OCF. None says "configured wrongly", for which Pacemaker would stop the primary too."""
+
+    SUCCESS = 0
+    ERROR = 1
+    INVALID_ARGUMENTS = 2
+    UNIMPLEMENTED = 3
+    NOT_RUNNING = 7
+    PROMOTED = 8
+
+
+class Resource:
+    """The actions on one PostgreSQL.
+
+    :param timeout: that of the action, in seconds.
+    """
+
+    def __init__(self, settings: Settings, instance: Instance, timeout: float, runner: Runner = run) -> None:
+        self._settings, self._instance, self._run = settings, instance, runner
+        self._store, self._files = Store(settings), ConfFiles(settings, instance)
+        self._processes = Processes(instance.data)
+        self._ends = time.monotonic() + max(timeout - MARGIN_SECONDS, timeout / 2)
+        # systemd gives each start of a service an ID.
+        self._pacemaker = os.environ.get("INVOCATION_ID", "")
+        self._store.prepare()
+        self._store.set_instance(instance)
+
+    def _left(self) -> float:
+        return max(self._ends - time.monotonic(), 0.1)
+
+    def _refreshed(self) -> Record:
+        requests.ask(self._store.socket, requests.REFRESH, REFRESH_SECONDS)
+        return self._store.record()
+
+    def _must_not_be_locked_out(self, record: Record) -> None:
+        if decide.is_locked_out(record, self._settings.name, locked=self._instance.lock.exists()):
+            raise PghaError(LOCKED_OUT)
+
+    def _prepare_standby(self) -> None:
+        """Every start is that of a standby without an upstream. pgha-guard connects it when that is safe."""
+        name, data, record = self._settings.name, self._instance.data, self._store.record()
+        if (data / "backup_label").exists() and (record.config.primary != name or record.config.start):
+            self._store.write(record := decide.rebuilt(record))
+        # During a migration, the connection of the former resource agent is kept until the primary has a term.
+        if record.config.term or not self._files.recovery.exists():
+            self._files.set_upstream(decide.Upstream())
+        policy = self._settings.policy
+        self._files.set_synchronous(decide.quorum(Observation(policy, Report(name, record, Postgres.STANDBY))).setting)
+        self._files.include()
+        self._files.remove_overrides()
+        self._files.mark(data / "standby.signal")
+        (data / "postmaster.pid").unlink(missing_ok=True)
+        self._store.hangs.unlink(missing_ok=True)
+        self._store.renew_token(self._pacemaker)
+
+    def _launch(self) -> None:
+        one = self._instance
+        options = f"-c config_file='{one.config}' -p {one.pgport} -k '{one.socketdir}'"
+        pg_ctl = [f"{self._settings.bin_directory}/pg_ctl", "start", "-D", one.pgdata, "-l", one.logfile, "-o", options]
+        argv = ["runuser", "-u", self._settings.owner, "--", "env", "--chdir=/", *pg_ctl, "-w", "-t", str(OPEN_SECONDS)]
+        # The OOM killer then chooses a backend before the postmaster, whose protection they would inherit.
+        environment = {"PG_OOM_ADJUST_FILE": "/proc/self/oom_score_adj"}
+        done = self._run([str(PERMIT), "run", *argv] if PERMIT.exists() else argv, timeout=self._left(), env=environment)
+        if self._processes.postmaster() is None:
+            raise PghaError(f"Cannot start PostgreSQL: see {one.logfile}", said=done.stderr)
+
+    def start(self) -> Exit:
+        """Start PostgreSQL as a standby."""
+        self._store.demoted.unlink(missing_ok=True)
+        if self._processes.postmaster() is not None:
+            # After a DC election Pacemaker repeats a start.
+            return Exit.SUCCESS if self.monitor(probe=False) is Exit.SUCCESS else Exit.ERROR
+        if self._processes.has_single_user() or not self._processes.kill():
+            raise PghaError(f"Cannot start PostgreSQL: another process is using {self._instance.pgdata}")
+        if not (self._instance.data / "global" / "pg_control").exists():
+            raise PghaError(f"Cannot start PostgreSQL: {self._instance.pgdata} holds no data")
+        self._must_not_be_locked_out(self._refreshed() if self._instance.lock.exists() else self._store.record())
+        with self._store.locked():
+            self._prepare_standby()
+        # A score from before a crash of pgha-guard must not outlive the run that it was for.
+        self._run(["attrd_updater", f"--name={attributes.SCORE}", f"--update={attributes.NEVER}"], timeout=self._left())
+        self._launch()
+        self._refreshed()
+        return Exit.SUCCESS
+
+    def _end(self, *, cleanly: bool) -> None:
+        """End all processes. PGSQL.lock stays unless a primary has written its shutdown checkpoint."""
+        processes, store = self._processes, self._store
+        if Path(self._settings.disk_hang_file).exists() and processes.all():
+            # A process that waits for the disk cannot be killed, and two timeouts would pass before the fencing.
+            raise PghaError("The disk of the data directory does not respond")
+        primary = processes.postmaster() is not None and not processes.is_standby()
+        if primary and self._settings.watchdog:
+            from .overtaken import reset_if_overtaken  # noqa: PLC0415  # loads the database driver
+
+            reset_if_overtaken(self._settings, self._instance, self._run)
+        elected = primary and decide.may_be_primary(store.record(), self._settings.name)
+        spared = store.sender_pids() if primary else []
+        with store.locked():
+            store.drop_token()
+        if cleanly and not store.hangs.exists():
+            unsent = primary and spared and self._settings.mode == "async"
+            processes.shut_down(min(ASYNC_SHUTDOWN_SECONDS if unsent else SHUTDOWN_SECONDS, self._left() / 1.2), spared)
+        if not processes.kill():
+            raise PghaError(f"PostgreSQL still runs (processes {processes.all()})")
+        if elected and processes.was_shut_down():
+            self._instance.lock.unlink(missing_ok=True)
+        requests.wake(store.socket)
+
+    def stop(self) -> Exit:
+        """Stop PostgreSQL."""
+        self._store.demoted.unlink(missing_ok=True)
+        self._end(cleanly=True)
+        return Exit.SUCCESS
+
+    def demote(self) -> Exit:
+        """Stop the primary. A stop usually follows; otherwise the next monitor starts the standby."""
+        if self._processes.postmaster() is None or not self._processes.is_standby():
+            self._end(cleanly=True)
+            self._store.demoted.touch()
+        return Exit.SUCCESS
+
+    def promote(self) -> Exit:
+        """Let pgha-guard hold the election and promote PostgreSQL."""
+        gives_up = time.monotonic() + GUARD_SECONDS
+        while True:
+            asked = time.monotonic()
+            if (answer := requests.ask(self._store.socket, requests.PROMOTE, self._left())) is not None:
+                break
+            # systemd restarts it, also in the middle of a long replay.
+            gives_up += time.monotonic() - asked
+            if time.monotonic() > min(gives_up, self._ends):
+                raise PghaError("Not promoted: pgha-guard does not answer")
+            time.sleep(0.1)
+        if answer != requests.OK:
+            raise PghaError(f"Not promoted: {answer}")
+        return Exit.SUCCESS
+
+    def _stop_stale_primary(self, record: Record) -> bool:
+        """Stop a primary that something else has started or promoted, before Pacemaker sees two (S2)."""
+        if not record.config.term or decide.may_be_primary(record, self._settings.name):
+            return False
+        self._files.mark(self._instance.lock)
+        self._store.update(lambda now: replace(decide.rebuilt(now), stray=True))
+        self._end(cleanly=False)
+        return True
+
+    def _must_answer(self) -> None:
+        """Wait for the postmaster to fork a backend, which needs no connection slot."""
+        if self._store.hangs.exists() and requests.ask(self._store.socket, requests.REFRESH, REFRESH_SECONDS):
+            raise PghaError(f"PostgreSQL has answered no query for {self._settings.hang_seconds:g} seconds")
+        place = f"{self._instance.socketdir}/.s.PGSQL.{self._instance.pgport}"
+        while self._processes.postmaster() and self._processes.status() == "ready" and not forks(place, self._left()):
+            if time.monotonic() > self._ends:
+                raise PghaError("PostgreSQL accepts no connection")
+            time.sleep(0.5)
+
+    def monitor(self, *, probe: bool) -> Exit:
+        """Report the role.
+
+        :param probe: Pacemaker does not know the state yet.
+        """
+        if self._processes.postmaster() is None:
+            return self.start() if self._store.demoted.exists() else Exit.NOT_RUNNING
+        primary = not self._processes.is_standby()
+        record = self._refreshed() if probe and primary else self._store.record()
+        if primary and self._stop_stale_primary(record):
+            _report("PostgreSQL ran as a primary here while another node is the primary, and was stopped")
+            return Exit.NOT_RUNNING
+        if not primary:
+            self._must_not_be_locked_out(record)
+        # In maintenance mode Pacemaker stops without stopping PostgreSQL, and the primary then drops this standby.
+        if not (token := self._store.token()) or not token.startswith(self._pacemaker):
+            self._store.renew_token(self._pacemaker)
+            self._refreshed()
+        self._must_answer()
+        return Exit.PROMOTED if primary else Exit.SUCCESS
+
+
+def _report(reason: str) -> None:
+    sys.stderr.write(f"ocf-exit-reason:{reason}\n")
+
+
+def _act(action: str, environment: Mapping[str, str]) -> Exit:
+    given = {one.name: value for one in fields(Instance) if (value := environment.get(f"OCF_RESKEY_{one.name}"))}
+    if missing := [name for name in metadata.REQUIRED if name not in given]:
+        _report(f"The parameter {missing[0]} is missing")
+        return Exit.INVALID_ARGUMENTS
+    settings = Settings.load(Path(environment.get("OCF_RESKEY_settings") or PATH))
+    if action == "validate-all":
+        return Exit.SUCCESS
+    resource = Resource(settings, Instance(**given), int(environment.get("OCF_RESKEY_CRM_meta_timeout", "120000")) / 1000)
+    if action == "monitor":
+        return resource.monitor(probe=not int(environment.get("OCF_RESKEY_CRM_meta_interval", "0")))
+    return {"start": resource.start, "stop": resource.stop, "promote": resource.promote, "demote": resource.demote}[action]()
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Run one action."""
+    action = arguments[0] if len(arguments) == 1 else ""
+    if action == "meta-data":
+        sys.stdout.write(metadata.text())
+    if action in ("meta-data", "notify"):
+        return Exit.SUCCESS
+    if action not in ("start", "stop", "promote", "demote", "monitor", "validate-all"):
+        _report("usage: pgsql start|stop|promote|demote|monitor|validate-all|meta-data")
+        return Exit.UNIMPLEMENTED
+    try:
+        return _act(action, os.environ)
+    except (PghaError, OSError) as error:
+        _report(str(error))
+        sys.stderr.write(getattr(error, "said", None) or "")
+        return Exit.ERROR

@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the resource agent and pgha-guard are configured with: a file that the deploy writes, and the resource.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from .core.model import Policy
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ..common.errors import PghaError
+
+PATH = Path("/etc/pgha/pgsql.json")
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The content of :data:`PATH`. A change takes effect without a restart of PostgreSQL.
+
+    :ivar addresses: where each database node is reached for replication.
+    :ivar conninfo: libpq's parameters for a connection to another node, apart from host, port and timeouts.
+    :ivar hang_seconds: for how long PostgreSQL may not answer.
+    :ivar watchdog: a lost node is only assumed to have reset itself.
+    :ivar timeouts_file: holds the timeouts of the standby's connection, which a deploy changes in their own order.
+    """
+
+    name: str
+    bin_directory: str
+    addresses: Mapping[str, str] = field(default_factory=dict)
+    priority: int = 1
+    mode: str = "sync"
+    tolerance: float = 5.0
+    conninfo: str = ""
+    hang_seconds: float = 30.0
+    watchdog: bool = False
+    owner: str = "postgres"
+    record_directory: str = "/var/lib/pgha-guard"
+    run_directory: str = "/run/pgha-guard"
+    timeouts_file: str = "/etc/pgha/standby.conninfo"
+    disk_hang_file: str = "/run/resource-agents/pgha-disk-hangs"
+
+    @classmethod
+    def load(cls, path: Path = PATH) -> Settings:
+        """Read the file.
+
+        :raises PghaError: it is missing or invalid.
+        """
+        try:
+            return cls(**json.loads(path.read_text(encoding="utf-8")))
+        except (OSError, ValueError, TypeError) as error:
+            raise PghaError(f"{path} cannot be read: {error}", next_step="run the deploy playbook") from error
+
+    @property
+    def policy(self) -> Policy:
+        """What the decisions need."""
+        return Policy(tuple(self.addresses), self.priority, self.mode, self.tolerance)
+
+    @property
+    def peers(self) -> list[str]:
+        """The other database nodes."""
+        return [name for name in self.addresses if name != self.name]
+
+
+@dataclass(frozen=True)
+class Instance:
+    """The parameters of the resource that locate PostgreSQL. Pacemaker restarts it when they change.
+
+    :ivar tmpdir: the directory of PGSQL.lock, and of the two files that postgresql.conf includes.
+    """
+
+    pgdata: str
+    config: str
+    logfile: str
+    pgport: str = "5432"
+    socketdir: str = "/var/run/postgresql"
+    tmpdir: str = "/var/lib/pgha"
+
+    @property
+    def data(self) -> Path:
+        """The data directory."""
+        return Path(self.pgdata)
+
+    @property
+    def lock(self) -> Path:
+        """Marks a primary, a former one that did not shut down cleanly, or a standby that has diverged."""
+        return Path(self.tmpdir, "PGSQL.lock")

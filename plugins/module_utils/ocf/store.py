@@ -1,0 +1,117 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The files that the actions of the resource agent share with pgha-guard.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+from collections.abc import Callable, Iterator
+from dataclasses import asdict
+from pathlib import Path
+
+from ..common.files import write_atomically
+from .core.model import Record
+from .core.serialization import read_record, record_text
+from .settings import Instance, Settings
+
+
+def _text(path: Path) -> str:
+    try:
+        return path.read_text(encoding="utf-8", errors="replace")
+    except FileNotFoundError:
+        return ""
+
+
+def _replace(path: Path, text: str) -> None:
+    """Replace a file that need not survive a reboot."""
+    draft = path.with_name(f".{path.name}.{os.getpid()}")
+    draft.write_text(text, encoding="utf-8")
+    draft.replace(path)
+
+
+class Store:
+    """The durable record, and the state of this boot.
+
+    :ivar socket: where pgha-guard takes requests.
+    :ivar hangs: exists while PostgreSQL has not answered pgha-guard for too long.
+    :ivar demoted: exists from a demotion until PostgreSQL is started as a standby or stopped.
+    :ivar senders: the WAL senders of the cluster's standbys.
+    :ivar heartbeat: when this node was last seen running by pgha-guard.
+    """
+
+    def __init__(self, settings: Settings) -> None:
+        self._run, self._record = Path(settings.run_directory), Path(settings.record_directory, "record.json")
+        self._token, self._instance = self._run / "token", self._run / "instance.json"
+        self.socket, self.hangs, self.demoted = self._run / "socket", self._run / "hangs", self._run / "demoted"
+        self.senders, self.heartbeat = self._run / "senders", self._run / "heartbeat"
+
+    def prepare(self) -> None:
+        """Create the directories."""
+        for directory in (self._run, self._record.parent):
+            directory.mkdir(mode=0o700, exist_ok=True)
+
+    @contextlib.contextmanager
+    def locked(self) -> Iterator[None]:
+        """Exclude the other writers of the record, the token and PostgreSQL's files."""
+        self.prepare()
+        with (self._run / "lock").open("a", encoding="ascii") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            yield
+
+    def record(self) -> Record:
+        """Read the record."""
+        return read_record(_text(self._record))
+
+    def write(self, record: Record) -> None:
+        """Store the record durably. The caller holds the lock."""
+        write_atomically(self._record, record_text(record), 0o600)
+
+    def update(self, change: Callable[[Record], Record]) -> bool:
+        """Change the record; return whether it differs."""
+        with self.locked():
+            before = self.record()
+            if (after := change(before)) != before:
+                self.write(after)
+        return after != before
+
+    def token(self) -> str:
+        """Return the token of the current run of PostgreSQL; empty if Pacemaker has not started it."""
+        return _text(self._token)
+
+    def renew_token(self, prefix: str = "") -> None:
+        """Begin a new run, which no primary has admitted.
+
+        :param prefix: identifies the run of Pacemaker; by default as before.
+        """
+        _replace(self._token, f"{prefix or self.token().partition('.')[0]}.{os.urandom(6).hex()}")
+
+    def drop_token(self) -> None:
+        """End the run."""
+        self._token.unlink(missing_ok=True)
+
+    def instance(self) -> Instance | None:
+        """Return the parameters of the last action; None before Pacemaker's first probe."""
+        text = _text(self._instance)
+        return Instance(**json.loads(text)) if text else None
+
+    def set_instance(self, instance: Instance) -> None:
+        """Tell pgha-guard where PostgreSQL is."""
+        if self.instance() != instance:
+            _replace(self._instance, json.dumps(asdict(instance)))
+
+    def sender_pids(self) -> list[int] | None:
+        """Return the processes that a shutdown must spare; None if they are not known."""
+        text = _text(self.senders)
+        return json.loads(text) if text else None
+
+    def set_sender_pids(self, pids: list[int]) -> None:
+        """Store them."""
+        if self.sender_pids() != pids:
+            _replace(self.senders, json.dumps(pids))

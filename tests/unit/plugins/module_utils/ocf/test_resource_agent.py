@@ -1,0 +1,249 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The resource agent and pgha-guard as programs, with a real PostgreSQL and without Pacemaker."""
+
+import contextlib
+import json
+import os
+import signal
+import subprocess
+import sys
+import xml.etree.ElementTree as ET
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+
+LAUNCHER = """#!{python}
+import sys
+sys.path.insert(0, {path!r})
+from module_utils.ocf.{module} import main
+sys.exit(main(sys.argv[1:]))
+"""
+SUCCESS, ERROR, NOT_RUNNING, PROMOTED = 0, 1, 7, 8
+
+
+@dataclass
+class Node:
+    server: LocalPostgres
+    settings: Settings
+    work: Path
+
+    @property
+    def store(self):
+        return Store(self.settings)
+
+    @property
+    def lock(self):
+        return self.server.directory / "PGSQL.lock"
+
+    @property
+    def parameters(self):
+        server = self.server
+        place = {"socketdir": server.directory, "tmpdir": server.directory, "logfile": server.directory / "log"}
+        return {
+            "pgdata": server.data,
+            "config": server.data / "postgresql.conf",
+            "settings": self.work / "json",
+            **place,
+        }
+
+    @property
+    def environment(self):
+        return {"PATH": f"{self.work}:/usr/sbin:/usr/bin:/bin", "OCF_ROOT": "/usr/lib/ocf"}
+
+    def run(self, action, **more):
+        given = {f"OCF_RESKEY_{name}": str(value) for name, value in self.parameters.items()}
+        argv, environment = [self.work / "resource_agent", action], self.environment | given | more
+        return subprocess.run(argv, env=environment, capture_output=True, text=True, timeout=200, check=False)
+
+    def must(self, action, status=SUCCESS, **more):
+        done = self.run(action, **more)
+        assert done.returncode == status, done.stderr
+        return done.stderr
+
+    @contextlib.contextmanager
+    def guard(self):
+        with subprocess.Popen([self.work / "guard", "serve", self.work / "json"], env=self.environment) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    def promote(self):
+        self.must("start")
+        with self.guard():
+            self.must("promote")
+
+
+@pytest.fixture
+def node(tmp_path):
+    """A stopped node that a first deploy has made the primary."""
+    for module in ("resource_agent", "guard"):
+        (tmp_path / module).write_text(
+            LAUNCHER.format(python=sys.executable, path=str(PROJECT / "plugins"), module=module)
+        )
+    # The cluster's tools answer as they do while it is stopped, and never reach one that runs on this machine.
+    for tool in ("attrd_updater", "cibadmin", "crm_attribute", "crm_master", "crm_resource", "corosync-quorumtool"):
+        (tmp_path / tool).write_text("#!/bin/sh\nexit 102\n")
+    (tmp_path / "corosync-cmapctl").write_text("#!/bin/sh\nexec cat\n")
+    for program in tmp_path.iterdir():
+        program.chmod(0o755)
+    with local_postgres("max_connections = 10") as server:
+        server.stop()
+        places = {name: str(tmp_path / name) for name in ("record_directory", "run_directory", "disk_hang_file")}
+        settings = Settings("n1", str(server.bin), {"n1": "127.0.0.1", "n2": str(tmp_path)}, tolerance=1, **places)
+        (tmp_path / "json").write_text(json.dumps(asdict(settings)))
+        Store(settings).update(lambda record: election.forced(record, "n1", 0))
+        yield Node(server, settings, tmp_path)
+
+
+def supersede(node):
+    """Store what the node learns when another one has been promoted."""
+    node.store.update(lambda record: replace(record, config=replace(record.config, term=2000, primary="n2", start=1)))
+
+
+def test_it_passes_ocf_tester(node):
+    options = [word for name, value in node.parameters.items() for word in ("-o", f"{name}={value}")]
+    with node.guard():
+        argv = ["ocf-tester", "-n", "postgresql", *options, node.work / "resource_agent"]
+        done = subprocess.run(argv, env=node.environment, capture_output=True, text=True, timeout=600, check=False)
+    assert "passed all tests" in done.stdout, done.stdout + done.stderr
+    assert "does not support" not in done.stdout.replace("does not support the reload", "")
+
+
+def test_the_metadata_names_every_parameter_of_a_released_cib(node):
+    names = {one.get("name") for one in ET.fromstring(node.run("meta-data").stdout).iter("parameter")}
+    released = "pgctl psql pgdata config pgport socketdir pgdb logfile tmpdir rep_mode node_list master_ip repuser"
+    assert {*released.split(), "primary_conninfo_opt", "replication_slot_name", "restart_on_promote"} <= names
+
+
+def test_every_start_is_that_of_a_standby_whatever_alter_system_has_set(node):
+    """K3."""
+    node.promote()
+    node.server.sql("ALTER SYSTEM SET recovery_target_timeline = 'current'", "ALTER SYSTEM SET work_mem = '5MB'")
+    node.must("stop")
+    assert not node.lock.exists()
+    node.must("start")
+    shown = node.server.sql("SELECT pg_is_in_recovery()", "SHOW recovery_target_timeline", "SHOW work_mem")
+    assert shown.split() == ["t", "latest", "5MB"]
+
+
+def test_a_backend_that_outlives_the_postmaster_is_killed(node):
+    """K2. The lock stays, because the primary has crashed."""
+    node.promote()
+    processes = Processes(node.server.data)
+    with node.server.spawn("psql", "-Xc", "DO $$ BEGIN LOOP END LOOP; END $$") as client:
+        busy = "SELECT pid FROM pg_stat_activity WHERE query LIKE 'DO%'"
+        backend = int(wait_until(lambda: node.server.sql(busy), 30, "the loop runs"))
+        os.kill(processes.postmaster(), signal.SIGKILL)
+        wait_until(lambda: processes.all() == [backend], 30, "only the loop is left")
+        node.must("monitor", NOT_RUNNING)
+        node.must("stop")
+        assert client.wait(30) != 0
+    assert not processes.all()
+    assert node.lock.exists()
+
+
+def test_without_a_free_connection_slot_it_monitors_and_promotes(node):
+    """K1."""
+    node.must("start")
+    with contextlib.ExitStack() as clients:
+        for _number in range(10):
+            clients.callback(clients.enter_context(node.server.spawn("psql", "-Xc", "SELECT pg_sleep(300)")).kill)
+
+        def full():
+            with node.server.spawn("psql", "-Xc", "") as client:
+                refused = "too many clients" in client.communicate()[1]
+            if not refused:
+                clients.callback(clients.enter_context(node.server.spawn("psql", "-Xc", "SELECT pg_sleep(300)")).kill)
+            return refused
+
+        wait_until(full, 60, "every slot is taken")
+        node.must("monitor")
+        with node.guard():
+            node.must("promote")
+        node.must("monitor", PROMOTED)
+
+
+def test_a_primary_is_healthy_without_the_guard_and_fails_if_its_postmaster_hangs(node):
+    node.promote()
+    node.must("monitor", PROMOTED, OCF_RESKEY_CRM_meta_interval="10000")
+    postmaster = Processes(node.server.data).postmaster()
+    os.kill(postmaster, signal.SIGSTOP)
+    assert "accepts no connection" in node.must("monitor", ERROR, OCF_RESKEY_CRM_meta_timeout="2000")
+    os.kill(postmaster, signal.SIGCONT)
+
+
+def test_a_crashed_primary_starts_only_while_it_knows_of_no_successor(node):
+    node.promote()
+    node.server.kill()
+    node.promote()
+    node.server.kill()
+    supersede(node)
+    assert "ocf-exit-reason:My data may be inconsistent" in node.must("start", ERROR)
+    assert not Processes(node.server.data).all()
+
+
+def test_a_standby_that_was_promoted_by_hand_is_stopped_and_stays_out(node):
+    supersede(node)
+    node.must("start")
+    node.server.sql("SELECT pg_promote()")
+    assert "while another node is the primary" in node.must("monitor", NOT_RUNNING)
+    assert not Processes(node.server.data).all()
+    node.must("start", ERROR)
+    assert operator.doubt(node.store.record())
+
+
+def test_a_node_without_the_votes_is_not_promoted(node):
+    waits = (Quorum(("n2",), waits=True),)
+    node.store.update(lambda record: replace(record, config=replace(record.config, quorums=waits, start=1)))
+    node.must("start")
+    with node.guard():
+        assert "not proven to have every acknowledged commit" in node.must("promote", ERROR)
+    assert node.server.sql("SELECT pg_is_in_recovery()") == "t"
+
+
+def test_a_clone_loses_its_vote_at_its_first_start(node):
+    node.promote()
+    clone = node.server.directory / "clone"
+    node.server.must("pg_basebackup", "-D", clone, "-c", "fast", "--no-sync")
+    node.must("stop")
+    node.server.data.rename(node.server.directory / "old")
+    clone.rename(node.server.data)
+    supersede(node)
+    node.must("start")
+    assert node.store.record().data is Data.REBUILT
+
+
+def test_an_admission_ends_with_a_stop_and_with_a_restart_of_pacemaker(node):
+    node.must("start", INVOCATION_ID="first")
+    token = node.store.token()
+    node.must("monitor", INVOCATION_ID="first")
+    assert node.store.token() == token
+    node.must("monitor", INVOCATION_ID="second")
+    assert node.store.token() not in ("", token)
+    node.must("stop")
+    assert node.store.token() == ""
+
+
+def test_a_stop_fails_at_once_while_the_disk_hangs(node):
+    node.must("start")
+    Path(node.settings.disk_hang_file).touch()
+    assert "does not respond" in node.must("stop", ERROR)
+
+
+def test_a_failed_start_is_reported_at_once(node):
+    with (node.server.data / "postgresql.conf").open("a") as conf:
+        conf.write("no_such_setting = 1\n")
+    assert "Cannot start PostgreSQL" in node.must("start", ERROR)
