@@ -51,7 +51,7 @@
   run: [journey-minimal, journey-release_upgrade, deploy/, upgrade/]
 
 # Stacks.
-- paths: [roles/stack_pacemaker/*, "*/stacks/pacemaker*", plugins/modules/pgsql_*, plugins/modules/crm_*]
+- paths: [roles/stack_pacemaker/*, "*/stacks/pacemaker*", plugins/module_utils/ocf/*, "plugins/modules/*pgsql_*", plugins/modules/crm_*]
   run: [journey-minimal, journey-three_nodes, pacemaker, pacemaker-trixie]
 - paths: [roles/*pacemaker/*, plugins/module_utils/pacemaker/*]
   run: [journey-minimal, journey-drbd, pacemaker, pacemaker-trixie]

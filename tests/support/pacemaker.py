@@ -13,6 +13,7 @@ from . import faults
 from .client import DATABASE
 from .cluster import Cluster
 from .fault_cases import boot_and_confirm, written
+from .fault_run import FaultLog
 from .lab import Server, wait_until
 
 
@@ -71,3 +72,19 @@ def must_accept_a_loss_by_name(cluster: Cluster) -> None:
     assert cluster.primary().name == new.name
     assert [cluster.must_sql(server, lost, DATABASE) for server in cluster.servers()] == ["f", "f"]
     assert [cluster.must_sql(server, kept, DATABASE) for server in cluster.servers()] == ["t", "t"]
+
+
+def must_fail_over_to_a_lagging_standby(cluster: Cluster, fault_log: FaultLog, standby: Server) -> None:
+    """Crash the primary while a standby lacks acknowledged commits; it must be promoted, and have them."""
+    with fault_log.run(cluster, "crash while the successor lags") as run:
+        run.mark_fault()
+        # Its WAL sender stays stopped, so the commits never reach its socket.
+        sender = cluster.must_sql(
+            run.primary, f"SELECT pid FROM pg_stat_replication WHERE application_name = '{standby.name}'"
+        )
+        run.primary.must(f"kill -STOP {sender}")
+        row = written(cluster, run.primary)
+        with faults.killed(run.primary, "postgres"):
+            run.writes_return(60)
+            run.primary_is(standby)
+        assert cluster.must_sql(standby, row, DATABASE) == "t"

@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
 
-pytestmark = [pytest.mark.scenarios("keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
+pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
 
 
 @contextlib.contextmanager

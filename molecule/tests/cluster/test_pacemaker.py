@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
-import re
 import socket
 
 import pytest
@@ -15,15 +13,12 @@ from testinfra.host import Host
 
 pytestmark = pytest.mark.scenarios("pacemaker")
 
-# SHA-256 of the function pgsql_notify in resource-agents 4.12 (Debian 12) and 4.16 (Debian 13).
-KNOWN_RULES = "a995eb1099d3a4b4f17780d2749dc47acc580a81eba6ff892845fc6d52b62b4d"
 
-
-def test_the_synchronous_standby_streams_from_the_replication_vip(clients: Cluster) -> None:
+def test_the_synchronous_standby_streams_over_the_replication_network(clients: Cluster) -> None:
     primary = clients.primary()
     standby = clients.other(primary)
     assert clients.standbys(primary) == [f"{standby.name} streaming sync"]
-    assert clients.sql(standby, "SELECT sender_host FROM pg_stat_wal_receiver") == clients.replication
+    assert clients.sql(standby, "SELECT sender_host FROM pg_stat_wal_receiver") == primary.addresses["replication"]
     assert clients.sql(primary, "SHOW synchronous_commit") in {"on", "remote_apply"}
 
 
@@ -73,24 +68,3 @@ def test_another_cluster_can_share_the_witness(clients: Cluster) -> None:
             server.must(f"timeout 5 bash -c '</dev/tcp/{address}/5403'")
     finally:
         vote.must(f"rm {rules}/other.nft && systemctl reload pgha-rules")
-
-
-def test_the_notify_action_of_the_packaged_resource_agent_is_unchanged(clients: Cluster) -> None:
-    """ocf:pgha:pgsql answers some notifications itself, which depends on how the packaged agent handles them."""
-    for server in clients.servers():
-        text = server.must("cat /usr/lib/ocf/resource.d/heartbeat/pgsql")
-        found = re.search(r"^pgsql_notify\(\) \{.*?^\}\n", text, re.DOTALL | re.MULTILINE)
-        assert found, "the resource agent has no function pgsql_notify"
-        assert hashlib.sha256(found.group().encode()).hexdigest() == KNOWN_RULES, found.group()
-
-
-def test_our_shell_functions_match_the_ocf_library(clients: Cluster) -> None:
-    versions = "'' 9.3 10 12 15 17 18beta1 3.1 3.1.0 3.2.0 3.10.0 3.16.2"
-    ask = f'for a in {versions}; do for b in {versions}; do ocf_version_cmp "$a" "$b"; echo "$a,$b,$?"; done; done'
-    server = clients.primary()
-    ours, theirs = (
-        server.ssh("sh", stdin=f". {place}/ocf-shellfuncs; {ask}").stdout.split()
-        for place in ("/usr/local/lib/pgha", "/usr/lib/ocf/lib/heartbeat")
-    )
-    assert "15,9.3,2" in theirs
-    assert ours == theirs

@@ -53,7 +53,7 @@ def test_a_long_replay_on_the_standby_does_not_block_the_cluster(clients: Cluste
 @full_only
 def test_a_promotion_may_take_as_long_as_its_replay(clients: Cluster, fault_log: FaultLog) -> None:
     """Commits wait until the standby has flushed their WAL, not until it has replayed it."""
-    promoting = "pgrep -f 'bin/pg_ctl.* promote'"
+    promoting = "pgrep -f 'pgha/[p]gsql promote'"
     with fault_log.run(clients, "power cut, standby has much to replay") as run, contextlib.ExitStack() as undo:
         standby = run.standby
         undo.callback(standby.ssh, f"pkill -CONT {REPLAYS}")

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import shlex
 import time
 from collections.abc import Iterator
 
@@ -14,7 +15,7 @@ from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.fault_cases import Fault, each, full_only, must_survive
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.lab import Server, must_stay, wait_until
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
 WATCHED = "pgrep -x pacemakerd"
@@ -64,12 +65,12 @@ def test_a_killed_standby_and_its_failed_start_are_detected_at_once(clients: Clu
                 assert "asyncmon" in failures(standby), failures(standby)
             standby.must(f"crm_resource --cleanup --resource postgresql --node {standby.name}")
             # A pending start blocks all other actions, and its timeout is two minutes.
-            wait_until(lambda: "t start PostgreSQL" in failures(standby), 30, "the failed start is reported")
+            wait_until(lambda: "Cannot start PostgreSQL" in failures(standby), 30, "the failed start is reported")
 
 
 @full_only
 def test_a_primary_without_a_standby_resumes_after_a_power_cut(clients: Cluster, fault_log: FaultLog) -> None:
-    """Neither node is promoted automatically: the old primary has PGSQL.lock, and the other one lacks commits."""
+    """Its record shows that it ran alone, so no other node can have been promoted. The other one lacks commits."""
     with fault_log.run(clients, "the last node's power cut") as run:
         primary, standby = run.primary, run.standby
         run.mark_fault()
@@ -80,12 +81,7 @@ def test_a_primary_without_a_standby_resumes_after_a_power_cut(clients: Cluster,
             # The standby too: it was fenced and is about to return.
             with faults.power_cut(primary, standby):
                 assert not any(server.is_on() for server in clients.servers())
-        wait_until(lambda: f"failover.yml -e pgha_target={primary.name}" in clients.first_steps(), 90, "advice")
-        refused = clients.playbooks.run("failover", pgha_target=standby.name)
-        assert refused.rc != 0
-        assert "may lack acknowledged commits" in refused.output
-        clients.playbooks.must("failover", pgha_target=primary.name)
-        run.writes_return(60)
+        run.writes_return(120)
         run.primary_is(primary)
 
 
@@ -100,3 +96,55 @@ def test_a_crashed_primary_without_a_standby_restarts_automatically(clients: Clu
             with faults.killed(run.primary, "postgres"):
                 run.writes_return(180)
             run.primary_is(run.primary)
+
+
+@full_only
+def test_superusers_that_take_every_connection_cause_no_failover(clients: Cluster, fault_log: FaultLog) -> None:
+    """K1. The flood also takes the slot of pgha-guard, and lasts longer than any timeout of the monitor."""
+    script = (
+        "import psycopg2, time\nheld = []\nwhile True:\n try: held.append(psycopg2.connect(dbname='postgres'))\n"
+        " except psycopg2.OperationalError: time.sleep(0.05)"
+    )
+    with fault_log.run(clients, "all connections taken by superusers") as run:
+        primary, before = run.primary, clients.must_sql(run.primary, "SELECT pg_postmaster_start_time()")
+        run.mark_fault()
+        try:
+            primary.must(f"systemd-run --unit flood --uid postgres python3 -c {shlex.quote(script)}")
+            wait_until(lambda: "too many clients" in clients.ask(primary, "").stderr, 60, "every slot is taken")
+            primary.must("systemctl restart pgha-guard")
+            until = time.monotonic() + 70
+            assert "connections_exhausted" in clients.finding_codes()
+            must_stay(lambda: "<failure " not in failures(primary), until - time.monotonic(), "nothing has failed")
+        finally:
+            primary.must("systemctl stop flood")
+        run.writes_return(30)
+        assert clients.must_sql(clients.primary(), "SELECT pg_postmaster_start_time()") == before
+
+
+@full_only
+def test_the_death_of_pgha_guard_does_not_demote_the_primary(clients: Cluster, fault_log: FaultLog) -> None:
+    with fault_log.run(clients, "pgha-guard stopped") as run:
+        run.mark_fault()
+        with faults.service_stopped(run.primary, "pgha-guard"):
+            run.must_stay(25)
+
+
+@full_only
+def test_a_node_that_joins_before_its_fencing_is_reported_comes_back(clients: Cluster, fault_log: FaultLog) -> None:
+    """The fence agent waits after each step, so the node has booted by the time that it is told it was fenced."""
+    with fault_log.run(clients, "slow fence device") as run:
+        primary, standby = run.primary, run.standby
+        device = f"crm_resource --resource fence-{standby.name}"
+        timeout = primary.must(f"{device} --get-parameter pcmk_reboot_timeout").strip()
+        try:
+            primary.must(
+                f"{device} -p pcmk_reboot_timeout -v 120 && {device} -p power_wait -v 30 && crm_resource --wait"
+            )
+            run.mark_fault()
+            primary.must(f"stonith_admin --reboot {standby.name} --timeout 150", timeout=180)
+            told = "journalctl --boot --unit pacemaker | grep 'allegedly just fenced'"
+            wait_until(lambda: standby.ssh(told).rc == 0, 30, "the new boot is told of its fencing")
+            clients.wait_healthy()
+        finally:
+            primary.must(f"{device} -d power_wait && {device} -p pcmk_reboot_timeout -v {timeout}")
+    assert not run.measured.commands

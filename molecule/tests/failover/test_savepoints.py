@@ -51,21 +51,12 @@ def importing(cluster: Cluster, primary: Server) -> Iterator[None]:
 
 
 @full_only
-def test_a_standby_that_waits_for_a_snapshot_is_promoted_by_failover(clients: Cluster, fault_log: FaultLog) -> None:
-    """The standby has every commit, but accepts no connection until the primary reports the end of the transaction."""
+def test_a_node_that_waits_for_a_snapshot_is_promoted(clients: Cluster, fault_log: FaultLog) -> None:
+    """As a standby, neither node accepts a connection until a primary reports the end of the transaction."""
     with fault_log.run(clients, "both lost in a long transaction") as run:
         primary, standby = run.primary, run.standby
         with importing(clients, primary):
             run.mark_fault()
             with faults.power_cut(primary, standby):
                 assert not any(server.is_on() for server in clients.servers())
-        advised = f"failover.yml -e pgha_target={standby.name}"
-
-        def is_advised() -> bool:
-            report = clients.status()
-            return advised in str(report["next"]) and all(one["member"] == "online" for one in report["servers"])
-
-        wait_until(is_advised, 120, "both nodes are online, and status advises the failover")
-        clients.playbooks.must("failover", pgha_target=standby.name)
-        run.writes_return(60)
-        run.primary_is(standby)
+        run.writes_return(120)

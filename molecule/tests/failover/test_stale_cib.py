@@ -31,10 +31,8 @@ def test_a_standby_that_returns_alone_is_not_promoted(clients: Cluster) -> None:
         assert "which may be stale" in refused.output, refused.output[-3000:]
         # An operator who experiments here raises the epoch of this CIB above that of the other node.
         new.must(f"for i in $(seq 60); do crm_attribute --type nodes --node {new.name} --name tried --update $i; done")
-    # With both nodes back the advice changes, and no earlier promotion score may survive.
-    wait_until(lambda: f"failover.yml -e pgha_target={old.name}" in clients.first_steps(), 120, "advice")
-    assert clients.roles()[new.name] == "standby"
-    clients.playbooks.must("failover", pgha_target=old.name)
+    # The old primary ran alone, so it continues by itself, whichever CIB wins.
+    wait_until(lambda: clients.roles()[old.name] == "primary", 120, f"{old.name} is primary again")
     new.must(f"stonith_admin --history {old.name} --cleanup")
     clients.wait_healthy()
     assert clients.must_sql(clients.primary(), there, DATABASE) == "t"

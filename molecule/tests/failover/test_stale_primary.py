@@ -97,8 +97,11 @@ def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster
             written = clients.must_sql(new, "SELECT pg_current_wal_flush_lsn()")
             if clients.stack.name == "pacemaker":
                 new.must("crm --wait resource stop postgresql-clone", timeout=120)
-                for name in clients.database:
-                    new.must(f"crm_attribute --node {name} --name postgresql-data-status --update DISCONNECT")
+                for server in clients.servers():
+                    server.must("systemctl stop pgha-guard && rm /var/lib/pgha-guard/record.json")
+                    new.must(f"crm_attribute --node {server.name} --name postgresql-data-status --update DISCONNECT")
+                for server in clients.servers():
+                    server.must("systemctl start pgha-guard")
                 new.must("rm -f /var/lib/pgha/PGSQL.lock; crm_resource -r postgresql-clone --meta -d target-role")
             else:
                 new.must(f"systemctl stop {manager}; pkill -KILL -x postgres; rm /var/lib/pgha-agent/record.json")

@@ -17,6 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.cluster import DATABASE_SERV
 from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
 from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.pacemaker import must_fail_over_to_a_lagging_standby
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
@@ -123,10 +124,10 @@ def test_the_third_node_loses_power_and_returns(clients: Cluster, three: Playboo
 def test_commits_do_not_wait_for_a_standby_that_is_far_behind(
     clients: Cluster, three: Playbooks, fault_log: FaultLog
 ) -> None:
-    """The synchronous standby is lost, and the third node is minutes behind on a slow link."""
+    """One standby is lost, and the third node is minutes behind on a slow link."""
     with fault_log.run(clients, "standby lost, third far behind") as run:
         primary = run.primary
-        synchronous = next(line.split()[0] for line in clients.standbys(primary) if line.endswith(" sync"))
+        synchronous = run.standby.name
         far = next(one for one in clients.servers() if one.name not in (synchronous, primary.name))
         with faults.slowed(far, "500 kbytes/second"):
             # A synchronous commit could end up waiting for the slow link itself.
@@ -137,6 +138,23 @@ def test_commits_do_not_wait_for_a_standby_that_is_far_behind(
                 run.writes_return(40)
                 assert int(clients.must_sql(primary, BEHIND.format(far.name))) > 2**26, "it was waited for"
     clients.must_sql(clients.primary(), "DROP TABLE bulk", DATABASE)
+
+
+@full_only
+@pytest.mark.requires("test_a_node_is_added_under_load")
+def test_priorities_choose_the_successor_and_cost_no_commit(
+    clients: Cluster, three: Playbooks, fault_log: FaultLog
+) -> None:
+    """Only the node that is never promoted has the last commits, so the other one fetches them first."""
+    old = clients.primary()
+    preferred, never = (one for one in clients.servers() if one.name != old.name)
+    priorities = {old.name: 1, preferred.name: 5, never.name: 0}
+    with clients.deployed(pgha_failover_priority=f"{{{{ {priorities}[inventory_hostname] | default(1) }}}}"):
+        refused = clients.playbooks.run("switchover", pgha_target=never.name)
+        assert f"pgha_failover_priority of {never.name} is 0" in refused.output
+        must_fail_over_to_a_lagging_standby(clients, fault_log, preferred)
+    if clients.primary().name != old.name:
+        clients.playbooks.must("switchover", pgha_target=old.name)
 
 
 @full_only

@@ -16,26 +16,10 @@ from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed"), full_only]
 
 FOURTH = "corosync-cfgtool -s | sed -n '/LINK ID 3/,$p' | grep -w connected"
-NEXT = "/usr/local/sbin/pgha-pg-ctl-next"
-
-
-def test_a_newer_release_may_call_another_program_without_a_restart(clients: Cluster, fault_log: FaultLog) -> None:
-    with fault_log.run(clients, "another pg_ctl") as run:
-        run.mark_fault()
-        # A deploy detects a new release by its files, but does not compare a role's private variables.
-        with clients.deployed(__stack_pacemaker_pg_ctl=NEXT, pgha_thorough=True):
-            run.must_stay()
-            assert NEXT in run.primary.must("crm configure show postgresql")
-            clients.playbooks.must("switchover")
-            run.primary_is(run.standby)
-        clients.playbooks.must("deploy", pgha_thorough=True)
-        assert NEXT not in run.primary.must("crm configure show postgresql")
-        for server in clients.servers():
-            server.must(f"rm {NEXT}")
 
 
 def moved(cluster: Cluster) -> dict[str, str]:
-    """Return the VIPs with another replication VIP, so that every standby must reconnect."""
+    """Return the VIPs with another replication VIP, which is a parameter of the resource."""
     return {"write": cluster.write, "read": cluster.read, "replication": f"{cluster.prefix}.1.99"}
 
 

@@ -115,3 +115,15 @@ def test_a_split_brain_is_reported_and_resolved_with_a_copy_of_the_discarded_dat
     assert on_the_primary(clients, old_has, new_has) == ["f", "t"]
     assert not is_banned(new), "the ban is removed automatically"
     assert query_the_copy(old, old_has, new_has) == ["t", "f"]
+
+
+def test_our_shell_functions_match_the_ocf_library(clients: Cluster) -> None:
+    versions = "'' 9.3 10 12 15 17 18beta1 3.1 3.1.0 3.2.0 3.10.0 3.16.2"
+    ask = f'for a in {versions}; do for b in {versions}; do ocf_version_cmp "$a" "$b"; echo "$a,$b,$?"; done; done'
+    server = clients.primary()
+    ours, theirs = (
+        server.ssh("sh", stdin=f". {place}/ocf-shellfuncs; {ask}").stdout.split()
+        for place in ("/usr/local/lib/pgha", "/usr/lib/ocf/lib/heartbeat")
+    )
+    assert "15,9.3,2" in theirs
+    assert ours == theirs

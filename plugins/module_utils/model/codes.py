@@ -99,6 +99,7 @@ class Code(enum.Enum):
     SERVICE_UNMANAGED = (Topic.NODES, _PROBLEM, "The service's systemd unit is running on a node without its disk.")
     POSTGRES_IN_RECOVERY = (Topic.NODES, _PROBLEM, "PostgreSQL is replaying WAL and does not accept connections yet.")
     POSTGRES_STARTING_OR_STOPPING = (Topic.NODES, _PROBLEM, "PostgreSQL is starting up or shutting down.")
+    CONNECTIONS_EXHAUSTED = (Topic.NODES, _PROBLEM, "Clients have taken every connection, even the reserved ones.")
     POSTGRES_NOT_RESPONDING = (Topic.NODES, _PROBLEM, "PostgreSQL is running but does not respond.")
 
     NOT_REDUNDANT = (Topic.REPLICATION, _PROBLEM, "No standby could take over with the latest commits.")

@@ -40,6 +40,7 @@ class Condition(enum.Enum):
     REPLAYING = enum.auto()
     STARTING_OR_STOPPING = enum.auto()
     REWIND_INTERRUPTED = enum.auto()
+    CONNECTIONS_EXHAUSTED = enum.auto()
 
 
 @dataclass(frozen=True)

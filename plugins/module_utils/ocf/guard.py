@@ -37,9 +37,11 @@ from .stalls import StallDetector
 from .store import Store
 
 USAGE = "usage: pgha-guard serve|show [SETTINGS_FILE]"
-PROMOTING_SECONDS, SHORTEST_PAUSE, LONGEST_PAUSE = 0.005, 0.02, 1.0
+PROMOTING_SECONDS, VOTING_PAUSE, SHORTEST_PAUSE, LONGEST_PAUSE = 0.005, 0.03, 0.2, 1.0
+STOPPED_SECONDS = 3.0
+"""A stopped primary writes its attributes this late: a change aborts the transition that promotes its successor."""
 IDLE_REPORT_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
-SHORTEST_VIEW_SECONDS = 0.25
+SHORTEST_VIEW_SECONDS = 0.4
 MEMBERSHIP_SECONDS = 15.0
 """How long the CIB is watched after Corosync's membership has changed: fencing follows."""
 INQUORATE_SECONDS = 1.0
@@ -92,15 +94,21 @@ class Guard:
         self._view: View | None = None
         self._written: dict[tuple[str, str], str | None] = {}
         self._seen: object = None
-        self._settled = False
+        self._settled = self._leads = self._may_vote = self._promotes = False
+        self._ran_at = -1e9
         self._inquorate_since: float | None = None
         self._changed_at = self._members_changed_at = clock()
         self._reports_at = self._view_at = -1e9
 
+    def _view_pause(self, now: float) -> float:
+        """Only a primary that changes its quorum, and a node that may have lost its own, need a recent view."""
+        watching = (self._leads and not self._settled) or now - self._members_changed_at < MEMBERSHIP_SECONDS
+        if watching or self._view is None or not self._view.quorate:
+            return min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), 2.0)
+        return IDLE_VIEW_SECONDS if self._settled else IDLE_REPORT_SECONDS
+
     def _read_view(self, now: float) -> None:
-        unsettled = not self._settled or now - self._members_changed_at < MEMBERSHIP_SECONDS
-        pause = min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), 2.0) if unsettled else IDLE_VIEW_SECONDS
-        if now - self._view_at < pause or (self._promotion and self._view):
+        if now - self._view_at < self._view_pause(now) or (self._promotion and self._view):
             return
         self._view, self._view_at = self._cluster.view(), now
         if self._view is not None:
@@ -149,7 +157,8 @@ class Guard:
 
     def _step_node(self, node: Node, now: float) -> None:
         name, promotion = self._settings.name, self._promotion
-        if not self._settled or self._refreshing or promotion or now - self._reports_at > IDLE_REPORT_SECONDS:
+        due = not self._settled or self._refreshing or promotion or now - self._reports_at > IDLE_REPORT_SECONDS
+        if due and not (promotion and self._promotes):
             self._reports, self._reports_at = self._cluster.reports(), now
         self._read_view(now)
         self._give_up_admission(now)
@@ -164,17 +173,22 @@ class Guard:
         o = node.act(node.observe(others, membership, now - promotion.began if promotion else None))
         if promotion:
             self._answer_promotion(o, promotion)
+        self._promotes, self._leads = election.may_promote(o), o.own.postgres is Postgres.PRIMARY
+        self._ran_at = now if self._leads else self._ran_at
         if self._reports.get(name) != o.own and self._cluster.publish(o.own):
             self._reports[name] = o.own
-        if self._promotion is None and o.config.term:
+        just_stopped = not o.own.token and now - self._ran_at < STOPPED_SECONDS and not self._refreshing
+        if self._promotion is None and o.config.term and not just_stopped:
             self._write_attributes(o)
+        self._note_changes(node, o)
+
+    def _note_changes(self, node: Node, o: Observation) -> None:
+        others, standby = o.others, o.own.postgres is Postgres.STANDBY
+        streams = bool(node.row and node.row.streaming)
+        self._may_vote = standby and len(self._settings.addresses) > 2 and not (streams and o.primary_runs)
         receiver = node.row and (node.row.receiver, node.row.streaming)
         seen = (o.own, others, o.setting, o.proof, receiver, self._view and self._view.membership)
-        self._settled = (
-            seen == self._seen
-            and is_settled(o)
-            and (o.own.postgres is not Postgres.STANDBY or bool(node.row and node.row.streaming))
-        )
+        self._settled = seen == self._seen and is_settled(o) and (streams or not standby)
         if seen != self._seen:
             self._seen, self._changed_at = seen, self._clock()
 
@@ -213,7 +227,8 @@ class Guard:
         since = self._clock() - self._changed_at
         if self._promotion:
             return min(max(since / 20, PROMOTING_SECONDS), 0.1)
-        return LONGEST_PAUSE if self._settled else min(max(since / 10, SHORTEST_PAUSE), LONGEST_PAUSE)
+        shortest = VOTING_PAUSE if self._may_vote else SHORTEST_PAUSE
+        return LONGEST_PAUSE if self._settled else min(max(since / 20, shortest), LONGEST_PAUSE)
 
     def wait(self, listener: socket.socket, members: Members) -> None:
         """Sleep until the next poll, a request, a membership change, or the exit of the postmaster or WAL receiver."""

@@ -15,7 +15,8 @@ from .core.model import Quorum, Sender
 from .monitor import Row
 
 FAR_BEHIND_BYTES = 4 * MAX_FLUSH_LAG_BYTES
-"""A standby that lags more does not keep up, if another one does. A failover to it would take too long."""
+"""A standby that falls this far behind another one does not keep up until it is close again. Commits, or a failover,
+would wait too long for it."""
 
 
 class SettingProof:
@@ -49,6 +50,7 @@ class Standbys:
         self._began = now
         self._kept_up: dict[str, float] = {}
         self._flushed: dict[str, int] = {}
+        self._far: set[str] = set()
         self._since: dict[str, tuple[str, int]] = {}
 
     def observe(self, row: Row, tokens: Mapping[str, str], now: float) -> dict[str, Sender]:
@@ -66,11 +68,18 @@ class Standbys:
                 continue
             # A frozen standby stays connected until wal_sender_timeout, but its position stops advancing.
             moves = position >= row.position or position != self._flushed.get(name)
-            if moves and best - position <= FAR_BEHIND_BYTES:
+            if best - position > FAR_BEHIND_BYTES:
+                self._far.add(name)
+            elif row.position - position <= MAX_FLUSH_LAG_BYTES:
+                self._far.discard(name)
+            if moves and name not in self._far:
                 self._kept_up[name] = now
             self._flushed[name] = position
             if self._since.get(name, (None,))[0] != token:
                 self._since[name] = token, row.position
-            close, stalled_for = row.position - position <= MAX_FLUSH_LAG_BYTES, now - self._kept_up.get(name, self._began)
+            close, stalled_for = (
+                row.position - position <= MAX_FLUSH_LAG_BYTES,
+                now - self._kept_up.get(name, self._began),
+            )
             found[name] = Sender(position, close, stalled_for, position >= self._since[name][1])
         return found

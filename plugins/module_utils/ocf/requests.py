@@ -8,9 +8,10 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import os
 import socket
-from pathlib import Path
 
+RUN_DIRECTORY, DEMOTED = "/run/pgha-guard", "demoted"
 OK = "ok"
 PROMOTE = "promote"
 """Win an election and promote PostgreSQL. With a term as argument, only while no later one has begun."""
@@ -18,7 +19,7 @@ REFRESH = "refresh"
 """Read the other nodes' reports, and bring the record and the node attributes up to date."""
 
 
-def ask(place: Path, request: str, seconds: float) -> str | None:
+def ask(place: str | os.PathLike[str], request: str, seconds: float | None) -> str | None:
     """Return ``ok`` or the reason for a refusal; None without an answer. Closing the socket withdraws the request."""
     try:
         with socket.socket(socket.AF_UNIX) as client:
@@ -30,7 +31,7 @@ def ask(place: Path, request: str, seconds: float) -> str | None:
         return None
 
 
-def wake(place: Path) -> None:
+def wake(place: os.PathLike[str]) -> None:
     """Make pgha-guard observe now, if it runs."""
     with socket.socket(socket.AF_UNIX) as client:
         client.setblocking(False)

@@ -3,8 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The OCF resource agent ocf:pgha:pgsql. See docs/adr/resource-agent.md.
 
-Pacemaker starts this program for each action, so it imports little. It opens no connection to PostgreSQL, and only a
-promotion needs pgha-guard.
+It opens no session on PostgreSQL, and only a promotion needs pgha-guard.
 
 This module util is private to the collection.
 """
@@ -25,7 +24,7 @@ from ..common.runner import Runner, run
 from . import metadata, requests
 from .conf_files import ConfFiles
 from .core import attributes, decide
-from .core.model import Observation, Policy, Postgres, Record, Report
+from .core.model import Observation, Postgres, Record, Report
 from .processes import Processes
 from .settings import PATH, Instance, Settings
 from .store import Store
@@ -34,8 +33,8 @@ PERMIT = Path("/usr/local/sbin/pgha-start-permit")
 LOCKED_OUT = "My data may be inconsistent: this node has WAL that the primary may lack, and needs a rewind or a clone"
 """Status recognises the first words."""
 OPEN_SECONDS = 20
-"""A start succeeds after this long if PostgreSQL is still replaying WAL, which can take hours. Pacemaker begins no other
-action during a start, not even a failover."""
+"""A start succeeds after this long if PostgreSQL is still replaying WAL, which can take hours. Pacemaker begins no
+other action during a start, not even a failover."""
 SHUTDOWN_SECONDS, ASYNC_SHUTDOWN_SECONDS = 30.0, 600.0
 """Until a fast shutdown becomes an immediate one. In async mode, WAL that has not been sent by then is lost."""
 REFRESH_SECONDS, GUARD_SECONDS = 5.0, 30.0
@@ -105,7 +104,9 @@ class Resource:
         argv = ["runuser", "-u", self._settings.owner, "--", "env", "--chdir=/", *pg_ctl, "-w", "-t", str(OPEN_SECONDS)]
         # The OOM killer then chooses a backend before the postmaster, whose protection they would inherit.
         environment = {"PG_OOM_ADJUST_FILE": "/proc/self/oom_score_adj"}
-        done = self._run([str(PERMIT), "run", *argv] if PERMIT.exists() else argv, timeout=self._left(), env=environment)
+        done = self._run(
+            [str(PERMIT), "run", *argv] if PERMIT.exists() else argv, timeout=self._left(), env=environment
+        )
         if self._processes.postmaster() is None:
             raise PghaError(f"Cannot start PostgreSQL: see {one.logfile}", said=done.stderr)
 
@@ -167,6 +168,8 @@ class Resource:
 
     def promote(self) -> Exit:
         """Let pgha-guard hold the election and promote PostgreSQL."""
+        if self._store.demoted.exists():
+            self.start()
         gives_up = time.monotonic() + GUARD_SECONDS
         while True:
             asked = time.monotonic()
@@ -207,6 +210,7 @@ class Resource:
         """
         if self._processes.postmaster() is None:
             return self.start() if self._store.demoted.exists() else Exit.NOT_RUNNING
+        self._store.demoted.unlink(missing_ok=True)
         primary = not self._processes.is_standby()
         record = self._refreshed() if probe and primary else self._store.record()
         if primary and self._stop_stale_primary(record):
@@ -234,10 +238,14 @@ def _act(action: str, environment: Mapping[str, str]) -> Exit:
     settings = Settings.load(Path(environment.get("OCF_RESKEY_settings") or PATH))
     if action == "validate-all":
         return Exit.SUCCESS
-    resource = Resource(settings, Instance(**given), int(environment.get("OCF_RESKEY_CRM_meta_timeout", "120000")) / 1000)
+    resource = Resource(
+        settings, Instance(**given), int(environment.get("OCF_RESKEY_CRM_meta_timeout", "120000")) / 1000
+    )
     if action == "monitor":
         return resource.monitor(probe=not int(environment.get("OCF_RESKEY_CRM_meta_interval", "0")))
-    return {"start": resource.start, "stop": resource.stop, "promote": resource.promote, "demote": resource.demote}[action]()
+    return {"start": resource.start, "stop": resource.stop, "promote": resource.promote, "demote": resource.demote}[
+        action
+    ]()
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -8,13 +8,14 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from .core.model import Policy
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..common.errors import PghaError
+from .core.model import Policy
+from .requests import RUN_DIRECTORY
 
 PATH = Path("/etc/pgha/pgsql.json")
 
@@ -41,7 +42,7 @@ class Settings:
     watchdog: bool = False
     owner: str = "postgres"
     record_directory: str = "/var/lib/pgha-guard"
-    run_directory: str = "/run/pgha-guard"
+    run_directory: str = RUN_DIRECTORY
     timeouts_file: str = "/etc/pgha/standby.conninfo"
     disk_hang_file: str = "/run/resource-agents/pgha-disk-hangs"
 

@@ -19,6 +19,7 @@ from pathlib import Path
 from ..common.files import write_atomically
 from .core.model import Record
 from .core.serialization import read_record, record_text
+from .requests import DEMOTED
 from .settings import Instance, Settings
 
 
@@ -49,7 +50,7 @@ class Store:
     def __init__(self, settings: Settings) -> None:
         self._run, self._record = Path(settings.run_directory), Path(settings.record_directory, "record.json")
         self._token, self._instance = self._run / "token", self._run / "instance.json"
-        self.socket, self.hangs, self.demoted = self._run / "socket", self._run / "hangs", self._run / "demoted"
+        self.socket, self.hangs, self.demoted = self._run / "socket", self._run / "hangs", self._run / DEMOTED
         self.senders, self.heartbeat = self._run / "senders", self._run / "heartbeat"
 
     def prepare(self) -> None:

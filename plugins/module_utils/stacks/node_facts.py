@@ -42,6 +42,8 @@ _RUNNING_AS = {State.PRIMARY.value: Role.PRIMARY, State.STANDBY.value: Role.STAN
 def _condition(problem: str) -> Condition:
     if problem.endswith(("starting up", "shutting down")):
         return Condition.STARTING_OR_STOPPING
+    if "too many clients" in problem:
+        return Condition.CONNECTIONS_EXHAUSTED
     return {REPLAYS: Condition.REPLAYING, HALF_REWOUND: Condition.REWIND_INTERRUPTED}.get(problem, Condition.NORMAL)
 
 

@@ -70,6 +70,12 @@ def _not_answering(node: NodeState, rebuild: str, failover: str) -> Finding:
             f"PostgreSQL on {node.name} is replaying WAL and will accept connections when it has finished",
             failover and f"let it finish; or, if the server log shows that it is only waiting for WAL: {failover}",
         )
+    if node.service.condition is Condition.CONNECTIONS_EXHAUSTED:
+        return Finding(
+            Code.CONNECTIONS_EXHAUSTED,
+            f"PostgreSQL on {node.name} has no free connection, not even for a superuser, so its state was not read",
+            f"on {node.name}: 'ps -fu postgres' shows the clients; stop them, and let no application be a superuser",
+        )
     if node.service.condition is Condition.STARTING_OR_STOPPING:
         return Finding(
             Code.POSTGRES_STARTING_OR_STOPPING,

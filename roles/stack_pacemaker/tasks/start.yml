@@ -33,7 +33,7 @@
 
 - name: Install the resource agent on the primary
   pgha.cluster.node_code:
-    programs: "{{ {__stack_pacemaker_agent: 'ocf.resource_agent'} }}"
+    programs: "{{ {__stack_pacemaker_agent: 'ocf.entry'} }}"
   when: __stack_pacemaker_promoted_here
 
 - name: Begin the first term, on a new cluster or one of an earlier release

@@ -14,7 +14,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import entry, operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
@@ -64,7 +64,7 @@ class Node:
 
     def run(self, action, **more):
         given = {f"OCF_RESKEY_{name}": str(value) for name, value in self.parameters.items()}
-        argv, environment = [self.work / "resource_agent", action], self.environment | given | more
+        argv, environment = [self.work / "entry", action], self.environment | given | more
         return subprocess.run(argv, env=environment, capture_output=True, text=True, timeout=200, check=False)
 
     def must(self, action, status=SUCCESS, **more):
@@ -89,7 +89,7 @@ class Node:
 @pytest.fixture
 def node(tmp_path):
     """A stopped node that a first deploy has made the primary."""
-    for module in ("resource_agent", "guard"):
+    for module in ("entry", "guard"):
         (tmp_path / module).write_text(
             LAUNCHER.format(python=sys.executable, path=str(PROJECT / "plugins"), module=module)
         )
@@ -116,10 +116,12 @@ def supersede(node):
 def test_it_passes_ocf_tester(node):
     options = [word for name, value in node.parameters.items() for word in ("-o", f"{name}={value}")]
     with node.guard():
-        argv = ["ocf-tester", "-n", "postgresql", *options, node.work / "resource_agent"]
+        argv = ["ocf-tester", "-n", "postgresql", *options, node.work / "entry"]
         done = subprocess.run(argv, env=node.environment, capture_output=True, text=True, timeout=600, check=False)
-    assert "passed all tests" in done.stdout, done.stdout + done.stderr
-    assert "does not support" not in done.stdout.replace("does not support the reload", "")
+    # The user nobody cannot enter the directory of this test.
+    findings = [line for line in done.stdout.splitlines() if line.startswith("*") and "permissions" not in line]
+    assert findings == ["* Your agent does not support the reload action (optional)"], done.stdout + done.stderr
+    assert "Aborting" not in done.stdout
 
 
 def test_the_metadata_names_every_parameter_of_a_released_cib(node):
@@ -247,3 +249,16 @@ def test_a_failed_start_is_reported_at_once(node):
     with (node.server.data / "postgresql.conf").open("a") as conf:
         conf.write("no_such_setting = 1\n")
     assert "Cannot start PostgreSQL" in node.must("start", ERROR)
+
+
+def test_the_shortcuts_promote_and_stop_only_what_is_demoted(node):
+    place = node.settings.run_directory
+    node.must("start")
+    assert entry.shortcut("promote", place) is None
+    with node.guard():
+        assert wait_until(lambda: entry.shortcut("promote", place) == SUCCESS, 60, "it is promoted")
+    assert node.server.sql("SELECT pg_is_in_recovery()") == "f"
+    assert entry.shortcut("stop", place) is None
+    node.must("demote")
+    assert entry.shortcut("stop", place) == SUCCESS
+    node.must("monitor", NOT_RUNNING)
