@@ -10,7 +10,7 @@ any two. Reports arrive late, out of order or never. Pacemaker may choose any no
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import attributes, decide, election
@@ -25,6 +25,23 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import
     Sender,
 )
 
+FAULTS = (
+    "crash",
+    "crash",
+    "stop",
+    "power cut",
+    "power cut",
+    "freeze",
+    "cut",
+    "guard dies",
+    "rebuild",
+    "boot",
+    "boot",
+    "heal",
+    "heal",
+)
+STEPS = 6
+"""Of one poll of pgha-guard."""
 Wal = list[int]
 """Each record has a number of its own."""
 
@@ -56,6 +73,7 @@ class Node:
     confirmed: dict[str, int] = field(default_factory=dict)
     proof: tuple[str, int] | None = None
     since: dict[tuple[str, str], int] = field(default_factory=dict)
+    stalled: dict[str, int] = field(default_factory=dict)
     steps: Iterator[None] | None = None
     score: str = attributes.NEVER
     published: list[Report] = field(default_factory=list)
@@ -81,6 +99,7 @@ class Simulation:
         self.acknowledged: dict[int, int] = {}
         self.cut: set[frozenset[str]] = set()
         self.clock, self.promotions, self.calm = 0, 0, False
+        self.stale = 0.0
         self.history: list[str] = []
         first = self.nodes["a"]
         first.record = election.forced(first.record, "a", 0)
@@ -139,19 +158,21 @@ class Simulation:
         """Return the newest report of each node, or any older one, or none."""
         found = {}
         for other in (one for one in self.nodes.values() if one is not node and one.published):
-            if not self.calm and self.random.random() < 0.15:
+            if not self.calm and self.random.random() < self.stale:
                 found[other.name] = self.random.choice(other.published[-8:])
             elif self.reaches(node, other):
                 found[other.name] = other.published[-1]
         return found
 
     def senders(self, node: Node, others: dict[str, Report]) -> dict[str, Sender]:
-        """Return pg_stat_replication. A standby that does not stream may have stalled for any time."""
+        """Return pg_stat_replication. Each poll takes three seconds."""
         found = {}
         for other in (one for one in self.nodes.values() if one is not node):
             if not (self.streams(other, node) and other.upstream.confirms):
-                found[other.name] = Sender(stalled_for=99 if self.calm else self.random.choice((0, 0, 99)))
+                found[other.name] = Sender(stalled_for=node.stalled.setdefault(other.name, 0))
+                node.stalled[other.name] += 3
                 continue
+            node.stalled[other.name] = 0
             token = others[other.name].token if other.name in others else ""
             since, flushed = node.since.setdefault((other.name, token), len(node.wal)), len(other.wal)
             found[other.name] = Sender(flushed, close=True, caught_up=flushed >= since)
@@ -207,6 +228,7 @@ class Simulation:
             if node.published[-1:] != [report]:
                 node.published.append(report)
             node.score = attributes.score(o)
+            yield
 
     def promote(self, node: Node) -> None:
         """Promote PostgreSQL."""
@@ -214,6 +236,7 @@ class Simulation:
         self.history.append(f"{node.name} promoted in term {node.record.term}")
         node.postgres, node.candidate, node.locked, node.upstream = Postgres.PRIMARY, False, True, decide.Upstream()
         node.start, node.promoted_at, node.confirmed, node.since = len(node.wal), self.promotions, {}, {}
+        node.stalled = {}
         self.must_have_all(node)
 
     def stop(self, node: Node) -> None:
@@ -248,11 +271,8 @@ class Simulation:
         if node.postgres is Postgres.STANDBY and not (busy and self.fenced):
             node.candidate = True
 
-    def fault(self, node: Node) -> None:
+    def fault(self, node: Node, kind: str) -> None:
         """Do something to a node."""
-        kind = self.random.choice(
-            ("crash", "stop", "power cut", "freeze", "cut", "guard dies", "give up", "rebuild", "heal", "heal")
-        )
         self.history.append(f"{kind} {node.name}")
         if kind in ("crash", "stop", "power cut"):
             node.locked = node.locked and not (kind == "stop" and node.postgres is Postgres.PRIMARY)
@@ -263,11 +283,13 @@ class Simulation:
         elif kind == "cut":
             others = self.random.sample(sorted(self.nodes), self.random.randint(1, len(self.nodes)))
             self.cut |= {frozenset((node.name, other)) for other in others}
-        elif kind in ("guard dies", "give up"):
+        elif kind == "guard dies":
             node.steps, node.proof, node.since = None, None, {}
-            node.candidate = node.candidate and kind != "give up"
         elif kind == "rebuild" and node.on:
             self.rebuild(node)
+        elif kind == "boot":
+            for one in (one for one in self.nodes.values() if one is not node):
+                one.on, one.frozen = True, False
         elif kind == "heal":
             self.heal()
 
@@ -277,23 +299,40 @@ class Simulation:
         for node in self.nodes.values():
             node.on, node.frozen = True, False
 
-    def play(self, events: int) -> None:
-        """Run random steps and faults."""
-        nodes = list(self.nodes.values())
-        for _event in range(events):
-            node, chance = self.random.choice(nodes), self.random.random()
-            if chance < 0.012:
-                self.fault(self.random.choice([node, *self.primaries()]))
-            elif not node.on or node.frozen:
-                continue
-            elif chance < 0.025:
-                self.start(node)
-            elif chance < (0.05 if self.fenced or not self.primaries() else 0.027):
-                self.choose(node)
-            elif chance < 0.2:
-                self.run_postgres(node)
-            else:
-                self.step(node)
+    def run_guard(self, node: Node) -> None:
+        """Run one whole poll of a node's pgha-guard, or a part of it."""
+        for _step in range(STEPS if self.calm or self.random.random() < 0.8 else self.random.randrange(STEPS)):
+            self.step(node)
+
+    def run(self, rounds: int, *, slow: Collection[str] = (), lagging: Collection[str] = ()) -> None:
+        """Let every node work.
+
+        :param slow: the nodes whose pgha-guard does not get to run.
+        :param lagging: the standbys that receive no WAL, although they are connected.
+        """
+        for _round in range(rounds):
+            for node in self.random.sample(list(self.nodes.values()), len(self.nodes)):
+                if node.on and not node.frozen:
+                    if node.name not in lagging or node.postgres is Postgres.PRIMARY:
+                        self.run_postgres(node)
+                    if node.name not in slow:
+                        self.run_guard(node)
+
+    def play(self, phases: int) -> None:
+        """Alternate between random faults, random actions of Pacemaker, and some time in which parts are slow."""
+        nodes, chance = list(self.nodes.values()), self.random.random
+        for _phase in range(phases):
+            for _number in range(self.random.choice((1, 1, 2))):
+                self.fault(self.random.choice([*nodes, *self.primaries()]), self.random.choice(FAULTS))
+            for node in self.random.sample(nodes, len(nodes)):
+                node.candidate = node.candidate and chance() < 0.5
+                if node.on and not node.frozen and chance() < 0.7:
+                    self.start(node)
+                    if chance() < (0.15 if self.primaries() else 0.8):
+                        self.choose(node)
+            self.stale = self.random.choice((0, 0, 0.3))
+            slow, lagging = ([one.name for one in nodes if chance() < share] for share in (0.15, 0.3))
+            self.run(self.random.choice((1, 4, 8, 8)), slow=slow, lagging=lagging)
 
     def is_redundant(self) -> bool:
         """Return whether there is one primary, which has admitted all others."""
@@ -304,15 +343,14 @@ class Simulation:
         return complete and len(config.quorums) == 1 and len(config.admitted) == len(self.nodes) - 1
 
     def settle(self, rounds: int = 80) -> bool:
-        """Run without faults, with a Pacemaker that goes by the scores; return whether the cluster becomes redundant."""
+        """Run without faults, with a Pacemaker that goes by the scores; return whether it ends redundant."""
         self.heal()
         self.calm = True
         for number in range(rounds):
             for node in self.nodes.values():
                 self.start(node)
                 self.run_postgres(node)
-                for _step in range(6):
-                    self.step(node)
+                self.run_guard(node)
                 # The promotion times out.
                 node.candidate = node.candidate and number % 20 != 0
             scored = [node for node in self.nodes.values() if node.score != attributes.NEVER]

@@ -146,5 +146,5 @@ def test_a_node_that_joins_before_its_fencing_is_reported_comes_back(clients: Cl
             wait_until(lambda: standby.ssh(told).rc == 0, 30, "the new boot is told of its fencing")
             clients.wait_healthy()
         finally:
-            primary.must(f"{device} -d power_wait && {device} -p pcmk_reboot_timeout -v {timeout}")
+            primary.must(f"{device} -p power_wait -v 0 && {device} -p pcmk_reboot_timeout -v {timeout}")
     assert not run.measured.commands

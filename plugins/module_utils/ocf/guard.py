@@ -108,7 +108,9 @@ class Guard:
         return IDLE_VIEW_SECONDS if self._settled else IDLE_REPORT_SECONDS
 
     def _read_view(self, now: float) -> None:
-        if now - self._view_at < self._view_pause(now) or (self._promotion and self._view):
+        if now - self._view_at < self._view_pause(now) or (
+            (self._promotion or self._may_vote) and self._view and now - self._changed_at < 2
+        ):
             return
         self._view, self._view_at = self._cluster.view(), now
         if self._view is not None:
@@ -160,7 +162,8 @@ class Guard:
         due = not self._settled or self._refreshing or promotion or now - self._reports_at > IDLE_REPORT_SECONDS
         if due and not (promotion and self._promotes):
             self._reports, self._reports_at = self._cluster.reports(), now
-        self._read_view(now)
+        if self._leads:
+            self._read_view(now)
         self._give_up_admission(now)
         others = {one: report for one, report in self._reports.items() if one in self._settings.peers}
         terms = [one.record.config.term for one in others.values() if one.record.config.primary != name]
@@ -177,6 +180,8 @@ class Guard:
         self._ran_at = now if self._leads else self._ran_at
         if self._reports.get(name) != o.own and self._cluster.publish(o.own):
             self._reports[name] = o.own
+        if not self._leads:
+            self._read_view(now)
         just_stopped = not o.own.token and now - self._ran_at < STOPPED_SECONDS and not self._refreshing
         if self._promotion is None and o.config.term and not just_stopped:
             self._write_attributes(o)
