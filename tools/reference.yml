@@ -56,10 +56,11 @@ files:
   /usr/local/bin/pgha: the [command](node-services.md) on every node
   /usr/local/sbin/pgbackrest: runs pgBackRest as `postgres` if root calls it for a stanza of the collection
   /usr/local/sbin/pgha-start-permit: permits one manual start of PostgreSQL
-  /usr/lib/ocf/resource.d/pgha: the resource agent wrapper
+  /usr/lib/ocf/resource.d/pgha: the resource agent
   /usr/lib/pgha/releases: the collection's Python code, one directory per version
   /usr/lib/pgha/current: a symlink to the active version
   /var/lib/pgha/PGSQL.lock: marks a primary, or a former one that must be rebuilt (`pacemaker`)
+  /var/lib/pgha-guard/record.json: the term and the vote of the resource agent (`pacemaker`)
   /var/lib/pgha-agent/record.json: the state file of `pgha-agent`, with the current term
   /var/lib/pgha-node: the event log, and the attempts of the automatic rejoin
   /var/lib/pgha-backup: the last check of the repository, and the last verification

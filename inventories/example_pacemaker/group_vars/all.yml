@@ -19,6 +19,7 @@ pgha_primary: db1
 pgha_failure_tolerance_seconds: 5
 # sync: a commit is acknowledged once the standby has it, so losing a node loses no commit. If no standby is left, the primary
 # runs without one and the status reports that.
+# strict: without a standby, writes wait until one is back.
 # async: commits do not wait for the standby, and a failover may lose the latest ones.
 pgha_replication_mode: sync
 
@@ -32,7 +33,7 @@ pgha_networks:
   management: 192.0.2.0/24
 
 # The VIPs: unused addresses that belong to no host. Clients connect to the write VIP, and read-only clients to the read VIP,
-# which prefers the standby. Standbys stream from the replication VIP.
+# which prefers the standby. A clone reads from the replication VIP.
 pgha_virtual_addresses:
   write: 198.51.100.100
   read: 198.51.100.101

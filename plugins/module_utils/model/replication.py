@@ -15,7 +15,7 @@ SLOT_PREFIX = "pgha_"
 
 
 def slot_name(node: str) -> str:
-    """Return the replication slot of a standby, spelled as the resource agent spells it."""
+    """Return the replication slot of a standby."""
     return SLOT_PREFIX + node.lower().replace(".", "_").replace("-", "_")
 
 

@@ -48,6 +48,7 @@ def text() -> str:
     )
     lines = (
         '<?xml version="1.0"?>',
+        '<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">',
         '<resource-agent name="pgsql" version="1.0">',
         "<version>1.1</version>",
         _described("PostgreSQL with streaming replication, as deployed by pgha.cluster"),

@@ -61,6 +61,7 @@ class Node:
         self._state, self._changed_at, self._streamed_at, self._asked_at = Postgres.STOPPED, clock(), -1e9, -1e9
         self._proof, self._standbys = SettingProof(), Standbys(clock())
         self._advanced_at = -1e9
+        self._served: set[str] = set()
         self._slots_for: object = None
 
     def _poll(self, token: str) -> Postgres:
@@ -213,12 +214,18 @@ class Node:
         else:
             self._store.hangs.unlink(missing_ok=True)
 
+    def _watch_for_successor(self, o: Observation, record: Record) -> None:
+        """With watchdog fencing, a standby that stops streaming may have been promoted while this node was frozen."""
+        before, self._served = self._served, {name for name, one in o.senders.items() if one.flushed is not None}
+        suspect = before - self._served or record.enforced != o.record.enforced
+        if self._settings.watchdog and o.own.postgres is Postgres.PRIMARY and suspect:
+            overtaken.reset_if_overtaken(self._settings, self.instance, self._run)
+
     def act(self, o: Observation) -> Observation:
         """Decide, and apply the decision; return the observation with the new record."""
         self._watch_for_hang()
         record = decide.advance(o)
-        if self._settings.watchdog and o.own.postgres is Postgres.PRIMARY and record.enforced != o.record.enforced:
-            overtaken.reset_if_overtaken(self._settings, self.instance, self._run)
+        self._watch_for_successor(o, record)
         with self._store.locked():
             token = self._store.token() if o.own.postgres is not Postgres.STOPPED else ""
             if (self._store.record(), token) != (o.record, o.own.token):

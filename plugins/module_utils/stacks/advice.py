@@ -29,9 +29,6 @@ PACEMAKER = Advice(
     clear_fence_failure="stonith_admin --history {name} --cleanup",
     check_witness="systemctl status corosync-qnetd; and on each database node: systemctl start corosync-qdevice",
     restore_vip="crm resource cleanup {kind}-address",
-    # The resource agent keeps its synchronous standby for as long as that one streams.
-    change_synchronous="'crm node standby {current}' until status shows {name} as sync, then 'crm node online "
-    "{current}'",
     stale_record="pgha-guard has not set pgha-current on {name}: run 'systemctl status pgha-guard' there.",
     isolation_effect="Pacemaker prefers another node as primary",
 )

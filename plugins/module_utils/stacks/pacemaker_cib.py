@@ -73,7 +73,7 @@ class Cib:
             Constraint(one["id"], one.get("node", ""), tuple(one.get("resources", ())), bool(one.get("leftover")))
             for one in report.get("constraints") or ()
         )
-        # The resource agent bans only in a cluster of three or more nodes. With two, the ban is the operator's.
+        # The resource agent of release 0.2.0 bans only in a cluster of three or more nodes. With two, the ban is the operator's.
         compares = len(report.get("nodes") or ()) > 2
         latest: dict[str, str] = {}
         for event in report.get("unfencing") or ():

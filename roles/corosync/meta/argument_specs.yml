@@ -39,7 +39,7 @@ argument_specs:
         description: The token timeout in milliseconds, after which a node counts as lost. By default derived from the failure tolerance.
         type: int
       corosync_consensus_ms:
-        description: Milliseconds to agree on a new membership; 0 chooses by the number of nodes.
+        description: Milliseconds to agree on a new membership; 0 means 300.
         type: int
         default: 0
       corosync_crypto_cipher:

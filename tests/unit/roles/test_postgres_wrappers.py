@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The psql and pg_ctl of both Pacemaker stacks, rendered by Ansible, with a real PostgreSQL and a user's settings."""
+"""The psql and pg_ctl of the stack drbd, rendered by Ansible, with a real PostgreSQL and a user's settings."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalP
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show_templates
 
-SETTINGS = ("default_transaction_isolation = serializable", "wal_sender_timeout = 0", "restore_command = 'exit 1'")
+SETTINGS = ("default_transaction_isolation = serializable", "wal_sender_timeout = 0")
 
 
 @pytest.fixture(name="server")
@@ -26,10 +26,10 @@ def _server() -> Iterator[LocalPostgres]:
         yield server
 
 
-def rendered(server: LocalPostgres, stack: str, tmp_path: Path) -> tuple[str, str]:
-    """Return a stack's psql and pg_ctl; only the paths that are fixed on a node are replaced."""
+def rendered(server: LocalPostgres, tmp_path: Path) -> tuple[str, str]:
+    """Return the psql and pg_ctl; only the paths that are fixed on a node are replaced."""
     names = ("pgha-psql", "pgha-pg-ctl")
-    role = PROJECT / "roles" / f"stack_{stack}"
+    role = PROJECT / "roles" / "stack_drbd"
     variables = {
         "postgresql_version": str(server.version),
         "postgresql_bin_directory": str(server.bin),
@@ -54,11 +54,10 @@ def rendered(server: LocalPostgres, stack: str, tmp_path: Path) -> tuple[str, st
     return str(server.directory / names[0]), str(server.directory / names[1])
 
 
-@pytest.mark.parametrize("stack", ["pacemaker", "drbd"])
 def test_the_monitor_pins_its_settings_and_a_frozen_client_does_not_block_the_stop(
-    server: LocalPostgres, stack: str, tmp_path: Path
+    server: LocalPostgres, tmp_path: Path
 ) -> None:
-    psql, pg_ctl = rendered(server, stack, tmp_path)
+    psql, pg_ctl = rendered(server, tmp_path)
     assert server.must(psql, "-Atc", "SHOW transaction_isolation") == "read committed"
     server.must("/bin/mkdir", "received")
     client = server.spawn("pg_receivewal", "-D", "received")
@@ -69,15 +68,3 @@ def test_the_monitor_pins_its_settings_and_a_frozen_client_does_not_block_the_st
     wait_until(lambda: pgdata.postmaster_pid(server.data) is None, 10, "PostgreSQL has stopped")
 
 
-def test_the_configured_restore_command_applies_and_pinned_settings_do_not_reach_the_server(
-    server: LocalPostgres, tmp_path: Path
-) -> None:
-    _psql, pg_ctl = rendered(server, "pacemaker", tmp_path)
-    server.stop()
-    # As the resource agent writes and includes it.
-    server.must("/bin/sh", "-c", """echo "restore_command = ''" >recovery.conf""")
-    with (server.data / "postgresql.conf").open("a") as conf:
-        conf.write(f"include '{server.directory}/recovery.conf'\n")
-    server.must(pg_ctl, "-D", server.data, "-l", "primary.log", "-W", "start")
-    assert server.sql("SHOW restore_command") == "exit 1"
-    assert not server.sql("CREATE TABLE seen (line text)", "COPY seen FROM PROGRAM 'echo $PGOPTIONS'", "TABLE seen")

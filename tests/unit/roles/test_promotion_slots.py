@@ -20,22 +20,6 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, pl
 from ansible_collections.pgha.cluster.tests.unit.roles.test_postgres_wrappers import rendered
 
 SLOTS = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"
-# The resource agent's own slot functions, around a promotion after which clients write at once.
-RESOURCE_AGENT = """
-SU=runuser OCF_RESKEY_pgdba=postgres NODENAME=n2 NODE_LIST=$OCF_RESKEY_node_list OCF_ERR_GENERIC=1
-psql_options="-h $OCF_RESKEY_socketdir -p $OCF_RESKEY_pgport"
-ocf_log() { :; }
-ocf_exit_reason() { echo "$*" >&2; }
-case $1 in
-monitor) delete_replication_slots ;;
-promote)
-    exec_sql "SELECT pg_promote()"
-    for _ in 1 2 3; do exec_sql "INSERT INTO ledger DEFAULT VALUES; SELECT pg_switch_wal()"; done
-    exec_sql CHECKPOINT
-    create_replication_slots
-    ;;
-esac
-"""
 
 
 @pytest.fixture(name="pair")
@@ -48,33 +32,6 @@ def assert_retains_the_divergence_point(server: LocalPostgres) -> None:
     busy.advance(server, 3)
     divergence = (server.data / "pg_wal/00000002.history").read_text().split()[1]
     assert server.sql(f"SELECT bool_and(restart_lsn <= '{divergence}') FROM pg_replication_slots") == "t"
-
-
-def test_the_resource_agent_keeps_the_slots_from_before_the_promotion(pair, tmp_path: Path) -> None:
-    old, new = pair
-    psql, _pg_ctl = rendered(new, "pacemaker", tmp_path)
-    functions = [found[0] for found in FUNCTION.finditer(AGENT.read_text()) if "slot" in found[1] or "sql" in found[1]]
-    agent = tmp_path / "resource.d/heartbeat/pgsql"
-    agent.parent.mkdir(parents=True)
-    agent.write_text("\n".join(["#!/bin/sh", *functions, RESOURCE_AGENT]))
-    agent.chmod(0o755)
-    parameters = {
-        "pgdata": new.data, "psql": psql, "socketdir": new.directory, "pgport": new.port,
-        "node_list": "n1 n2 db-3", "replication_slot_name": "pgha", "CRM_meta_on_node": "n2",
-    }  # fmt: skip
-    environment = {f"OCF_RESKEY_{name}": str(value) for name, value in parameters.items()}
-    environment |= {"PATH": os.environ["PATH"], "OCF_ROOT": str(tmp_path), "HA_RSCTMP": str(tmp_path)}
-
-    new.sql("SELECT pg_create_physical_replication_slot('pgha_n1', true)")
-    subprocess.run([agent, "monitor"], env=environment, cwd="/", check=True, timeout=60)
-    assert not new.sql(SLOTS), "a standby drops the slots of its time as primary"
-
-    with busy.load(old):
-        old.kill()
-    wrapper = PROJECT / "roles/stack_pacemaker/files/pgsql"
-    subprocess.run(["/bin/sh", wrapper, "promote"], env=environment, cwd="/", check=True, timeout=60)
-    assert new.sql(SLOTS) == "pgha_db_3 pgha_n1"
-    assert_retains_the_divergence_point(new)
 
 
 def test_a_patroni_member_holds_the_wal_until_each_node_streams(pair, tmp_path: Path) -> None:

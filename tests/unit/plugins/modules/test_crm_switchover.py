@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.switchover import Options
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.switchover import Options
 from ansible_collections.pgha.cluster.tests.support.module_process import run_module
 
 ADDRESS = {"resource": "write-address", "ip": "10.0.0.100", "prefix": 24}

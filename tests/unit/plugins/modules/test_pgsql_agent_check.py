@@ -12,12 +12,12 @@ from ansible_collections.pgha.cluster.tests.support.module_process import run_mo
 
 
 def test_a_hook_counts_as_code_in_its_function_only() -> None:
-    def reloads(text: str) -> bool:
-        return "reloads through pgctl" not in {hook.what for hook in missing(text)}
+    def starts(text: str) -> bool:
+        return "starts PostgreSQL through pgctl" not in {hook.what for hook in missing(text)}
 
-    assert reloads('reload_conf()\n{\n\tdo_it "${OCF_RESKEY_pgctl} \\\n\t\treload"\n}\n')
-    assert not reloads("reload_conf() {\n\t# $OCF_RESKEY_pgctl reload\n\tkill -HUP 1\n}\n")
-    assert not reloads("other() {\n\t$OCF_RESKEY_pgctl reload\n}\n")
+    assert starts('pgsql_real_start()\n{\n\tdo_it "${OCF_RESKEY_pgctl} \\\n\t\tstart"\n}\n')
+    assert not starts("pgsql_real_start() {\n\t# $OCF_RESKEY_pgctl start\n\tkill -HUP 1\n}\n")
+    assert not starts("other() {\n\t$OCF_RESKEY_pgctl start\n}\n")
 
 
 def test_an_agent_without_the_hooks_is_named_or_refused(tmp_path: Path) -> None:
@@ -25,7 +25,7 @@ def test_an_agent_without_the_hooks_is_named_or_refused(tmp_path: Path) -> None:
     given = {"path": str(tmp_path / "pgsql")}
     assert len(run_module("pgsql_agent_check", given)["missing"]) == len(HOOKS)
     refused = run_module("pgsql_agent_check", {**given, "required": True})
-    assert refused["failed"] and "no longer reloads through pgctl" in refused["msg"]
+    assert refused["failed"] and "no longer starts PostgreSQL through pgctl" in refused["msg"]
 
 
 def test_a_check_run_before_the_first_deploy_has_no_agent_to_check(tmp_path: Path) -> None:

@@ -36,12 +36,12 @@ def test_timeouts_meet_the_advised_minimum(stack: str) -> None:
 
 
 def test_recovery_does_not_time_out() -> None:
-    """It would start over. On a standby, recovery continues in the background: see test_start.py."""
+    """It would start over. On a standby, recovery continues in the background: the start succeeds meanwhile."""
     limits = {
         name: seconds
         for stack in ("pacemaker", "drbd")
         for name, seconds in yaml.safe_load((PROJECT / f"roles/stack_{stack}/vars/main.yml").read_text("utf-8")).items()
-        if name.endswith(("_drbd_start_seconds", "_recovery_seconds"))
+        if name.endswith(("_drbd_start_seconds", "_pacemaker_promote_seconds"))
     }
     assert len(limits) == 2
     assert min(limits.values()) >= 4 * 3600
@@ -65,7 +65,7 @@ def test_a_vip_is_never_the_source_address(address: str, found: int) -> None:
     virtual = {kind: {"address": address, "prefix": 24} for kind in ("write", "read", "replication")}
     for stack, addresses in (("pacemaker", 3), ("drbd", 1)):
         topology = {"pgha_topology": {"virtual": virtual}, f"stack_{stack}_timeouts": derive()}
-        topology[f"__stack_{stack}_watchdog_wait"] = 0
+        topology |= {f"__stack_{stack}_watchdog_wait": 0, "stack_pacemaker_monitor_seconds": 10}
         text = rendered(f"stack_{stack}/templates/cluster.crm.j2", **topology)
         assert text.count(f"ip={address} cidr_netmask=24") == addresses
         assert text.count("cidr_netmask=24 preferred_lft=0 ") == found * addresses

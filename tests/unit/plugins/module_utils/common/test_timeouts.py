@@ -24,21 +24,20 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 TOLERANCES = st.integers(10, 600).map(lambda tenths: tenths / 10)
-NODES = st.integers(2, 5)
 
 
 def connection(timeouts: Timeouts) -> dict[str, int]:
     return {name: int(value) for name, value in re.findall(r"(?:-c)?([a-z_]+)=(\d+)", timeouts.conninfo)}
 
 
-def detection(timeouts: Timeouts, nodes: int, consensus: int | None = None) -> float:
+def detection(timeouts: Timeouts, consensus: int | None = None) -> float:
     token = timeouts.corosync["token_ms"]
-    return token + (consensus or (300 if nodes == 2 else 1.2 * token))
+    return token + (consensus or 300)
 
 
-@given(TOLERANCES, NODES, st.sampled_from(sorted(STACKS)))
-def test_no_timeout_expires_within_the_tolerance(tolerance: float, nodes: int, stack: str) -> None:
-    found = derive(tolerance, profile=STACKS[stack].inventory_rules.timeouts, nodes=nodes)
+@given(TOLERANCES, st.sampled_from(sorted(STACKS)))
+def test_no_timeout_expires_within_the_tolerance(tolerance: float, stack: str) -> None:
+    found = derive(tolerance, profile=STACKS[stack].inventory_rules.timeouts)
     standby = connection(found)
     receiver = milliseconds(found.postgresql["wal_receiver_timeout"])
     assert receiver is not None
@@ -62,20 +61,19 @@ def test_no_timeout_expires_within_the_tolerance(tolerance: float, nodes: int, s
     assert found.warnings == [] or (stack == "drbd" and tolerance > 30)
 
 
-@given(TOLERANCES, NODES)
-def test_every_value_is_within_the_range_of_its_program(tolerance: float, nodes: int) -> None:
-    found = derive(tolerance, nodes=nodes)
+@given(TOLERANCES)
+def test_every_value_is_within_the_range_of_its_program(tolerance: float) -> None:
+    found = derive(tolerance)
     drbd, corosync = found.drbd, found.corosync
     assert drbd["timeout"] < 10 * min(drbd["ping_int"], drbd["connect_int"])
     assert drbd["ping_timeout"] <= 300
     assert connection(found)["keepalives_count"] <= 127
-    assert 1.5 * corosync["qdevice_heartbeat_ms"] <= detection(found, nodes)
+    assert 1.5 * corosync["qdevice_heartbeat_ms"] <= detection(found)
     assert corosync["qdevice_heartbeat_ms"] <= 0.8 * corosync["qdevice_timeout_ms"]
 
 
 @given(
     TOLERANCES,
-    NODES,
     st.builds(
         Explicit,
         token=st.none() | st.integers(500, 90_000),
@@ -84,12 +82,12 @@ def test_every_value_is_within_the_range_of_its_program(tolerance: float, nodes:
         wal_receiver_status_interval=st.none() | st.integers(0, 100_000),
     ),
 )
-def test_explicit_values_win_and_corosync_still_comes_first(tolerance: float, nodes: int, explicit: Explicit) -> None:
-    found = derive(tolerance, explicit, nodes=nodes)
+def test_explicit_values_win_and_corosync_still_comes_first(tolerance: float, explicit: Explicit) -> None:
+    found = derive(tolerance, explicit)
     token, sender = found.corosync["token_ms"], connection(found)["wal_sender_timeout"]
     assert explicit.token in (None, token)
     assert explicit.wal_sender_timeout in (None, sender)
-    assert bool(found.conflict) is (0 < sender < detection(found, nodes, explicit.consensus) + 1000)
+    assert bool(found.conflict) is (0 < sender < detection(found, explicit.consensus) + 1000)
     assert not found.conflict or explicit.wal_sender_timeout
     assert token >= tolerance * 1000 or found.warnings
 
@@ -149,6 +147,3 @@ def test_durations_are_parsed_as_in_postgresql(written: Any, expected: float | N
     assert milliseconds(written) == expected
 
 
-@pytest.mark.parametrize("tolerance", [1, 5, 60])
-def test_adding_a_node_changes_no_setting_that_restarts_qdevice(tolerance):
-    assert derive(tolerance, nodes=3).corosync == derive(tolerance, nodes=2).corosync

@@ -146,16 +146,6 @@ def test_the_vote_stack_needs_no_ping_target() -> None:
     assert "is not detected" in warnings(values, servers)[0]
 
 
-def test_pacemaker_refuses_strict() -> None:
-    servers, values = good("vote")
-    values.update(stack="pacemaker", replication_mode="strict")
-    values["virtual_addresses"]["replication"] = "10.0.1.100"
-    assert [str(one) for one in problems(servers, values)] == [
-        "pgha_replication_mode: strict is refused on the stack pacemaker: the resource agent turns synchronous "
-        "replication off when the standby is lost; the stacks keepalived and vote support strict"
-    ]
-
-
 def test_an_unknown_stack_gets_the_default_rules() -> None:
     assert stack_named("galera") is stack_named(None) is stack_named(["keepalived"]) is STACKS["pacemaker"]
 
@@ -296,3 +286,27 @@ def test_fence_scsi_is_refused_without_a_shared_disk(servers: list[dict[str, Any
     found = [str(problem) for problem in problems(servers, values)]
     assert len(found) == 2
     assert all("fence_scsi is for pgha_storage: shared" in one for one in found)
+
+
+def test_pacemaker_accepts_strict() -> None:
+    servers, values = good("vote")
+    values.update(stack="pacemaker", replication_mode="strict")
+    assert problems(servers, values) == []
+
+
+@pytest.mark.parametrize(
+    ("stack", "first", "second", "said"),
+    [
+        ("pacemaker", " 100 ", 0, ""),
+        ("pacemaker", None, "0", ""),
+        ("pacemaker", 0, "0", "is 0 on every node"),
+        *(("pacemaker", wrong, 1, "not a whole number from 0 to 100") for wrong in (-1, 101, 1.5, "high", True)),
+        ("vote", 1, 1, ""),
+        ("vote", 0, 1, "has no effect on the stack vote"),
+    ],
+)
+def test_failover_priorities(stack, first, second, said) -> None:
+    servers, values = good("vote")
+    values["stack"] = stack
+    servers[0]["failover_priority"], servers[1]["failover_priority"] = first, second
+    assert [said in str(one) for one in problems(servers, values)] == [True] * bool(said)

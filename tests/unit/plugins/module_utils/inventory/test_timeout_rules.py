@@ -58,7 +58,7 @@ def test_timeouts_with_which_corosync_detects_first_are_accepted(count: int, val
             "after 4.1 s, and wal_sender_timeout drops the standby after 5 s",
         ),
         (2, {"corosync_token_ms": 3000, "corosync_consensus_ms": 1001, **timeout("5s")}, "at least 5.001s"),
-        (3, {"corosync_token_ms": 1900, **timeout("5s")}, "after 4.18 s"),
+        (3, {"corosync_token_ms": 3800, **timeout("5s")}, "after 4.1 s"),
         (2, {**timeout("2s")}, "at least 2.3s"),
         (2, {**timeout(2000)}, "drops the standby after 2 s"),
         (2, {**timeout("soon")}, "'soon' is not a duration"),

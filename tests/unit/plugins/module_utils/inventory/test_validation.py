@@ -84,7 +84,7 @@ WRONG: list[tuple[str, Change, str]] = [
     ("virtual unknown", lambda s, v: v["virtual_addresses"].update(wirte="10.0.0.7"), "is unknown"),
     ("primary unknown", lambda s, v: v.update(primary="n9"), "'n9' is not a node in pgha_database (n1, n2)"),
     ("primary is the witness", lambda s, v: v.update(primary="v1"), "not a node in pgha_database"),
-    ("mode", lambda s, v: v.update(replication_mode="quick"), "valid values are sync, async"),
+    ("mode", lambda s, v: v.update(replication_mode="quick"), "valid values are sync, strict, async"),
     ("stack", lambda s, v: v.update(stack="pacemaker2"), "'pacemaker2' is unknown; valid values are pacemaker"),
     ("firewall", lambda s, v: v.update(firewall="no"), "pgha_firewall"),
     ("cluster name", lambda s, v: v.update(cluster_name="My Cluster"), "pgha_cluster_name"),
@@ -133,7 +133,7 @@ def test_all_mistakes_are_reported_at_once() -> None:
 
 @pytest.mark.parametrize(
     ("count", "said"),
-    [(2, ["lose the last commits"]), (3, ["only reduces availability", "lose the last", "does not fail over"])],
+    [(2, ["lose the last commits"]), (3, ["only reduces availability", "lose the last"])],
 )
 def test_async_replication_gives_warnings(count: int, said: list[str]) -> None:
     servers, values = good()

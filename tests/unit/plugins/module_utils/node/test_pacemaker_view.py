@@ -29,9 +29,9 @@ def cib(n2=None, **header):
     return root
 
 
-def situation(root, config=N2, *, locked=True, waited=True, resuming=False):
+def situation(root, config=N2, *, locked=True, doubt="", resuming=False):
     view = pacemaker_view.view_of(root, config, NOW)
-    return pacemaker_view.situation_of(root, view, config, locked=locked, waited=waited, resuming=resuming)
+    return pacemaker_view.situation_of(root, view, config, locked=locked, doubt=doubt, resuming=resuming)
 
 
 READY = {"pgha-data": "ready"}
@@ -49,7 +49,7 @@ def test_a_doubtful_primary_is_none(root):
     assert pacemaker_view.view_of(root, N1, NOW).role == ""
 
 
-@pytest.mark.parametrize("change", [{"standby": "on"}, {"postgresql-data-status": "STREAMING|ASYNC"}])
+@pytest.mark.parametrize("change", [{"standby": "on"}, {"postgresql-data-status": "STREAMING|ASYNC"}, {"master-postgresql": "-INFINITY"}])
 def test_a_standby_that_may_not_be_promoted_is_no_candidate(change):
     assert pacemaker_view.view_of(cib(STREAMS | change), N1, NOW).candidates == []
 
@@ -61,18 +61,6 @@ def test_a_locked_former_primary_may_rejoin():
 def test_other_stopped_nodes_are_left_alone():
     assert situation(cib(READY), locked=False) == situation(cib()) == Situation()
     assert situation(cib(READY | {"pgha-leaving": "yes"})) == Situation()
-
-
-@pytest.mark.parametrize(
-    ("found", "doubt"),
-    [
-        (situation(cib(READY), replace(N2, mode="async")), "asynchronous"),
-        (situation(cib(READY, admin_epoch="1009")), "promoted by the operator"),
-        (situation(cib(READY), waited=False), "without a synchronous standby"),
-    ],
-)
-def test_without_the_proof_there_is_doubt(found, doubt):
-    assert doubt in found.doubt
 
 
 @pytest.mark.parametrize("root", [cib(READY, have_quorum="0"), cib(READY | {"maintenance": "true"})])
@@ -92,3 +80,12 @@ def test_the_data_is_declared_ready_last(tmp_path):
     pacemaker_manager.PacemakerManager(N2, runner, tmp_path).join()
     assert ["pgha-data" in one for one in calls] == [False] * (len(calls) - 1) + [True]
     assert not (tmp_path / "PGSQL.lock").exists()
+
+
+def test_a_voter_of_a_quorum_is_a_synchronous_candidate():
+    view = pacemaker_view.view_of(cib(STREAMS | {"postgresql-data-status": "STREAMING|QUORUM"}), N2, NOW)
+    assert (view.synchronous, view.candidates) == (True, ["n2"])
+
+
+def test_a_doubt_of_the_resource_agent_is_passed_on():
+    assert situation(cib(READY), doubt="forced") == Situation(needed=True, doubt="forced")

@@ -262,3 +262,20 @@ def test_the_shortcuts_promote_and_stop_only_what_is_demoted(node):
     node.must("demote")
     assert entry.shortcut("stop", place) == SUCCESS
     node.must("monitor", NOT_RUNNING)
+
+
+def test_the_slots_of_the_other_nodes_retain_the_wal_from_before_the_promotion(node):
+    node.promote()
+    divergence = (node.server.data / "pg_wal/00000002.history").read_text().split()[1]
+    assert node.server.sql(f"SELECT slot_name, restart_lsn <= '{divergence}' FROM pg_replication_slots") == "pgha_n2|t"
+
+
+def test_a_frozen_replication_client_does_not_delay_the_stop(node):
+    node.promote()
+    node.server.sql("ALTER SYSTEM SET wal_sender_timeout = 0", "SELECT pg_reload_conf()")
+    node.server.must("/bin/mkdir", "received")
+    client = node.server.spawn("pg_receivewal", "-D", "received")
+    wait_until(lambda: node.server.sql("SELECT state FROM pg_stat_replication") == "streaming", 30, "it streams")
+    client.send_signal(signal.SIGSTOP)
+    node.must("stop")
+    assert not node.lock.exists(), "the shutdown was not clean"

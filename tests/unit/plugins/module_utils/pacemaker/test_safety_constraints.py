@@ -21,7 +21,7 @@ RESOURCES = [
 
 @pytest.mark.skipif(not shutil.which("crm"), reason="needs crmsh")
 def test_every_loaded_constraint_is_intact(tmp_path):
-    constraints = [*for_streaming("async", ["write", "replication"]), *for_drbd()]
+    constraints = [*for_streaming(["write", "replication"]), *for_drbd()]
     cib, text = tmp_path / "cib.xml", tmp_path / "cluster.crm"
     cib.write_bytes(subprocess.run(["cibadmin", "--empty"], capture_output=True, check=True).stdout)
     text.write_text("\n".join([*RESOURCES, *map(str, constraints), "property stonith-enabled=false"]))
@@ -34,6 +34,6 @@ def test_every_loaded_constraint_is_intact(tmp_path):
 
 
 def test_only_a_vip_that_moves_with_the_primary_has_constraints():
-    names = [constraint.name for constraint in for_streaming("sync", ["read", "write"])]
+    names = [constraint.name for constraint in for_streaming(["read", "write"])]
     assert names[-2:] == ["write-with-primary", "promote-before-write"]
     assert not [name for name in names if "read" in name or "replication" in name]

@@ -137,20 +137,10 @@ def test_a_stream_that_breaks_without_a_shutdown_is_no_proof() -> None:
     assert not one.has_shutdown_checkpoint()
 
 
-def test_the_promotion_request_is_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The second request may find the server already promoted; that error is not a failure."""
-    clock = iter(number / 5 for number in range(5, 100))
-    monkeypatch.setattr(time, "monotonic", lambda: next(clock))
-    session = FakeSession((True,), (True,), (True,), PghaError("recovery is not in progress"), (False,))
-    one, _ran = candidate(session, "")
-    one.promote(60.0)
-    assert [statement for statement in session.asked if "pg_promote" in statement] == [PROMOTE] * 2
-
-
 def test_an_unresponsive_candidate_does_not_count_as_promoted() -> None:
     """No response counts as no (S3): the old primary waits until the candidate can no longer promote."""
     peer = FakeSession(PghaError("gone"))
-    assert not OldPrimary(FakeSession((True,)), peer, "n2", "sync", Path("/data")).standby_is_promoted(informed=True)
+    assert not OldPrimary(FakeSession((True,)), peer, "n2", "sync", Path("/data")).standby_is_promoted()
 
 
 def test_a_primary_whose_standby_has_disconnected_does_not_stop() -> None:

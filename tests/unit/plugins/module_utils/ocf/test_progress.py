@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What pgha-guard concludes from polls over time."""
+
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import stalls
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Quorum
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Row
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.progress import FAR_BEHIND_BYTES, SettingProof, Standbys
+
+WAITS = Quorum(("b",), waits=True)
+
+
+def row(position, setting="", **flushed):
+    return Row(False, setting, True, position, senders={name: (1, one) for name, one in flushed.items()})
+
+
+def test_commits_count_as_waiting_only_after_the_checkpointer_has_reloaded():
+    proof = SettingProof()
+    for position, reloaded in enumerate((False, False, True, False, True)):
+        proof.observe(row(position, '"b"'), WAITS, lambda reloaded=reloaded: reloaded)
+        assert proof.position is None
+    proof.observe(row(5, '"b"'), WAITS, lambda: True)
+    assert proof.position == 5
+    proof.observe(row(6), WAITS, lambda: True)
+    assert (proof.position, proof.waits) == (None, False)
+
+
+def test_a_frozen_standby_stalls_although_it_is_connected_and_an_idle_one_does_not():
+    standbys, tokens = Standbys(0), {"b": "1", "c": "1"}
+    standbys.observe(row(10, b=10, c=10), tokens, 1)
+    found = standbys.observe(row(20, b=10, c=20), tokens, 8)
+    assert (found["b"].stalled_for, found["c"].stalled_for) == (7, 0)
+    assert standbys.observe(row(20, c=20), tokens, 60)["c"].stalled_for == 0
+
+
+def test_a_standby_that_fell_far_behind_stays_out_when_the_other_is_lost():
+    standbys, tokens, end = Standbys(0), {"b": "1", "c": "1"}, 2 * FAR_BEHIND_BYTES
+    standbys.observe(row(end, b=end, c=1), tokens, 1)
+    assert standbys.observe(row(end, c=2), tokens, 9)["c"].stalled_for == 9
+    assert standbys.observe(row(end, c=end - 1), tokens, 10)["c"].stalled_for == 0
+
+
+def test_a_new_run_of_a_standby_has_to_catch_up_again():
+    standbys = Standbys(0)
+    assert standbys.observe(row(10, b=10), {"b": "1"}, 1)["b"].caught_up
+    assert not standbys.observe(row(20, b=10), {"b": "2"}, 2)["b"].caught_up
+    assert standbys.observe(row(30, b=20), {"b": "2"}, 3)["b"].caught_up
+
+
+def test_a_gap_beyond_the_tolerance_is_a_stall_also_across_a_restart(tmp_path, monkeypatch):
+    monkeypatch.setattr(stalls, "_now", iter((100, 104, 108, 114, 115)).__next__)
+    first = stalls.StallDetector(tmp_path / "heartbeat", 5)
+    assert [first.has_stalled(), first.has_stalled()] == [True, False]
+    second = stalls.StallDetector(tmp_path / "heartbeat", 5)
+    assert [second.has_stalled() for _number in range(3)] == [False, True, False]

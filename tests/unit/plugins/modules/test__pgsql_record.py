@@ -1,0 +1,27 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module _pgsql_record, and the changes of the record behind it."""
+
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.modules import _pgsql_record
+
+
+def test_each_change_is_made_once_and_not_in_check_mode(tmp_path, monkeypatch):
+    settings = Settings("n1", "/bin", record_directory=str(tmp_path / "record"), run_directory=str(tmp_path / "run"))
+    monkeypatch.setattr(operator, "installed", lambda: settings)
+    monkeypatch.setattr(_pgsql_record, "run", lambda *_given, **_options: Completed(102, "", ""))
+    for state, data in (("primary", Data.COMPLETE), ("rebuilt", Data.REBUILT)):
+        changed = [_pgsql_record.work(state, check=check)["changed"] for check in (True, False, False)]
+        assert changed == [True, True, False]
+        assert Store(settings).record().data is data
+    assert not _pgsql_record.work("taken_over", check=False)["changed"], "the cluster already has a term"
+
+
+def test_it_does_nothing_without_the_resource_agent(monkeypatch):
+    monkeypatch.setattr(operator, "installed", lambda: None)
+    assert _pgsql_record.work("primary", check=False) == {"changed": False}
