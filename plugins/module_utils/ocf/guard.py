@@ -214,7 +214,8 @@ class Guard:
         while self._refreshing:
             _reply(self._refreshing.pop(), requests.OK)
 
-    def _accept(self, listener: socket.socket) -> None:
+    def accept(self, listener: socket.socket) -> None:
+        """Take one request."""
         client, _address = listener.accept()
         client.settimeout(1.0)
         words: list[str] = []
@@ -254,7 +255,7 @@ class Guard:
         if members.fileno() in ready and members.changed(0):
             self._members_changed_at = self._clock()
         if listener.fileno() in ready:
-            self._accept(listener)
+            self.accept(listener)
 
     def serve(self, settings_file: Path) -> None:
         """Run until the settings change; systemd then starts the service again."""

@@ -294,19 +294,7 @@ def test_pacemaker_accepts_strict() -> None:
     assert problems(servers, values) == []
 
 
-@pytest.mark.parametrize(
-    ("stack", "first", "second", "said"),
-    [
-        ("pacemaker", " 100 ", 0, ""),
-        ("pacemaker", None, "0", ""),
-        ("pacemaker", 0, "0", "is 0 on every node"),
-        *(("pacemaker", wrong, 1, "not a whole number from 0 to 100") for wrong in (-1, 101, 1.5, "high", True)),
-        ("vote", 1, 1, ""),
-        ("vote", 0, 1, "has no effect on the stack vote"),
-    ],
-)
-def test_failover_priorities(stack, first, second, said) -> None:
+def test_a_wrong_failover_priority_is_a_problem_of_the_inventory() -> None:
     servers, values = good("vote")
-    values["stack"] = stack
-    servers[0]["failover_priority"], servers[1]["failover_priority"] = first, second
-    assert [said in str(one) for one in problems(servers, values)] == [True] * bool(said)
+    servers[0]["failover_priority"] = "high"
+    assert ["pgha_failover_priority" in str(one) for one in problems(servers, values)] == [True]

@@ -35,7 +35,7 @@ def situation(root, config=N2, *, locked=True, doubt="", resuming=False):
 
 
 READY = {"pgha-data": "ready"}
-STREAMS = {"postgresql-status": "HS:sync", "postgresql-data-status": "STREAMING|SYNC"}
+STREAMS = {"master-postgresql": "106", "postgresql-status": "HS:sync", "postgresql-data-status": "STREAMING|SYNC"}
 
 
 def test_the_roles():

@@ -14,7 +14,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import entry, operator
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import entry, metadata, operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
@@ -124,8 +124,8 @@ def test_it_passes_ocf_tester(node):
     assert "Aborting" not in done.stdout
 
 
-def test_the_metadata_names_every_parameter_of_a_released_cib(node):
-    names = {one.get("name") for one in ET.fromstring(node.run("meta-data").stdout).iter("parameter")}
+def test_the_metadata_names_every_parameter_of_a_released_cib():
+    names = {one.get("name") for one in ET.fromstring(metadata.text()).iter("parameter")}
     released = "pgctl psql pgdata config pgport socketdir pgdb logfile tmpdir rep_mode node_list master_ip repuser"
     assert {*released.split(), "primary_conninfo_opt", "replication_slot_name", "restart_on_promote"} <= names
 
