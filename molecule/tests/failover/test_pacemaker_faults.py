@@ -135,7 +135,8 @@ def test_a_node_that_joins_before_its_fencing_is_reported_comes_back(clients: Cl
     with fault_log.run(clients, "slow fence device") as run:
         primary, standby = run.primary, run.standby
         device = f"crm_resource --resource fence-{standby.name}"
-        timeout = primary.must(f"{device} --get-parameter pcmk_reboot_timeout").strip()
+        timeout = primary.ssh(f"{device} --get-parameter pcmk_reboot_timeout").stdout.strip()
+        before = f"-p pcmk_reboot_timeout -v {timeout}" if timeout else "-d pcmk_reboot_timeout"
         try:
             primary.must(
                 f"{device} -p pcmk_reboot_timeout -v 120 && {device} -p power_wait -v 30 && crm_resource --wait"
@@ -146,5 +147,5 @@ def test_a_node_that_joins_before_its_fencing_is_reported_comes_back(clients: Cl
             wait_until(lambda: standby.ssh(told).rc == 0, 30, "the new boot is told of its fencing")
             clients.wait_healthy()
         finally:
-            primary.must(f"{device} -p power_wait -v 0 && {device} -p pcmk_reboot_timeout -v {timeout}")
+            primary.must(f"{device} -p power_wait -v 0 && {device} {before}")
     assert not run.measured.commands

@@ -20,6 +20,7 @@ from ..postgres import auto_conf
 from .core.decide import Upstream
 from .settings import Instance, Settings
 
+HEADER = "# Written by ocf:pgha:pgsql.\n"
 CATCH_UP_NAME = "pgha+election"
 """The application_name of a candidate that fetches WAL. It is no host name, so no commit waits for it."""
 
@@ -65,7 +66,12 @@ class ConfFiles:
             timeouts = _text(Path(self._settings.timeouts_file)).strip()
             wanted["primary_conninfo"] = f"{identity}{self._settings.conninfo} {timeouts}".strip()
             wanted["primary_slot_name"] = slot_name(self._settings.name) if upstream.confirms else ""
-        return self._write(self.recovery, auto_conf.assigned("", wanted))
+        return self._write(self.recovery, auto_conf.assigned(HEADER, wanted))
+
+    def is_from_former_agent(self) -> bool:
+        """Return whether the resource agent of release 0.2.0 has set the upstream, which is then the VIP."""
+        with acting_as(self._settings.owner):
+            return self.recovery.exists() and HEADER not in _text(self.recovery)
 
     def is_detached(self) -> bool:
         """Return whether the standby has no upstream."""

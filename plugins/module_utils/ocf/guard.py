@@ -95,7 +95,7 @@ class Guard:
         self._written: dict[tuple[str, str], str | None] = {}
         self._seen: object = None
         self._settled = self._leads = self._may_vote = self._promotes = False
-        self._ran_at = -1e9
+        self._ran_at, self._token = -1e9, ""
         self._inquorate_since: float | None = None
         self._changed_at = self._members_changed_at = clock()
         self._reports_at = self._view_at = -1e9
@@ -183,8 +183,11 @@ class Guard:
         if not self._leads:
             self._read_view(now)
         just_stopped = not o.own.token and now - self._ran_at < STOPPED_SECONDS and not self._refreshing
-        if self._promotion is None and o.config.term and not just_stopped:
+        if self._promotion is None and not just_stopped:
             self._write_attributes(o)
+        if o.own.token != self._token:
+            # A start has changed attributes.
+            self._token, self._view_at = o.own.token, -1e9
         self._note_changes(node, o)
 
     def _note_changes(self, node: Node, o: Observation) -> None:

@@ -86,7 +86,7 @@ class Resource:
         if (data / "backup_label").exists() and (record.config.primary != name or record.config.start):
             self._store.write(record := decide.rebuilt(record))
         # During a migration, the connection of the former resource agent is kept until the primary has a term.
-        if record.config.term or not self._files.recovery.exists():
+        if record.config.term or not self._files.is_from_former_agent():
             self._files.set_upstream(decide.Upstream())
         policy = self._settings.policy
         self._files.set_synchronous(decide.quorum(Observation(policy, Report(name, record, Postgres.STANDBY))).setting)
@@ -123,8 +123,9 @@ class Resource:
         self._must_not_be_locked_out(self._refreshed() if self._instance.lock.exists() else self._store.record())
         with self._store.locked():
             self._prepare_standby()
-        # A score from before a crash of pgha-guard must not outlive the run that it was for.
-        self._run(["attrd_updater", f"--name={attributes.SCORE}", f"--update={attributes.NEVER}"], timeout=self._left())
+        # If pgha-guard is down, the attributes are still those of the last run.
+        for name, value in ((attributes.SCORE, attributes.NEVER), (attributes.STATUS, "STOP")):
+            self._run(["attrd_updater", f"--name={name}", f"--update={value}"], timeout=self._left())
         self._launch()
         self._refreshed()
         return Exit.SUCCESS

@@ -86,6 +86,9 @@ def _is_current(o: Observation) -> bool:
 
 def of_node(o: Observation) -> dict[str, str | None]:
     """Return this node's attributes in the order in which to write them; None for one that must not exist."""
+    if not o.config.term:
+        # During a migration, the others still belong to the former resource agent.
+        return {CURRENT: "yes"} if _is_current(o) else {}
     return {
         SCORE: score(o),
         STATUS: _status(o),

@@ -14,9 +14,9 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import entry, metadata, operator
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum, Record
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
@@ -279,3 +279,12 @@ def test_a_frozen_replication_client_does_not_delay_the_stop(node):
     client.send_signal(signal.SIGSTOP)
     node.must("stop")
     assert not node.lock.exists(), "the shutdown was not clean"
+
+
+@pytest.mark.parametrize(("header", "kept"), [("", True), (conf_files.HEADER, False)])
+def test_without_a_term_only_the_upstream_of_the_former_agent_is_kept(node, header, kept):
+    node.store.write(Record())
+    upstream = f"host={node.work}"
+    (node.server.directory / "recovery.conf").write_text(f"{header}primary_conninfo = '{upstream}'\n")
+    node.must("start")
+    assert node.server.sql("SHOW primary_conninfo") == (upstream if kept else "")
