@@ -14,6 +14,8 @@ description:
   - Sets the resource agent's data status to C(LATEST) on one node and to C(DISCONNECT) on all others, and marks
     that node's data as verified (C(pgha-data)), in one atomic change.
   - Raises C(admin_epoch), so that the CIB of a returning node does not win, however many changes it has.
+  - If it runs on that node, it also starts a new term in the record of C(ocf:pgha:pgsql), without which the node is
+    not promoted.
   - Makes no safety checks. M(pgha.cluster.cluster_failover_check) decides whether the node may be promoted.
   - The former name C(pgha.cluster.crm_claim) still works.
 notes:
@@ -55,9 +57,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.ocf import operator
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
+from ..module_utils.ocf import operator
 from ..module_utils.pacemaker.forced_promotion import promotion_change
 from ..module_utils.pacemaker.gateway import Gateway
 
@@ -65,10 +67,11 @@ from ..module_utils.pacemaker.gateway import Gateway
 def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str, Any]:
     """Read the CIB and apply the change atomically."""
     change = promotion_change(gateway.query_cib(), params["resource"], params["node"])
-    if change and not check_mode:
-        gateway.modify(change)
+    # First, because the change of the CIB lets Pacemaker start PostgreSQL.
     settings = operator.installed()
     here = settings is not None and settings.name == params["node"] and operator.force(settings, run, check=check_mode)
+    if change and not check_mode:
+        gateway.modify(change)
     return {"changed": bool(change) or here, "diff": {"before": "", "after": f"{change}\n" if change else ""}}
 
 

@@ -20,6 +20,7 @@ from .cluster import Cluster
 from .core import decide, election
 from .core.model import ALONE, Configuration, Data, Quorum, Record
 from .monitor import Monitor
+from .processes import Processes
 from .settings import PATH, Settings
 from .store import Store
 
@@ -51,6 +52,10 @@ def force(settings: Settings, runner: Runner, *, check: bool = False) -> bool:
         return election.forced(record, settings.name, highest)
 
     store = Store(settings)
+    processes = Processes(instance.data) if (instance := store.instance()) else None
+    runs = processes is not None and processes.postmaster() is not None and not processes.is_standby()
+    if runs and decide.may_be_primary(store.record(), settings.name):
+        return False
     changed = change(store.record()) != store.record() if check else store.update(change)
     requests.wake(store.socket)
     return changed

@@ -14,6 +14,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum, Record
@@ -288,3 +289,8 @@ def test_without_a_term_only_the_upstream_of_the_former_agent_is_kept(node, head
     (node.server.directory / "recovery.conf").write_text(f"{header}primary_conninfo = '{upstream}'\n")
     node.must("start")
     assert node.server.sql("SHOW primary_conninfo") == (upstream if kept else "")
+
+
+def test_forcing_a_running_primary_changes_nothing(node):
+    node.promote()
+    assert not operator.force(node.settings, lambda *_given, **_options: Completed(102, "", ""))
