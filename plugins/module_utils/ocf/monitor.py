@@ -129,7 +129,11 @@ class Monitor:
     def _extent(self, key: object, max_age: float) -> wal_extent.Extent | None:
         if self._scanned[0] != key or self._clock() - self._scanned[1] > max_age:
             control = pgdata.control(self._instance.data, self._binaries, self._tools)
-            found = wal_extent.read(self._instance.data, self._binaries, control, self._tools) if control else None
+            found = (
+                wal_extent.read(self._instance.data, self._binaries, control, self._tools, search=False)
+                if control
+                else None
+            )
             self._scanned = key, self._clock(), found
         return self._scanned[2]
 

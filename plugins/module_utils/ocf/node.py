@@ -100,9 +100,8 @@ class Node:
         """Add the end of the local WAL, if an election or a change of the primary needs it."""
         elects = not o.primary_runs or decide.is_bound_by_vote(o) or o.own.candidate
         if self._state is Postgres.STOPPED:
-            needed = elects and (
-                decide.is_bound_by_vote(o) or self._clock() - self._changed_at > SCAN_AFTER_SECONDS
-            )
+            promoting = any(one.candidate for one in o.others.values()) and not decide.is_bound_by_vote(o)
+            needed = elects and not promoting and self._clock() - self._changed_at > SCAN_AFTER_SECONDS
         else:
             # The only standby needs no election. One that still receives WAL has a primary that it cannot hear of.
             receives = self._clock() - self._advanced_at < 0.2 and not o.own.candidate

@@ -30,8 +30,9 @@ from .settings import PATH, Instance, Settings
 from .store import Store
 
 PERMIT = Path("/usr/local/sbin/pgha-start-permit")
-LOCKED_OUT = "My data may be inconsistent: this node has WAL that the primary may lack, and needs a rewind or a clone"
-"""Status recognises the first words."""
+CRASHED = "My data may be inconsistent: this former primary needs a rewind or a clone"
+AHEAD = "This standby is ahead of the primary, and needs a rewind or a clone"
+"""Status recognises the first words of both."""
 OPEN_SECONDS = 20
 """A start succeeds after this long if PostgreSQL is still replaying WAL, which can take hours. Pacemaker begins no
 other action during a start, not even a failover."""
@@ -78,7 +79,7 @@ class Resource:
 
     def _must_not_be_locked_out(self, record: Record) -> None:
         if decide.is_locked_out(record, self._settings.name, locked=self._instance.lock.exists()):
-            raise PghaError(LOCKED_OUT)
+            raise PghaError(AHEAD if record.follows_from else CRASHED)
 
     def _prepare_standby(self) -> None:
         """Every start is that of a standby without an upstream. pgha-guard connects it when that is safe."""

@@ -95,6 +95,7 @@ class _Reader:
     binaries: Path
     control: Control
     runner: Runner
+    search: bool = True
 
     def histories(self) -> Iterator[History]:
         """Yield the timelines that recovery could reach, newest first. A standby also fetches unreachable ones."""
@@ -142,6 +143,8 @@ class _Reader:
                     return None
                 continue
             end, latest_start = Lsn.parse(read[1]), None
+            if not self.search:
+                break
             for lsn, kind in RECORD.findall(self.dump(timeline, start, stop, "--rmgr=Transaction", "--rmgr=XLOG")):
                 if kind == "CHECKPOINT_SHUTDOWN":
                     latest_start = Lsn.parse(lsn)
@@ -157,9 +160,14 @@ class _Reader:
         return Extent(history, end, Lsn(start), commit, started, first.partition("desc: ")[2].strip(), not standby)
 
 
-def read(data_directory: Path, bin_directory: Path, control: Control, runner: Runner = run) -> Extent | None:
-    """Read the end of the WAL from the files; None if it cannot be determined."""
-    reader = _Reader(data_directory, bin_directory, control, runner)
+def read(
+    data_directory: Path, bin_directory: Path, control: Control, runner: Runner = run, *, search: bool = True
+) -> Extent | None:
+    """Read the end of the WAL from the files; None if it cannot be determined.
+
+    :param search: also look for the last commit, which takes many times as long.
+    """
+    reader = _Reader(data_directory, bin_directory, control, runner, search)
     try:
         history = next((one for one in reader.histories() if reader.segments(one)), None)
         return reader.extent(history) if history else None

@@ -18,7 +18,8 @@ from ..model.manager import Lockout, Member, Membership
 from .node_facts import Facts
 
 LOCK_FILE_ERROR = "My data may be inconsistent"
-"""How the resource agent refuses to start while C(PGSQL.lock) exists."""
+AHEAD_ERROR = "This standby is ahead of the primary"
+"""How the resource agent refuses to run while C(PGSQL.lock) exists."""
 
 
 @dataclass(frozen=True)
@@ -73,7 +74,7 @@ class Cib:
             Constraint(one["id"], one.get("node", ""), tuple(one.get("resources", ())), bool(one.get("leftover")))
             for one in report.get("constraints") or ()
         )
-        # The resource agent of release 0.2.0 bans only in a cluster of three or more nodes. With two, the ban is the operator's.
+        # The resource agent of release 0.2.0 bans only with three or more nodes. With two, the ban is the operator's.
         compares = len(report.get("nodes") or ()) > 2
         latest: dict[str, str] = {}
         for event in report.get("unfencing") or ():
@@ -96,10 +97,10 @@ class Cib:
 
 def read_member(member: Member, attributes: Facts, report: Facts) -> Member:
     """Add the node attributes, failures and bans that exist only under Pacemaker."""
-    lockout = Lockout.NONE
+    lockout, banned = Lockout.NONE, any(ban.node == member.name for ban in Cib.of(report).agent_bans)
     if any(LOCK_FILE_ERROR in failure for failure in member.failures):
         lockout = Lockout.CRASHED_AS_PRIMARY
-    elif any(ban.node == member.name for ban in Cib.of(report).agent_bans):
+    elif banned or any(AHEAD_ERROR in failure for failure in member.failures):
         lockout = Lockout.AHEAD_OF_PRIMARY
     leaving, isolated = bool(attributes.get("pgha-leaving")), attributes.get("connectivity") == "0"
     return replace(member, lockout=lockout, leaving=leaving, isolated=isolated)

@@ -15,12 +15,14 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Lockout, Member
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum, Record
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks import pacemaker_cib
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
@@ -294,3 +296,11 @@ def test_without_a_term_only_the_upstream_of_the_former_agent_is_kept(node, head
 def test_forcing_a_running_primary_changes_nothing(node):
     node.promote()
     assert not operator.force(node.settings, lambda *_given, **_options: Completed(102, "", ""))
+
+
+@pytest.mark.parametrize(("follows_from", "lockout"), [(0, Lockout.CRASHED_AS_PRIMARY), (1, Lockout.AHEAD_OF_PRIMARY)])
+def test_status_recognises_why_a_node_is_locked_out(node, follows_from, lockout):
+    supersede(node)
+    node.store.update(lambda record: replace(record, follows_from=follows_from))
+    node.lock.touch()
+    assert pacemaker_cib.read_member(Member("n1", failures=(node.must("start", ERROR),)), {}, {}).lockout is lockout
