@@ -32,5 +32,3 @@ def acting_as(user: str) -> Iterator[None]:
         yield
     finally:
         os.seteuid(before)
-
-

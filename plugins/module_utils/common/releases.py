@@ -26,7 +26,19 @@ from .files import FileSpec, sync, write_atomically
 
 ROOT = Path("/usr/lib/pgha")
 PACKAGE = "pgha"
-NODE_PACKAGES = ("agent", "backup", "common", "daemons", "fencing", "model", "node", "ocf", "pacemaker", "patroni", "postgres")
+NODE_PACKAGES = (
+    "agent",
+    "backup",
+    "common",
+    "daemons",
+    "fencing",
+    "model",
+    "node",
+    "ocf",
+    "pacemaker",
+    "patroni",
+    "postgres",
+)
 """The packages of module_utils that programs on a node import."""
 LAUNCHER = """\
 #!/usr/bin/python3 -I

@@ -11,7 +11,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from .priority_rules import priority_problems
 import itertools
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -29,6 +28,7 @@ from .fencing_rules import devices, fence_devices, reservations, shared_devices
 from .network_rules import Subnets, address_in, subnets_of, vip_problems
 from .node_service_rules import node_services
 from .parsing import NO_RATE, clone_rate
+from .priority_rules import priority_problems
 from .proxy_rules import proxy_problems, proxy_warnings
 from .readers import as_in_inventory
 from .schema import VARIABLES

@@ -8,14 +8,14 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from ..ocf import operator
-from ..ocf.settings import PATH
 import contextlib
 import datetime
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
+from ..ocf import operator
+from ..ocf.settings import PATH
 from ..pacemaker import cib
 from ..pacemaker.forced_promotion import READY
 from ..pacemaker.gateway import DISCONNECTED, UNAVAILABLE, Gateway

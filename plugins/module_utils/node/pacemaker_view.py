@@ -8,12 +8,12 @@ Pure. This module util is private to the collection.
 
 from __future__ import annotations
 
-from ..ocf.core.attributes import ASYNC, CURRENT, DATA_STATUS, NEVER, QUORUM, SCORE, STATUS, SYNC
 import datetime
 import xml.etree.ElementTree as ET
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ..ocf.core.attributes import ASYNC, CURRENT, DATA_STATUS, NEVER, QUORUM, SCORE, STATUS, SYNC
 from ..pacemaker import parse
 from ..pacemaker.forced_promotion import READY
 from ..pacemaker.maintenance import window_end

@@ -43,7 +43,8 @@ def text() -> str:
     """Return the XML."""
     described = PARAMETERS | dict.fromkeys(INFORMATIONAL.split(), "Accepted, and not used")
     parameters = (
-        f'<parameter name="{name}" required="{int(name in REQUIRED)}">{_described(what)}<content type="string"/></parameter>'
+        f'<parameter name="{name}" required="{int(name in REQUIRED)}">{_described(what)}'
+        '<content type="string"/></parameter>'
         for name, what in described.items()
     )
     lines = (

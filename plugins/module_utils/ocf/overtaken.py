@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """With watchdog fencing: resets a primary that the cluster has wrongly assumed to be reset.
 
-Its watchdog was frozen with it. After it resumes, its Corosync and its CIB do not know yet that it was replaced, so this
-asks the other nodes' PostgreSQL.
+Its watchdog was frozen with it. After it resumes, its Corosync and its CIB do not know yet that it was replaced, so
+this asks the other nodes' PostgreSQL.
 
 This module util is private to the collection.
 """

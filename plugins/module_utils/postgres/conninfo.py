@@ -20,8 +20,8 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from . import auto_conf, pgdata
 from ..common.identity import acting_as
+from . import auto_conf, pgdata
 from .gateway import Session
 
 IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"

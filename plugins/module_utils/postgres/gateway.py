@@ -8,10 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from ..common.identity import acting_as
 import contextlib
-import os
-import pwd
 import select
 import threading
 import time
@@ -20,6 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.identity import acting_as
 from . import parse
 from .model import History, Lsn, Position
 from .plan import Source
@@ -210,7 +208,9 @@ def _show(cursor: Any, setting: str) -> str:
     return str(cursor.fetchone()[0])
 
 
-def source(parameters: dict[str, Any], catalog_user: str = "", slot: str = "", seconds: float = COPY_QUERY_SECONDS) -> Source:
+def source(
+    parameters: dict[str, Any], catalog_user: str = "", slot: str = "", seconds: float = COPY_QUERY_SECONDS
+) -> Source:
     """Identify the primary over a replication connection, and get its size.
 
     :param catalog_user: a role that can connect to the database ``postgres``; empty to skip the size.

@@ -13,7 +13,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 import signal
@@ -24,7 +23,6 @@ from typing import Any, Protocol
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
-from ..common.wait import wait_until
 from . import pgdata
 from .model import Lsn
 from .shutdown import Shutdown

@@ -8,7 +8,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from ..ocf.core.attributes import CURRENT, PRIORITY
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
@@ -18,6 +17,7 @@ from ..model.codes import Code
 from ..model.findings import Finding
 from ..model.manager import Member
 from ..model.service import Role
+from ..ocf.core.attributes import CURRENT, PRIORITY
 from . import pacemaker_cib
 from .advice import PACEMAKER
 from .inventory_rules.pacemaker import PacemakerRules
@@ -58,7 +58,9 @@ class PacemakerStack(ManagerReportStack):
         """pgha-guard marks a node's data status as current while it hears from enough other nodes."""
         member = pacemaker_cib.read_member(member, attributes, report)
         priority = str(attributes.get(PRIORITY, ""))
-        return replace(member, current=attributes.get(CURRENT) == "yes", priority=int(priority) if priority.isdecimal() else 1)
+        return replace(
+            member, current=attributes.get(CURRENT) == "yes", priority=int(priority) if priority.isdecimal() else 1
+        )
 
     def never_joined(self, node: NodeState, own_report: Facts) -> bool:
         """A former member would have a data directory."""

@@ -32,7 +32,14 @@ def _successor(cluster: ClusterState, name: str) -> str:
         member = node.member
         available = (node.role is Role.STOPPED and not member.failures) or node.is_standby or node.replaying
         # A stale record may show every commit for a node that is days behind. Such a node is never promoted.
-        if available and member.commits in enough and member.current and member.verified and member.connected and member.priority:
+        if (
+            available
+            and member.commits in enough
+            and member.current
+            and member.verified
+            and member.connected
+            and member.priority
+        ):
             return node.name
     return ""
 

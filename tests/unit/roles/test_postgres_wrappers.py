@@ -66,5 +66,3 @@ def test_the_monitor_pins_its_settings_and_a_frozen_client_does_not_block_the_st
     client.send_signal(signal.SIGSTOP)
     server.must(pg_ctl, "-W", "-D", server.data, "stop", "-m", "fast")
     wait_until(lambda: pgdata.postmaster_pid(server.data) is None, 10, "PostgreSQL has stopped")
-
-

@@ -104,7 +104,7 @@ def ping_socket(path: str, user: str, database: str, seconds: float) -> StartupR
 
 
 def forks(path: str, seconds: float) -> bool:
-    """Return whether the postmaster behind a Unix socket serves a new connection. Nothing is logged, and no slot used."""
+    """Return whether the postmaster behind a Unix socket serves a new connection. This needs no connection slot."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as opened:
         opened.settimeout(seconds)
         try:

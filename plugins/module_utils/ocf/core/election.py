@@ -166,11 +166,15 @@ def _is_open(o: Observation, candidate: str, term: int) -> bool:
 
 def vote(o: Observation) -> Record:
     """Return the record of a node that is neither primary nor candidate, after it has seen the open ballots."""
-    record = replace(o.record, promises={name: term for name, term in o.record.promises.items() if _is_open(o, name, term)})
+    record = replace(
+        o.record, promises={name: term for name, term in o.record.promises.items() if _is_open(o, name, term)}
+    )
     if record.electors or (record.vote == o.name and record.term > o.config.term):
         # Its own promotion was given up, which releases its voters.
         return replace(record, term=record.term + 1, vote="", electors=())
-    ballots = [(one.record.term, one.name) for one in o.others.values() if one.candidate and one.record.vote == one.name]
+    ballots = [
+        (one.record.term, one.name) for one in o.others.values() if one.candidate and one.record.vote == one.name
+    ]
     term, candidate = max(ballots, default=(0, ""))
     if term <= record.term:
         return record

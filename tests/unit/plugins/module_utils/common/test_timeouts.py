@@ -145,5 +145,3 @@ def test_an_invalid_tolerance_is_refused(written: Any) -> None:
 )
 def test_durations_are_parsed_as_in_postgresql(written: Any, expected: float | None) -> None:
     assert milliseconds(written) == expected
-
-

@@ -21,6 +21,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry impor
     ],
 )
 def test_failover_priorities(stack, first, second, said) -> None:
-    hosts = [{"name": name, "role": "database", "failover_priority": one} for name, one in (("n1", first), ("n2", second))]
+    hosts = [
+        {"name": name, "role": "database", "failover_priority": one} for name, one in (("n1", first), ("n2", second))
+    ]
     found = priority_problems(Inventory(hosts, {}), stack_named(stack))
     assert [said in str(one) for one in found] == [True] * bool(said)

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import datetime
 import xml.etree.ElementTree as ET
-from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
@@ -49,7 +48,9 @@ def test_a_doubtful_primary_is_none(root):
     assert pacemaker_view.view_of(root, N1, NOW).role == ""
 
 
-@pytest.mark.parametrize("change", [{"standby": "on"}, {"postgresql-data-status": "STREAMING|ASYNC"}, {"master-postgresql": "-INFINITY"}])
+@pytest.mark.parametrize(
+    "change", [{"standby": "on"}, {"postgresql-data-status": "STREAMING|ASYNC"}, {"master-postgresql": "-INFINITY"}]
+)
 def test_a_standby_that_may_not_be_promoted_is_no_candidate(change):
     assert pacemaker_view.view_of(cib(STREAMS | change), N1, NOW).candidates == []
 

@@ -33,11 +33,18 @@ class Pair:
             first.must("/bin/mkdir", home)
             first.must("pg_basebackup", "-D", home / "primary", "-c", "fast", "--no-sync")
             self.servers[name] = replace(first, directory=home)
-            places = {kind: str(tmp_path / f"{name}-{kind}") for kind in ("record_directory", "run_directory", "timeouts_file")}
+            places = {
+                kind: str(tmp_path / f"{name}-{kind}")
+                for kind in ("record_directory", "run_directory", "timeouts_file")
+            }
             addresses = {one: str(first.directory / one) for one in NAMES}
-            self.settings[name] = Settings(name, str(first.bin), addresses, tolerance=600, conninfo="user=postgres", **places)
+            self.settings[name] = Settings(
+                name, str(first.bin), addresses, tolerance=600, conninfo="user=postgres", **places
+            )
             data = home / "primary"
-            self.instances[name] = Instance(str(data), f"{data}/postgresql.conf", f"{home}/log", "5432", str(home), str(home))
+            self.instances[name] = Instance(
+                str(data), f"{data}/postgresql.conf", f"{home}/log", "5432", str(home), str(home)
+            )
         # The second is a copy of the first, as after a clone.
         first.must("/bin/sh", "-c", "rm -r n2/primary && cp -a n1/primary n2/")
         Store(self.settings["n1"]).update(lambda record: election.forced(record, "n1", 0))
@@ -60,7 +67,9 @@ class Pair:
             elif argv[0] == "cibadmin":
                 nodes = "".join(f'<node id="{one}" uname="{one}"/>' for one in NAMES)
                 states = "".join(f'<node_state id="{one}" in_ccm="1" crmd="1"/>' for one in NAMES)
-                return Completed(0, f"<cib><configuration><nodes>{nodes}</nodes></configuration><status>{states}</status></cib>", "")
+                return Completed(
+                    0, f"<cib><configuration><nodes>{nodes}</nodes></configuration><status>{states}</status></cib>", ""
+                )
             elif argv[0] == "corosync-quorumtool":
                 return Completed(0, f"Quorate: {'Yes' if self.quorate else 'No'}\n", "")
             return run(argv, **options) if "/pg_" in words else Completed(0, "", "")
@@ -88,7 +97,9 @@ class Pair:
             client.connect(listener.getsockname())
             client.sendall(b"promote\n")
             self.guards[name].accept(listener)
-            self.until(lambda: self.record(name).config.primary == name and self.record(name).config.start, "it is promoted")
+            self.until(
+                lambda: self.record(name).config.primary == name and self.record(name).config.start, "it is promoted"
+            )
             assert client.recv(100) == b"ok"
 
 

@@ -55,7 +55,11 @@ def test_a_replication_mode_that_differs_from_the_inventory_is_drift() -> None:
         ('"load-threshold" value="1000%"', '"startup-fencing" value="off"', "startup-fencing is false"),
         ('"resource-stickiness" value="100"', '"requires" value="quorum"', "requires is quorum for rsc_defaults"),
         ('id="data-must-be-proven"', 'id="other"', "data-must-be-proven is missing"),
-        ('"-INFINITY" boolean-op="or" id="data-must', '"-10" boolean-op="or" id="data-must', "data-must-be-proven has been"),
+        (
+            '"-INFINITY" boolean-op="or" id="data-must',
+            '"-10" boolean-op="or" id="data-must',
+            "data-must-be-proven has been",
+        ),
         ('operation="ne" attribute="pgha-data"', 'operation="eq" attribute="pgha-data"', "data-must-be-proven has"),
         ('"write-with-primary" score="INFINITY"', '"write-with-primary" score="5"', "write-with-primary has been"),
         ('provider="pgha"', 'provider="heartbeat"', "does not use the resource agent"),

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -17,7 +16,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import (
-    PROMOTE,
     Candidate,
     OldPrimary,
     ends_in_shutdown,

@@ -7,9 +7,25 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import attributes, decide, election, primary, serialization
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import (
+    attributes,
+    decide,
+    election,
+    primary,
+    serialization,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import (
-    ALONE, Configuration, Data, Membership, Observation, Policy, Postgres, Quorum, Record, Report, Sender,
+    ALONE,
+    Configuration,
+    Data,
+    Membership,
+    Observation,
+    Policy,
+    Postgres,
+    Quorum,
+    Record,
+    Report,
+    Sender,
 )
 
 
@@ -51,7 +67,12 @@ def test_a_standby_may_stall_for_the_tolerance(seconds, voters):
 
 @pytest.mark.parametrize(
     ("nodes", "mode", "needs_fencing", "retired"),
-    [("ab", "sync", False, True), ("ab", "sync", True, False), ("ab", "strict", False, False), ("abc", "sync", False, False)],
+    [
+        ("ab", "sync", False, True),
+        ("ab", "sync", True, False),
+        ("ab", "strict", False, False),
+        ("abc", "sync", False, False),
+    ],
 )
 def test_quorum_alone_drops_a_standby_only_with_two_nodes_and_a_witness(nodes, mode, needs_fencing, retired):
     o = seen_by("a", "ab", away="b", membership=Membership(frozenset("ac"), needs_fencing=needs_fencing))
@@ -70,11 +91,19 @@ def test_a_primary_that_does_not_answer_changes_nothing():
 
 @pytest.mark.parametrize(
     ("name", "nodes", "status", "data_status"),
-    [("a", "ab", "PRI", "LATEST"), ("b", "ab", "HS:sync", "STREAMING|SYNC"), ("b", "abc", "HS:sync", "STREAMING|QUORUM")],
+    [
+        ("a", "ab", "PRI", "LATEST"),
+        ("b", "ab", "HS:sync", "STREAMING|SYNC"),
+        ("b", "abc", "HS:sync", "STREAMING|QUORUM"),
+    ],
 )
 def test_only_a_node_with_every_commit_has_such_a_data_status(name, nodes, status, data_status):
     found = attributes.of_node(seen_by(name, nodes))
-    assert (found["postgresql-status"], found["postgresql-data-status"], found["pgha-current"]) == (status, data_status, "yes")
+    assert (found["postgresql-status"], found["postgresql-data-status"], found["pgha-current"]) == (
+        status,
+        data_status,
+        "yes",
+    )
 
 
 def test_a_standby_that_returns_alone_has_no_score_and_is_not_current():
@@ -118,7 +147,7 @@ def test_records_and_reports_survive_as_text_and_with_unknown_keys():
     assert serialization.read_record(text.replace("{", '{"later": 1,', 1)) == one.record
 
 
-@pytest.mark.parametrize("text", ["", "{}", "[]", "{\"config\": 1}", "\0"])
+@pytest.mark.parametrize("text", ["", "{}", "[]", '{"config": 1}', "\0"])
 def test_a_damaged_record_has_no_vote(text):
     assert serialization.read_record(text).data is Data.NEW
     assert serialization.read_report(text) is None
