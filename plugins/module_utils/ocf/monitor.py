@@ -109,7 +109,7 @@ class Monitor:
             with contextlib.suppress(Exception):
                 self.close()
             # An error without a cause from the driver is a timeout.
-            self.silent_since = None if failed.__cause__ else since or self._clock()
+            self.silent_since = (since or self._clock()) if failed.__cause__ is None else None
             return None
         self.silent_since = None
         return rows

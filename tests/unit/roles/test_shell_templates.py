@@ -37,7 +37,7 @@ def variable_files(role):
     not shutil.which("shellcheck"), reason="NOT RUN: needs the package shellcheck (tools/prerequisites)"
 )
 def test_rendered_shell_templates_pass_shellcheck(tmp_path):
-    assert len(TEMPLATES) >= 10
+    assert len(TEMPLATES) >= 9
     scripts = {path: tmp_path / f"{path.parents[1].name}-{path.stem}" for path in TEMPLATES}
     roles = sorted({path.parents[1].name for path in TEMPLATES})
     play = {

@@ -72,7 +72,7 @@ class Pair:
                 )
             elif argv[0] == "corosync-quorumtool":
                 return Completed(0, f"Quorate: {'Yes' if self.quorate else 'No'}\n", "")
-            return run(argv, **options) if "/pg_" in words else Completed(0, "", "")
+            return run(argv, timeout=60, env=options.get("env")) if "/pg_" in words else Completed(0, "", "")
 
         return answer
 
@@ -162,6 +162,7 @@ def test_a_standby_without_quorum_gives_up_its_admission(pair):
     store = Store(pair.settings["n2"])
     before, pair.parted, pair.quorate = store.token(), True, False
     pair.until(lambda: store.token() != before, "it has a new token")
+    assert store.token() not in ("", *pair.record("n2").config.admitted.values())
 
 
 def test_a_candidate_fetches_wal_under_a_name_that_no_commit_waits_for(pair):

@@ -147,10 +147,16 @@ def test_an_acceptable_reason_does_not_keep_a_standby_from_being_chosen() -> Non
     assert choose(situation(LONG, standby())) == "n2"
 
 
-def test_the_refusal_explains_how_to_change_the_synchronous_standby() -> None:
-    several = primary(replica("n2"), replica("n3", sync_state="async"))
-    refused = judged(several, standby("n2"), standby("n3"), target="n3")
-    assert "crm node standby n2" in str(refused.reasons)
+def test_the_highest_priority_is_chosen_and_a_priority_of_zero_is_refused() -> None:
+    def with_priority(name: str, priority: int) -> dict[str, Any]:
+        server = standby(name)
+        return {**server, "attributes": {**server["attributes"], "pgha-priority": str(priority)}}
+
+    old_primary = primary(replica("n2", lag_bytes=500), replica("n3", lag_bytes=100), replica("n4"))
+    servers = [old_primary, with_priority("n2", 5), standby("n3"), with_priority("n4", 0)]
+    assert choose(situation(*servers)) == "n2"
+    refused = judged(*servers, target="n4")
+    assert "pgha_failover_priority of n4 is 0" in str(refused.reasons)
 
 
 def test_a_node_with_known_damage_takes_over_only_if_that_is_accepted():
