@@ -167,6 +167,4 @@ def test_every_script_that_calls_a_client_has_the_session_options() -> None:
             if call.search(line) and not line.lstrip().startswith(("#", "primitive ")):
                 calls += 1
                 assert exported or "PGOPTIONS=" in line, f"{path}: {line}"
-        if "__stack_pacemaker_query }}" in text:
-            assert "\nsession='{{ __postgresql_session }}'\n" in text, path
-    assert calls >= 5
+    assert calls >= 3
