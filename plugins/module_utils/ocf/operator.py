@@ -11,6 +11,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import re
+import time
 from pathlib import Path
 
 from ..common.errors import PghaError
@@ -49,7 +50,8 @@ def force(settings: Settings, runner: Runner, *, check: bool = False) -> bool:
         pending = config.primary == settings.name and not config.start and config.lossy_term == config.term
         if pending and max(highest, record.term) <= config.term and record.data is Data.COMPLETE:
             return record
-        return election.forced(record, settings.name, highest)
+        # A lost node may have been forced too, from the same term. The clock lets the later decision win.
+        return election.forced(record, settings.name, max(highest, int(time.time())))
 
     store = Store(settings)
     processes = Processes(instance.data) if (instance := store.instance()) else None

@@ -25,3 +25,13 @@ def test_each_change_is_made_once_and_not_in_check_mode(tmp_path, monkeypatch):
 def test_it_does_nothing_without_the_resource_agent(monkeypatch):
     monkeypatch.setattr(operator, "installed", lambda: None)
     assert _pgsql_record.work("primary", check=False) == {"changed": False}
+
+
+def test_the_later_of_two_forced_promotions_wins_although_neither_node_knew_of_the_other(tmp_path, monkeypatch):
+    terms = []
+    for name, now in (("n1", 1_800_000_000), ("n2", 1_800_000_060)):
+        monkeypatch.setattr("time.time", lambda now=now: now)
+        settings = Settings(name, "/bin", record_directory=str(tmp_path / name), run_directory=str(tmp_path / "run"))
+        operator.force(settings, lambda *_given, **_options: Completed(102, "", ""))
+        terms.append(Store(settings).record().config.term)
+    assert terms[0] < terms[1]
