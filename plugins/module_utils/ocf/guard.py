@@ -152,7 +152,10 @@ class Guard:
 
     def _answer_promotion(self, o: Observation, promotion: Promotion) -> None:
         promoted = o.own.postgres is Postgres.PRIMARY and o.config.primary == o.name
-        if (answer := requests.OK if promoted else self._refusal(o, promotion)) and (not promoted or o.config.start):
+        if promoted and not o.config.start:
+            # The standbys cannot follow until the start of the term is announced.
+            return
+        if answer := requests.OK if promoted else self._refusal(o, promotion):
             LOG.warning("%s", "promoted" if promoted else f"not promoted: {answer}")
             _reply(promotion.client, answer)
             self._promotion = None

@@ -161,8 +161,9 @@ class Node:
                 LOG.warning("streaming from %s", upstream.name or "no node")
         if o.own.candidate:
             changed |= files.remove_overrides()
-        changed |= files.set_synchronous(decide.quorum(o).setting)
-        if o.setting not in (None, decide.quorum(o).setting):
+        setting = decide.quorum(o).setting
+        changed |= files.set_synchronous(setting)
+        if o.setting not in (None, setting):
             changed |= files.include()
         return changed
 

@@ -58,15 +58,14 @@ def force(settings: Settings, runner: Runner, *, check: bool = False) -> bool:
     runs = processes is not None and processes.postmaster() is not None and not processes.is_standby()
     if runs and decide.may_be_primary(store.record(), settings.name):
         return False
-    changed = change(store.record()) != store.record() if check else store.update(change)
+    changed = store.update(change, check=check)
     requests.wake(store.socket)
     return changed
 
 
 def forget(settings: Settings, *, check: bool = False) -> bool:
     """Note that the data directory is about to be replaced or rewound; return whether that is new."""
-    store = Store(settings)
-    return decide.rebuilt(store.record()) != store.record() if check else store.update(decide.rebuilt)
+    return Store(settings).update(decide.rebuilt, check=check)
 
 
 def seeded(name: str, peers: list[str], setting: str, start: int) -> Record:

@@ -15,21 +15,10 @@ import time
 from collections.abc import Callable, Collection
 from pathlib import Path
 
-from ..postgres.shutdown import CONTROL_STATE, SHUT_DOWN, Shutdown
+from ..postgres.shutdown import Shutdown, has_shutdown_checkpoint, send_signal, text_of
 
 POLL_SECONDS = 0.005
 QUIT_SECONDS, KILL_SECONDS = 5.0, 10.0
-
-
-def _text(path: Path) -> str:
-    with contextlib.suppress(OSError):
-        return path.read_text(encoding="utf-8", errors="replace")
-    return ""
-
-
-def _signal(pid: int, number: signal.Signals) -> None:
-    with contextlib.suppress(ProcessLookupError):
-        os.kill(pid, number)
 
 
 def _within(seconds: float, condition: Callable[[], bool]) -> bool:
@@ -49,7 +38,7 @@ class Processes:
 
     def _is_ours(self, pid: int) -> bool:
         # A PID file survives a crash, and PIDs are reused.
-        if _text(Path(f"/proc/{pid}/comm")).strip() not in ("postgres", "postmaster"):
+        if text_of(Path(f"/proc/{pid}/comm")).strip() not in ("postgres", "postmaster"):
             return False
         try:
             return str(Path(f"/proc/{pid}/cwd").readlink()) in (self._real, f"{self._real} (deleted)")
@@ -61,7 +50,7 @@ class Processes:
         return [int(one.name) for one in os.scandir("/proc") if one.name.isdigit() and self._is_ours(int(one.name))]
 
     def _pid_file(self) -> list[str]:
-        return [line.strip() for line in _text(self._data / "postmaster.pid").split("\n")]
+        return [line.strip() for line in text_of(self._data / "postmaster.pid").split("\n")]
 
     def postmaster(self) -> int | None:
         """Return the postmaster; None if there is none."""
@@ -84,7 +73,7 @@ class Processes:
 
     def has_receiver(self) -> bool:
         """Return whether a WAL receiver runs."""
-        return any("walreceiver" in _text(Path(f"/proc/{pid}/cmdline")) for pid in self.all())
+        return any("walreceiver" in text_of(Path(f"/proc/{pid}/cmdline")) for pid in self.all())
 
     def is_standby(self) -> bool:
         """Return whether a running server is in recovery: a promotion removes the file before it accepts writes."""
@@ -92,14 +81,14 @@ class Processes:
 
     def was_shut_down(self) -> bool:
         """Return whether a stopped server has written its shutdown checkpoint."""
-        with contextlib.suppress(OSError), (self._data / "global" / "pg_control").open("rb") as control:
-            return CONTROL_STATE.unpack(control.read(CONTROL_STATE.size))[0] in SHUT_DOWN
+        with contextlib.suppress(OSError):
+            return has_shutdown_checkpoint(self._data)
         return False
 
     def reload(self) -> None:
         """Make the server read its configuration."""
         if pid := self.postmaster():
-            _signal(pid, signal.SIGHUP)
+            send_signal(pid, signal.SIGHUP)
 
     def shut_down(self, seconds: float, spared: Collection[int] | None) -> None:
         """Try a fast shutdown.
@@ -116,7 +105,7 @@ class Processes:
                 shutdown.step()
             return not shutdown.runs()
 
-        _signal(pid, signal.SIGINT)
+        send_signal(pid, signal.SIGINT)
         _within(seconds, stopped)
 
     def kill(self) -> bool:
@@ -125,13 +114,13 @@ class Processes:
         A backend in a long computation does not notice the death of its postmaster, and would block the next start.
         """
         if pid := self.postmaster():
-            _signal(pid, signal.SIGQUIT)
+            send_signal(pid, signal.SIGQUIT)
             _within(QUIT_SECONDS, lambda: self.postmaster() is None)
 
         def none_left() -> bool:
             left = self.all()
             for one in left:
-                _signal(one, signal.SIGKILL)
+                send_signal(one, signal.SIGKILL)
             return not left
 
         return _within(KILL_SECONDS, none_left)

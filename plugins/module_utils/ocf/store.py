@@ -74,8 +74,10 @@ class Store:
         """Store the record durably. The caller holds the lock."""
         write_atomically(self._record, record_text(record), 0o600)
 
-    def update(self, change: Callable[[Record], Record]) -> bool:
-        """Change the record; return whether it differs."""
+    def update(self, change: Callable[[Record], Record], *, check: bool = False) -> bool:
+        """Change the record; return whether it differs, or in check mode whether it would."""
+        if check:
+            return change(before := self.record()) != before
         with self.locked():
             before = self.record()
             if (after := change(before)) != before:

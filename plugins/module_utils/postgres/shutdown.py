@@ -41,8 +41,8 @@ SHUT_DOWN = (1, 2)
 """DB_SHUTDOWNED and DB_SHUTDOWNED_IN_RECOVERY."""
 
 
-def _text(path: Path) -> str:
-    # Processes and pid files come and go while they are read.
+def text_of(path: Path) -> str:
+    """Return a file's text, or an empty string: processes and PID files come and go while they are read."""
     with contextlib.suppress(OSError):
         return path.read_text(encoding="utf-8", errors="replace")
     return ""
@@ -50,13 +50,20 @@ def _text(path: Path) -> str:
 
 def _parent(pid: int) -> int | None:
     """Return the parent of a process; None when it has ended."""
-    fields = _text(Path(f"/proc/{pid}/stat")).rpartition(")")[2].split()
+    fields = text_of(Path(f"/proc/{pid}/stat")).rpartition(")")[2].split()
     return int(fields[1]) if fields and fields[0] != "Z" else None
 
 
-def _signal(pid: int, number: signal.Signals) -> None:
+def send_signal(pid: int, number: signal.Signals) -> None:
+    """Signal a process, unless it has ended."""
     with contextlib.suppress(ProcessLookupError):
         os.kill(pid, number)
+
+
+def has_shutdown_checkpoint(data: Path) -> bool:
+    """Return whether the control file records a completed shutdown."""
+    with (data / "global" / "pg_control").open("rb") as control:
+        return CONTROL_STATE.unpack(control.read(CONTROL_STATE.size))[0] in SHUT_DOWN
 
 
 class Shutdown:
@@ -71,7 +78,7 @@ class Shutdown:
         self, data: Path, spared: Collection[int], first: Collection[int] = (), archiver_seconds: float | None = None
     ) -> None:
         self._data, self._spared, self._first, self._archiver_seconds = data, set(spared), set(first), archiver_seconds
-        pid = _text(data / "postmaster.pid").partition("\n")[0]
+        pid = text_of(data / "postmaster.pid").partition("\n")[0]
         self.postmaster = int(pid) if pid.isdigit() else 0
         self.began: float | None = None
         self._next = 0.0
@@ -91,12 +98,8 @@ class Shutdown:
         return all(_parent(pid) == self.postmaster for pid in self._spared)
 
     def _is_stopping(self) -> bool:
-        lines = _text(self._data / "postmaster.pid").split("\n")
+        lines = text_of(self._data / "postmaster.pid").split("\n")
         return lines[0] == str(self.postmaster) and [line.strip() for line in lines[7:8]] == ["stopping"]
-
-    def _has_checkpoint(self) -> bool:
-        with (self._data / "global" / "pg_control").open("rb") as control:
-            return CONTROL_STATE.unpack(control.read(CONTROL_STATE.size))[0] in SHUT_DOWN
 
     def step(self) -> None:
         """Terminate overdue processes. Call this often; it does not block."""
@@ -108,22 +111,22 @@ class Shutdown:
         waited = now - self.began
         candidates = self._first if waited < GRACE_SECONDS else [int(one.name) for one in Path("/proc").glob("[0-9]*")]
         children = {pid for pid in candidates if _parent(pid) == self.postmaster}
-        archivers = {pid for pid in children if ARCHIVER.match(_text(Path(f"/proc/{pid}/cmdline")))}
+        archivers = {pid for pid in children if ARCHIVER.match(text_of(Path(f"/proc/{pid}/cmdline")))}
         # The checkpointer, the logger and the I/O workers ignore SIGTERM; the others have already been signalled.
         for pid in children - archivers - self._spared:
-            _signal(pid, signal.SIGTERM)
+            send_signal(pid, signal.SIGTERM)
         overdue = self._archiver_seconds is not None and waited >= self._archiver_seconds
         # The postmaster treats a killed archiver as a crash, so wait until the standbys have the shutdown checkpoint.
-        if overdue and archivers and not children & self._spared and self._has_checkpoint():
+        if overdue and archivers and not children & self._spared and has_shutdown_checkpoint(self._data):
             self._kill_at = self._kill_at or now + KILL_SECONDS
             for pid in archivers:
                 # Its process group, with the archive command.
-                _signal(-pid, signal.SIGTERM if now < self._kill_at else signal.SIGKILL)
+                send_signal(-pid, signal.SIGTERM if now < self._kill_at else signal.SIGKILL)
 
 
 def _archive_command(postmaster: int) -> str:
     """Return the server's archive_command if it would not run on a standby; otherwise an empty string."""
-    program, *words = _text(Path(f"/proc/{postmaster}/cmdline")).rstrip("\0").split("\0")
+    program, *words = text_of(Path(f"/proc/{postmaster}/cmdline")).rstrip("\0").split("\0")
 
     def setting(name: str) -> str:
         return subprocess.run([program, "-C", name, *words], capture_output=True, text=True, check=False).stdout.strip()
