@@ -185,13 +185,17 @@ molecule-%: venv programs ## One scenario, such as molecule-pacemaker (RELEASE=b
 	molecule destroy -s $* && molecule test -s $*
 
 .PHONY: soak
-soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|patroni MINUTES=30 SEED= RELEASE=)
-	@PYTHONPATH=$(COLLECTIONS) python -m tests.soak $(STACK) --release $(RELEASE) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED))
+soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|patroni NODES=2|3 MINUTES=30 SEED= RELEASE=)
+	@PYTHONPATH=$(COLLECTIONS) python -m tests.soak $(STACK) --release $(RELEASE) $(if $(NODES),--nodes $(NODES)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED))
 
 .PHONY: bench
 bench: venv ## Measure deploy time, write outages idle and under load, the agent's cost, and DRBD resync and commit rates (STACK= RELEASE=; with PROXY= or BACKUP=yes as bench-proxies or bench-backups)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench$(if $(PROXY),.proxies,$(if $(WITH_BACKUP),.backups))
-	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) bench-busy bench-playbooks)
+	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) bench-busy bench-playbooks $(if $(filter pacemaker,$(STACK)),bench-resource-agent))
+
+.PHONY: bench-resource-agent
+bench-resource-agent: venv ## Measure the write outages and the idle cost of the stack pacemaker, beside release 0.2.0 (NODES="2 3" RELEASE=)
+	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.resource_agent $(NODES)
 
 .PHONY: bench-playbooks
 bench-playbooks: venv ## Measure deploys, a restore and the start of a switchover, beside release 0.2.0 (STACK= RELEASE=)

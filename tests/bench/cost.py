@@ -106,3 +106,12 @@ def costs(servers: Sequence[Server], seconds: float = SECONDS, unit: str = "pgha
     time.sleep(seconds)
     after = samples(servers, unit)
     return {name: between(sample, after[name]) for name, sample in before.items()}
+
+
+def unit_costs(servers: Sequence[Server], units: Sequence[str]) -> list[dict[str, Cost]]:
+    """Return for each node the cost of those of these services that run there."""
+    states = servers[0].ssh(f"systemctl is-active {' '.join(units)}").stdout.split()
+    active = [unit for unit, state in zip(units, states, strict=True) if state == "active"]
+    with ThreadPoolExecutor(len(active)) as pool:
+        found = dict(zip(active, pool.map(lambda unit: costs(servers, unit=unit), active), strict=True))
+    return [{unit: found[unit][server.name] for unit in active} for server in servers]

@@ -5,20 +5,8 @@
 
 from ansible_collections.pgha.cluster.tests.support import faults, steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import Example
+from ansible_collections.pgha.cluster.tests.support.examples import THIRD_NODE, Example
 
-THIRD_NODE = """
-pgha_database:
-  hosts:
-    db3:
-      ansible_host: {prefix}.2.13
-      pgha_addresses: {public: {prefix}.0.13, replication: {prefix}.1.13, management: {prefix}.2.13}
-      pgha_fence_devices:
-        - name: fence-db3
-          agent: fence_ipmilan
-          options: {ip: {prefix}.2.113, username: fencing, lanplus: 1}
-          secrets: {password: "{{ vault_fence_db3_password }}"}
-"""
 EXAMPLE = Example("pacemaker", "jthree", "10.155", "trixie", (THIRD_NODE,))
 
 

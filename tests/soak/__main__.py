@@ -12,17 +12,20 @@ import argparse
 import secrets
 import signal
 import time
+from dataclasses import replace
 
 from ..support.application import application_on, must_deploy_and_start
-from ..support.examples import Example, on_a_lab
+from ..support.examples import THIRD_NODE, Example, on_a_lab
 from .events import EVENTS, sequence
 
 STACKS = ("pacemaker", "keepalived", "vote", "patroni")
 
 
-def soak(stack: str, release: str, minutes: float, seed: int) -> int:
+def soak(stack: str, release: str, nodes: int, minutes: float, seed: int) -> int:
     """Deploy, start events for this many minutes, and check the data; return the number of events."""
     example = Example(stack, f"s{stack}", f"10.{160 + STACKS.index(stack)}", release)
+    if nodes == 3:
+        example = replace(example, lab="sthree", prefix="10.164", additions=(THIRD_NODE,))
     with on_a_lab(example) as cluster, application_on(cluster) as application:
         print(f"Deploying. The inventory and the logs are in {cluster.work}", flush=True)
         must_deploy_and_start(application)
@@ -40,16 +43,20 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="make soak", description=__doc__)
     parser.add_argument("stack", choices=STACKS)
     parser.add_argument("--release", default="bookworm")
+    parser.add_argument("--nodes", type=int, choices=(2, 3), default=2)
     parser.add_argument("--minutes", type=float, default=30)
     parser.add_argument("--seed", type=int, default=secrets.randbelow(10**6))
     options = parser.parse_args()
+    if options.nodes == 3 and options.stack != "pacemaker":
+        parser.error("NODES=3 needs STACK=pacemaker")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     print(
-        f"To repeat: make soak STACK={options.stack} RELEASE={options.release} MINUTES={options.minutes:g} "
-        f"SEED={options.seed}",
+        f"To repeat: make soak STACK={options.stack} RELEASE={options.release} NODES={options.nodes} "
+        f"MINUTES={options.minutes:g} SEED={options.seed}",
         flush=True,
     )
-    print(f"{soak(options.stack, options.release, options.minutes, options.seed)} passed, 0 failed")
+    events = soak(options.stack, options.release, options.nodes, options.minutes, options.seed)
+    print(f"{events} passed, 0 failed")
 
 
 if __name__ == "__main__":

@@ -53,7 +53,19 @@ pgha_proxy:
       pgha_addresses: {public: {prefix}.0.21, management: {prefix}.2.21}
 """
 """An addition to an example: a host with every proxy."""
-
+THIRD_NODE = """
+pgha_database:
+  hosts:
+    db3:
+      ansible_host: {prefix}.2.13
+      pgha_addresses: {public: {prefix}.0.13, replication: {prefix}.1.13, management: {prefix}.2.13}
+      pgha_fence_devices:
+        - name: fence-db3
+          agent: fence_ipmilan
+          options: {ip: {prefix}.2.113, username: fencing, lanplus: 1}
+          secrets: {password: "{{ vault_fence_db3_password }}"}
+"""
+"""An addition to example_pacemaker."""
 
 COMPANY_NAMES = {"db1": "DB1.example.com", "db2": "DB2.example.com"}
 

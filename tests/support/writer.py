@@ -8,12 +8,28 @@ from __future__ import annotations
 
 import argparse
 import signal
+import socket
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Client, Timeouts
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Client, NoAnswerError, Timeouts
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import Writer
 
 from .client import login
+
+RETRY_SECONDS = 0.1
+
+
+class EagerClient(Client):
+    """Repeats a lost SYN after a tenth of a second, where the kernel waits for a whole one."""
+
+    def connect(self, address: str = "") -> None:
+        """Connect if the port answers."""
+        address = address or next(self.hosts)
+        try:
+            socket.create_connection((address, self.login.port), RETRY_SECONDS).close()
+        except OSError as error:
+            raise NoAnswerError(str(error)) from error
+        super().connect(address)
 
 
 def main() -> None:
@@ -26,9 +42,11 @@ def main() -> None:
     parser.add_argument("--interval", type=float, default=0.01)
     parser.add_argument("--seconds", type=float, default=600.0)
     parser.add_argument("--answer-seconds", type=float, default=Timeouts.answer)
+    parser.add_argument("--eager", action="store_true")
     arguments = parser.parse_args()
     timeouts = Timeouts(answer=arguments.answer_seconds)
-    client = Client(arguments.address, login(arguments.port), timeouts, f"writer {arguments.name}")
+    kind = EagerClient if arguments.eager else Client
+    client = kind(arguments.address, login(arguments.port), timeouts, f"writer {arguments.name}")
     with arguments.ledger.open("x", encoding="utf-8") as ledger:
         writer = Writer(client, arguments.name, ledger)
         signal.signal(signal.SIGTERM, writer.stop)

@@ -1,0 +1,127 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The write outages and the idle cost of the stack pacemaker, beside release 0.2.0.
+
+The release deploys its example and is measured. This tree then migrates that cluster under load, and is measured.
+The arguments are the numbers of nodes (2 and 3), PGHA_RELEASE is the Debian release, and PGHA_BENCH_RUNS the runs (3).
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import lost_commits
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.observer import TABLE as OBSERVED
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE as WRITTEN
+from ansible_collections.pgha.cluster.tests.bench.compare import after
+from ansible_collections.pgha.cluster.tests.bench.cost import unit_costs
+from ansible_collections.pgha.cluster.tests.bench.figures import shown
+from ansible_collections.pgha.cluster.tests.support import faults, releases, steps
+from ansible_collections.pgha.cluster.tests.support.examples import SHOP, THIRD_NODE, Example, ExampleCluster, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.lab import Server
+from ansible_collections.pgha.cluster.tests.support.playbooks import Playbooks
+
+Figures = Mapping[str, Sequence[float]]
+Fault = Callable[[ExampleCluster], contextlib.AbstractContextManager[None]]
+DEADLINE_SECONDS = 300
+OURS = ("pgha-guard", "pgha-watch", "pgha-recall")
+STACK = ("pacemaker", "corosync", "corosync-qdevice", *OURS)
+
+
+def awaited_standby(cluster: ExampleCluster) -> Server:
+    """Return a standby that commits wait for."""
+    lines = cluster.standbys(cluster.primary())
+    return cluster.lab[next(line.split()[0] for line in lines if line.endswith((" sync", " quorum")))]
+
+
+FAULTS: Mapping[str, tuple[Fault, tuple[int, ...]]] = {
+    "Switchover": (lambda cluster: after(lambda: cluster.playbooks.must("switchover")), (2, 3)),
+    "`kill -9`": (lambda cluster: faults.killed(cluster.primary(), "postgres"), (2, 3)),
+    "Shutdown of the primary's host": (lambda cluster: faults.shut_down(cluster.primary()), (2,)),
+    "Power cut": (lambda cluster: faults.power_cut(cluster.primary()), (2, 3)),
+    "Power cut of one standby": (lambda cluster: faults.power_cut(awaited_standby(cluster)), (3,)),
+}
+"""Each fault, and the numbers of nodes with which it is measured."""
+
+
+def outage(cluster: ExampleCluster, fault: Fault) -> float:
+    """Return the longest time without a commit until the cluster has healed. No commit may be lost."""
+    traffic = cluster.traffic("bench")
+    traffic.interval, traffic.eager = None, True
+    with traffic:
+        began = time.monotonic()
+        with fault(cluster):
+            traffic.wait_writes(time.monotonic(), DEADLINE_SECONDS, "clients commit again")
+        cluster.wait_healthy(DEADLINE_SECONDS)
+        traffic.wait_writes(time.monotonic(), DEADLINE_SECONDS, "clients commit on the recovered cluster")
+        seconds = traffic.outages(began)[0]
+    assert not lost_commits(traffic.ledger(), cluster.rows(traffic))
+    return seconds
+
+
+def measure(cluster: ExampleCluster, runs: int) -> Figures:
+    """Measure each fault repeatedly, and the idle cost of each node."""
+    figures = defaultdict(list)
+    for name, (fault, counts) in list(FAULTS.items()) * runs:
+        if len(cluster.database) in counts:
+            figures[f"{name} [s]"].append(seconds := outage(cluster, fault))
+            print(f"{name}: {seconds:.2f} s", flush=True)
+    for costs in unit_costs(cluster.servers(), STACK):
+        figures["Idle stack [% of a core]"].append(sum(cost.percent for cost in costs.values()))
+        figures["Memory of our services [MB]"].append(sum(costs[unit].megabytes for unit in OURS if unit in costs))
+    return figures
+
+
+def migrate(cluster: ExampleCluster) -> float:
+    """Deploy this tree, which must restart nothing; return the write outage."""
+
+    def instances() -> tuple[object, ...]:
+        return cluster.roles(), [cluster.must_sql(server, steps.STARTED) for server in cluster.servers()]
+
+    before = instances()
+    cluster.playbooks = Playbooks(cluster.inventory, cluster.playbooks.variables)
+    seconds = outage(cluster, lambda _cluster: after(lambda: cluster.playbooks.must("deploy")))
+    assert instances() == before
+    return seconds
+
+
+def compare(nodes: int, tree: Path, runs: int) -> str:
+    """Measure both on a new lab, and return the table in Markdown."""
+    debian, additions = os.environ.get("PGHA_RELEASE", "bookworm"), (THIRD_NODE,) * (nodes - 2)
+    with on_a_lab(Example("pacemaker", f"agent{nodes}", f"10.{165 + nodes}", debian, additions, tree=tree)) as cluster:
+        cluster.playbooks = releases.playbooks_of(tree, cluster.inventory, cluster.playbooks.variables)
+        users = [{"name": SHOP, "password": cluster.password}]
+        cluster.declare("users", {"pgha_users": users, "pgha_databases": [{"name": SHOP, "owner": SHOP}]})
+        cluster.playbooks.must("deploy")
+        cluster.wait_healthy(DEADLINE_SECONDS)
+        cluster.must_sql(cluster.primary(), f"SET ROLE {SHOP}; {WRITTEN}; {OBSERVED};", SHOP)
+        release = measure(cluster, runs)
+        migration = migrate(cluster)
+        ours = measure(cluster, runs)
+    rows = [[f"{nodes} nodes, {debian}, median (min to max) of {runs}", "This tree", "0.2.0"], ["---"] * 3]
+    rows += [[name, shown(ours[name], 2), shown(release[name], 2)] for name in ours]
+    rows.append(["The migration [s]", f"{migration:.2f}", ""])
+    return "\n".join(f"| {' | '.join(cells)} |" for cells in rows)
+
+
+def main() -> None:
+    """Print a table for each number of nodes."""
+    counts = sys.argv[1:] or ["2", "3"]
+    if not set(counts) <= {"2", "3"}:
+        sys.exit("NODES must be 2, 3 or both.")
+    with tempfile.TemporaryDirectory() as directory:
+        tree = releases.export(releases.RELEASE_0_2_0, Path(directory))
+        for nodes in counts:
+            print(f"\n{compare(int(nodes), tree, int(os.environ.get('PGHA_BENCH_RUNS', '3')))}\n", flush=True)
+
+
+if __name__ == "__main__":
+    main()
