@@ -23,6 +23,8 @@ from .rejoin.plan import Situation
 from .snapshot import PRIMARY, STANDBY, ManagerView
 
 SERVICES = ("postgresql", "application")
+SOURCE_VIPS = ("replication-address", "write-address")
+"""A rejoin connects to the first of these that the cluster has."""
 LOWEST_DISK_SCORE = 10
 """The promotion score of an UpToDate DRBD disk is at least this."""
 _MOVE = "configuration/constraints/rsc_location[@id='cli-prefer-service']"
@@ -49,10 +51,9 @@ class _Member:
     def in_service(self) -> bool:
         return self.online and not self.has("standby") and not self.has("maintenance")
 
-    @property
-    def runs_service(self) -> bool:
-        """Whether the last operation on the service was a successful start, or a probe that found it running."""
-        last = {f"{name}_last_0" for name in SERVICES}
+    def runs(self, *resources: str) -> bool:
+        """Return whether the last operation on one of them was a successful start, or a probe that found it running."""
+        last = {f"{name}_last_0" for name in resources}
         return any(
             one.get("id") in last and one.get("operation") != "stop" and one.get("rc-code") == "0"
             for one in self.state.iter("lrm_rsc_op")
@@ -72,7 +73,7 @@ def _members(cib: ET.Element) -> dict[str, _Member]:
 
 def _is_primary(member: _Member, config: NodeConfig) -> bool:
     # pgha-guard sets PRI at the promotion. Pacemaker's own role follows seconds later.
-    return member.online and (member.attributes.get(STATUS) == "PRI" if config.streaming else member.runs_service)
+    return member.online and (member.attributes.get(STATUS) == "PRI" if config.streaming else member.runs(*SERVICES))
 
 
 def _could_take_over(member: _Member, cib: ET.Element, config: NodeConfig) -> bool:
@@ -132,7 +133,8 @@ def situation_of(
     :param doubt: why it may hold acknowledged commits that the primary lacks.
     :param resuming: an automatic rejoin has removed ``pgha-data`` and has not finished.
     """
-    own = _members(cib).get(config.name)
+    members = _members(cib)
+    own = members.get(config.name)
     if own is None or not view.running or not config.streaming or "pgha-leaving" in own.attributes:
         return Situation()
     # Until a start has failed, the resource agent may find that the data can stream as it is.
@@ -143,4 +145,7 @@ def situation_of(
         # Only a node that has joined the primary's partition has the current CIB.
         return Situation(needed=True, obstacle="there is no primary to stream from")
     obstacle = "maintenance mode or standby mode is on" if view.paused or view.switchover or not own.in_service else ""
+    vips = [name for name in SOURCE_VIPS if cib.find(f"configuration/resources/primitive[@id='{name}']") is not None]
+    if not obstacle and vips and not members[view.primary].runs(vips[0]):
+        obstacle = "the primary does not have its VIP yet"
     return Situation(needed=True, doubt=doubt, obstacle=obstacle)

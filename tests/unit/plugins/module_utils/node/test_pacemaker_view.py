@@ -69,6 +69,17 @@ def test_it_needs_a_primary_and_no_maintenance(root):
     assert situation(root).obstacle
 
 
+def test_it_waits_for_the_vip_that_it_connects_to():
+    root = cib(READY)
+    ET.SubElement(root.find("configuration/resources"), "primitive", id="replication-address")
+    primary = root.find("status/node_state[@id='1']")
+    for old in primary.iterfind(".//lrm_resource[@id='replication-address']"):
+        old.clear()
+    assert situation(root).obstacle
+    ET.SubElement(primary, "lrm_rsc_op", {"id": "replication-address_last_0", "operation": "start", "rc-code": "0"})
+    assert not situation(root).obstacle
+
+
 def test_the_data_is_declared_ready_last(tmp_path):
     calls = []
 
