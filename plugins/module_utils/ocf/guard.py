@@ -37,9 +37,9 @@ from .stalls import StallDetector
 from .store import Store
 
 USAGE = "usage: pgha-guard serve|show [SETTINGS_FILE]"
-PROMOTING_SECONDS, VOTING_PAUSE, SHORTEST_PAUSE, LONGEST_PAUSE = 0.005, 0.03, 0.2, 1.0
-STOPPED_SECONDS = 3.0
-"""A stopped primary writes its attributes this late: a change aborts the transition that promotes its successor."""
+PROMOTING_SECONDS, VOTING_PAUSE, WAITING_PAUSE, SHORTEST_PAUSE, LONGEST_PAUSE = 0.005, 0.03, 0.1, 0.2, 1.0
+QUIET_SECONDS = 3.0
+"""During a failover the other nodes write their attributes this late: a change aborts Pacemaker's transition."""
 IDLE_REPORT_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
 SHORTEST_VIEW_SECONDS = 0.4
 MEMBERSHIP_SECONDS = 15.0
@@ -94,11 +94,16 @@ class Guard:
         self._view: View | None = None
         self._written: dict[tuple[str, str], str | None] = {}
         self._seen: object = None
-        self._settled = self._leads = self._may_vote = self._promotes = False
-        self._ran_at, self._token = -1e9, ""
+        self._last: Observation | None = None
+        self._settled = self._may_vote = False
+        self._ran_at = self._elected_at = -1e9
         self._inquorate_since: float | None = None
         self._changed_at = self._members_changed_at = clock()
         self._reports_at = self._view_at = -1e9
+
+    @property
+    def _leads(self) -> bool:
+        return self._last is not None and self._last.own.postgres is Postgres.PRIMARY
 
     def _view_pause(self, now: float) -> float:
         """Only a primary that changes its quorum, and a node that may have lost its own, need a recent view."""
@@ -108,9 +113,9 @@ class Guard:
         return IDLE_VIEW_SECONDS if self._settled else IDLE_REPORT_SECONDS
 
     def _read_view(self, now: float) -> None:
-        if now - self._view_at < self._view_pause(now) or (
-            (self._promotion or self._may_vote) and self._view and now - self._changed_at < 2
-        ):
+        # Clients wait for the election and then for the VIPs, and neither needs a view.
+        electing = (self._promotion or self._may_vote) and now - self._changed_at < 2
+        if now - self._view_at < self._view_pause(now) or (self._view and (electing or now - self._elected_at < 1)):
             return
         self._view, self._view_at = self._cluster.view(), now
         if self._view is not None:
@@ -140,6 +145,12 @@ class Guard:
                     return
                 self._written[node, name] = value
 
+    def _would_delay_failover(self, o: Observation, now: float) -> bool:
+        if o.own.postgres is Postgres.STANDBY:
+            return now - self._elected_at < QUIET_SECONDS
+        # The successor's health endpoint says "primary" only when this node no longer claims that.
+        return not o.own.token and now - self._ran_at < QUIET_SECONDS and not o.primary_runs
+
     def _refusal(self, o: Observation, promotion: Promotion) -> str:
         if o.own.postgres is not Postgres.STANDBY:
             return f"PostgreSQL is {o.own.postgres}"
@@ -163,7 +174,7 @@ class Guard:
     def _step_node(self, node: Node, now: float) -> None:
         name, promotion = self._settings.name, self._promotion
         due = not self._settled or self._refreshing or promotion or now - self._reports_at > IDLE_REPORT_SECONDS
-        if due and not (promotion and self._promotes):
+        if due and not (promotion and self._last and election.may_promote(self._last)):
             self._reports, self._reports_at = self._cluster.reports(), now
         if self._leads:
             self._read_view(now)
@@ -179,18 +190,19 @@ class Guard:
         o = node.act(node.observe(others, membership, now - promotion.began if promotion else None))
         if promotion:
             self._answer_promotion(o, promotion)
-        self._promotes, self._leads = election.may_promote(o), o.own.postgres is Postgres.PRIMARY
+        before, self._last = self._last or o, o
+        if (before.record.term, before.config.start) != (o.record.term, o.config.start):
+            self._elected_at = now
         self._ran_at = now if self._leads else self._ran_at
         if self._reports.get(name) != o.own and self._cluster.publish(o.own):
             self._reports[name] = o.own
         if not self._leads:
             self._read_view(now)
-        just_stopped = not o.own.token and now - self._ran_at < STOPPED_SECONDS and not self._refreshing
-        if self._promotion is None and not just_stopped:
+        if self._promotion is None and (self._refreshing or not self._would_delay_failover(o, now)):
             self._write_attributes(o)
-        if o.own.token != self._token:
+        if o.own.token != before.own.token:
             # A start has changed attributes.
-            self._token, self._view_at = o.own.token, -1e9
+            self._view_at = -1e9
         self._note_changes(node, o)
 
     def _note_changes(self, node: Node, o: Observation) -> None:
@@ -239,7 +251,10 @@ class Guard:
         since = self._clock() - self._changed_at
         if self._promotion:
             return min(max(since / 20, PROMOTING_SECONDS), 0.1)
-        shortest = VOTING_PAUSE if self._may_vote else SHORTEST_PAUSE
+        shortest = WAITING_PAUSE if self._may_vote else SHORTEST_PAUSE
+        # Each poll starts a program, so only a vote that commits wait for is worth the shortest pause.
+        if self._may_vote and self._last and self._last.record.follows != self._last.record.term:
+            shortest = VOTING_PAUSE
         return LONGEST_PAUSE if self._settled else min(max(since / 20, shortest), LONGEST_PAUSE)
 
     def wait(self, listener: socket.socket, members: Members) -> None:

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import node, overtaken
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf import guard, node, overtaken
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.conf_files import ConfFiles
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.decide import Upstream
@@ -27,6 +27,7 @@ class Pair:
 
     def __init__(self, first, tmp_path):
         self.reports, self.parted, self.quorate, self.resets = {}, False, True, []
+        self.attributes = {}
         self.servers, self.settings, self.instances = {}, {}, {}
         for name in NAMES:
             home = first.directory / name
@@ -61,6 +62,8 @@ class Pair:
                 self.resets.append(name)
             elif "--private" in argv:
                 self.reports[name] = argv[2].removeprefix("--update=")
+            elif f"--node={name}" in argv:
+                self.attributes[name, argv[-2].removeprefix("--name=")] = argv[-1].removeprefix("--update=")
             elif "--all" in argv:
                 seen = [text for one, text in self.reports.items() if one == name or not self.parted]
                 return Completed(0, "".join(f'value="{text}"\n' for text in seen), "")
@@ -132,6 +135,16 @@ def test_a_former_primary_follows_after_a_shutdown_and_its_slots_are_dropped(pai
     pair.until(lambda: "n1" in pair.record("n1").config.admitted, "it is admitted")
     assert pair.servers["n1"].sql("SELECT count(*) FROM pg_replication_slots") == "0"
     assert pair.servers["n2"].sql("SELECT sync_state FROM pg_stat_replication") == "sync"
+
+
+def test_a_former_primary_withdraws_its_claim_when_its_successor_runs(pair, monkeypatch):
+    monkeypatch.setattr(guard, "QUIET_SECONDS", 600)
+    pair.resource("n1").demote()
+    pair.guards["n1"].step()
+    assert pair.attributes["n1", "postgresql-status"] == "PRI"
+    pair.promote("n2")
+    pair.guards["n1"].step()
+    assert [pair.attributes[name, "postgresql-status"] for name in NAMES] == ["STOP", "PRI"]
 
 
 def test_a_former_primary_with_more_wal_is_locked_out(pair, caplog):
