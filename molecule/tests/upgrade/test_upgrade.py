@@ -30,6 +30,8 @@ OBSERVE_SECONDS = 15
 OLD_AGENT_CODE = "/usr/lib/pgha/ansible_collections"
 OBSOLETE = (OLD_AGENT_CODE, "/usr/local/lib/pgha/python", "/run/pgha-bytecode")
 AGENT_FILES = "/usr/bin/pgha-agent /usr/lib/pgha/pgha-agent-hand /etc/pgha/agent.json"
+MIGRATION_STEPS = ("Install the resource agent on the primary", "Begin the first term", "Configure the cluster")
+"""Where the replacement of the resource agent is interrupted."""
 
 
 def instances(cluster: Cluster) -> dict[str, tuple[str, str]]:
@@ -84,6 +86,10 @@ def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, fault_
     with fault_log.run(cluster, "upgrade") as run:
         run.writes_return(30)
         run.mark_fault()
+        for task in () if with_agents else MIGRATION_STEPS:
+            assert cluster.playbooks.interrupted("deploy", task)
+            run.writes_return(30)
+            run.must_stay(OBSERVE_SECONDS)
         cluster.playbooks.must("deploy")
         again = cluster.playbooks.must("deploy", pgha_thorough=True)
         assert not again.changed, again.changes

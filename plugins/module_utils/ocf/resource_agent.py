@@ -29,7 +29,6 @@ from .processes import Processes
 from .settings import PATH, Instance, Settings
 from .store import Store
 
-PERMIT = Path("/usr/local/sbin/pgha-start-permit")
 CRASHED = "My data may be inconsistent: this former primary needs a rewind or a clone"
 AHEAD = "This standby is ahead of the primary, and needs a rewind or a clone"
 """Status recognises the first words of both."""
@@ -99,15 +98,15 @@ class Resource:
         self._store.renew_token(self._pacemaker)
 
     def _launch(self) -> None:
+        from ..postgres.start_guard import permitted  # noqa: PLC0415  # too slow for the actions of a failover
+
         one = self._instance
         options = f"-c config_file='{one.config}' -p {one.pgport} -k '{one.socketdir}'"
         pg_ctl = [f"{self._settings.bin_directory}/pg_ctl", "start", "-D", one.pgdata, "-l", one.logfile, "-o", options]
         argv = ["runuser", "-u", self._settings.owner, "--", "env", "--chdir=/", *pg_ctl, "-w", "-t", str(OPEN_SECONDS)]
         # The OOM killer then chooses a backend before the postmaster, whose protection they would inherit.
         environment = {"PG_OOM_ADJUST_FILE": "/proc/self/oom_score_adj"}
-        done = self._run(
-            [str(PERMIT), "run", *argv] if PERMIT.exists() else argv, timeout=self._left(), env=environment
-        )
+        done = self._run(permitted(argv), timeout=self._left(), env=environment)
         if self._processes.postmaster() is None:
             raise PghaError(f"Cannot start PostgreSQL: see {one.logfile}", said=done.stderr)
 

@@ -35,3 +35,15 @@ def test_the_later_of_two_forced_promotions_wins_although_neither_node_knew_of_t
         operator.force(settings, lambda *_given, **_options: Completed(102, "", ""))
         terms.append(Store(settings).record().config.term)
     assert terms[0] < terms[1]
+
+
+@pytest.mark.parametrize(
+    ("in_force", "complete", "expected"),
+    [('"n2"', "yes", "n2"), ('"n2"', "no", ""), ('"n2"', None, ""), ("", "yes", ""), (None, "yes", None)],
+)
+def test_before_the_migration_the_former_agent_names_the_last_standby(tmp_path, in_force, complete, expected):
+    if in_force is not None:
+        (tmp_path / "rep_mode.in_force").write_text(f"synchronous_standby_names = '{in_force}'\n")
+    if complete:
+        (tmp_path / "complete").write_text(f"{complete}\n")
+    assert operator.last_synchronous_standby(tmp_path / "pgsql.json", tmp_path) == expected
