@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module _pgsql_record, and the changes of the record behind it."""
 
+import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data

@@ -87,8 +87,8 @@ class Pair:
 
     def until(self, condition, what):
         def holds():
-            for guard in self.guards.values():
-                guard.step()
+            for one in self.guards.values():
+                one.step()
             return condition()
 
         wait_until(holds, 120, what)
