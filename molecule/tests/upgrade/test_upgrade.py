@@ -28,7 +28,7 @@ pytestmark = [
 # Long enough for every monitor to have run on the new files.
 OBSERVE_SECONDS = 15
 OLD_AGENT_CODE = "/usr/lib/pgha/ansible_collections"
-OBSOLETE = (OLD_AGENT_CODE, "/usr/local/lib/pgha/python", "/run/pgha-bytecode")
+OBSOLETE = (OLD_AGENT_CODE, "/usr/local/lib/pgha/python", "/run/pgha-bytecode", "/usr/local/lib/pgha/ocf-shellfuncs")
 AGENT_FILES = "/usr/bin/pgha-agent /usr/lib/pgha/pgha-agent-hand /etc/pgha/agent.json"
 MIGRATION_STEPS = ("Install the resource agent on the primary", "Begin the first term", "Configure the cluster")
 """Where the replacement of the resource agent is interrupted."""

@@ -10,6 +10,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import os
 import re
 import time
 from pathlib import Path
@@ -104,9 +105,9 @@ def take_over(settings: Settings, runner: Runner, *, check: bool = False) -> boo
 def remove_former_files(*, check: bool = False) -> bool:
     """Remove what release 0.2.0 kept around ocf:heartbeat:pgsql; return whether there was any."""
     programs = (Path(f"/usr/local/sbin/pgha-{name}") for name in FORMER_PROGRAMS.split())
-    found = [
-        path for path in (*programs, FORMER_STATE / "rep_mode.in_force", FORMER_STATE / "complete") if path.exists()
-    ]
+    libraries = (Path("/usr/local/lib/pgha", name) for name in ("ocf-shellfuncs", "shutdown.py"))
+    notes = (FORMER_STATE / "rep_mode.in_force", FORMER_STATE / "complete")
+    found = [path for path in (*programs, *libraries, *notes) if os.path.lexists(path)]
     for path in () if check else found:
         path.unlink()
     return bool(found)

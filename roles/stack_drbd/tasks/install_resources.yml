@@ -7,17 +7,22 @@
     public: true
   when: not (__stack_drbd_unit | bool)
 
-# Before the resource agent, which fails without the library.
-- name: Install pgha-watch and the OCF shell library
+- name: Install pgha-watch, and the program that pgha-pg-ctl stops PostgreSQL with
   ansible.builtin.include_role:
     name: pgha.cluster.common_pacemaker
+  vars:
+    __common_pacemaker_extra_programs:
+      /usr/local/lib/pgha/shutdown.py: postgres.shutdown
   when: not (__stack_drbd_unit | bool)
 
 - name: Install the resource agent and its psql and pg_ctl wrappers
   pgha.cluster.place:
     files:
       - {path: /usr/lib/ocf/resource.d/pgha, state: directory, mode: "0755"}
-      # Before the resource agent, whose running monitor calls it.
+      # Before the resource agent, whose running monitor uses them.
+      - path: /usr/local/lib/pgha/ocf-shellfuncs
+        mode: "0644"
+        content: "{{ lookup('ansible.builtin.file', 'ocf-shellfuncs', rstrip=false) }}"
       - path: "{{ __stack_drbd_psql }}"
         mode: "0755"
         content: "{{ lookup('ansible.builtin.template', 'pgha-psql.j2') }}"

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
 
-OVERRIDES = PROJECT / "roles/common_pacemaker/files/ocf-shellfuncs"
+OVERRIDES = PROJECT / "roles/stack_drbd/files/ocf-shellfuncs"
 PACKAGED = "action=$1; ocf_version_cmp() { return 9; }; ocf_local_nodename() { echo asked; }"
 
 
