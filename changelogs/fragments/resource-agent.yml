@@ -16,4 +16,5 @@ bugfixes:
   - pacemaker - a reload on an isolated primary could release commits that its successor lacked.
   - pacemaker - a backend that outlived its postmaster kept the node from rejoining, and so did ``ALTER SYSTEM SET recovery_target_timeline``.
   - pacemaker - a node that had rebooted before a slow fence device reported its success stayed out of the cluster.
+  - pacemaker - the automatic rejoin waits until the new primary has its VIP, so its first attempt no longer fails for that reason.
   - corosync - with three or more nodes, a lost node was detected only after 2.2 times the failure tolerance.

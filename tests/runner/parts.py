@@ -113,7 +113,6 @@ ALL = (
     Part("take_over-keepalived", "take_over", "keepalived", "ttakekeep", "10.114"),
     Part("take_over-pacemaker", "take_over", "pacemaker", "ttakepace", "10.115"),
     Part("take_over-vote", "take_over", "vote", "ttakevote", "10.116"),
-    # The pgsql resource agent starts many processes, which is slow under User-mode Linux. Beside another lab, its
-    # monitor can time out.
+    # Five deploys under User-mode Linux take both cores: another lab beside it runs four times slower.
     Part("watchdog", "watchdog", "watchdog", "twatchdog", "10.117", alone=True),
 )
