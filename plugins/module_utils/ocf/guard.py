@@ -41,7 +41,10 @@ PROMOTING_SECONDS, VOTING_PAUSE, WAITING_PAUSE, SHORTEST_PAUSE, LONGEST_PAUSE = 
 QUIET_SECONDS = 3.0
 """During a failover the other nodes write their attributes this late: a change aborts Pacemaker's transition."""
 IDLE_REPORT_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
-SHORTEST_VIEW_SECONDS = 0.4
+SHORTEST_VIEW_SECONDS, LONGEST_VIEW_SECONDS = 0.4, 2.0
+FRESH_VIEW_SECONDS = 2.5
+VOTE_SECONDS, VIP_SECONDS = 2.0, 1.0
+"""How long an election, and then the start of the VIPs, usually take at most."""
 MEMBERSHIP_SECONDS = 15.0
 """How long the CIB is watched after Corosync's membership has changed: fencing follows."""
 INQUORATE_SECONDS = 1.0
@@ -109,13 +112,15 @@ class Guard:
         """Only a primary that changes its quorum, and a node that may have lost its own, need a recent view."""
         watching = (self._leads and not self._settled) or now - self._members_changed_at < MEMBERSHIP_SECONDS
         if watching or self._view is None or not self._view.quorate:
-            return min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), 2.0)
+            return min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), LONGEST_VIEW_SECONDS)
         return IDLE_VIEW_SECONDS if self._settled else IDLE_REPORT_SECONDS
 
     def _read_view(self, now: float) -> None:
         # Clients wait for the election and then for the VIPs, and neither needs a view.
-        electing = (self._promotion or self._may_vote) and now - self._changed_at < 2
-        if now - self._view_at < self._view_pause(now) or (self._view and (electing or now - self._elected_at < 1)):
+        electing = (self._promotion or self._may_vote) and now - self._changed_at < VOTE_SECONDS
+        # Not on a standby, which must notice at once that it has lost the quorum.
+        elected = self._leads and now - self._elected_at < VIP_SECONDS
+        if now - self._view_at < self._view_pause(now) or (self._view and (electing or elected)):
             return
         self._view, self._view_at = self._cluster.view(), now
         if self._view is not None:
@@ -185,7 +190,7 @@ class Guard:
             _reply(promotion.client, "another node has been promoted in the meantime")
             promotion = self._promotion = None
         # A stale view must not let the primary drop a standby that has come back since.
-        fresh = self._view is not None and self._clock() - self._view_at < 2.5
+        fresh = self._view is not None and self._clock() - self._view_at < FRESH_VIEW_SECONDS
         membership = self._view.membership if self._view and fresh else Membership()
         o = node.act(node.observe(others, membership, now - promotion.began if promotion else None))
         if promotion:
@@ -247,15 +252,18 @@ class Guard:
         else:
             client.close()
 
+    def _shortest_pause(self) -> float:
+        """Each poll starts a program, so only a vote that commits wait for is worth a very short pause."""
+        if not self._may_vote:
+            return SHORTEST_PAUSE
+        voting = self._last is not None and self._last.record.follows != self._last.record.term
+        return VOTING_PAUSE if voting else WAITING_PAUSE
+
     def _pause(self) -> float:
-        since = self._clock() - self._changed_at
+        growing = (self._clock() - self._changed_at) / 20
         if self._promotion:
-            return min(max(since / 20, PROMOTING_SECONDS), 0.1)
-        shortest = WAITING_PAUSE if self._may_vote else SHORTEST_PAUSE
-        # Each poll starts a program, so only a vote that commits wait for is worth the shortest pause.
-        if self._may_vote and self._last and self._last.record.follows != self._last.record.term:
-            shortest = VOTING_PAUSE
-        return LONGEST_PAUSE if self._settled else min(max(since / 20, shortest), LONGEST_PAUSE)
+            return min(max(growing, PROMOTING_SECONDS), WAITING_PAUSE)
+        return LONGEST_PAUSE if self._settled else min(max(growing, self._shortest_pause()), LONGEST_PAUSE)
 
     def wait(self, listener: socket.socket, members: Members) -> None:
         """Sleep until the next poll, a request, a membership change, or the exit of the postmaster or WAL receiver."""

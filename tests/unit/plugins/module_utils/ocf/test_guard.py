@@ -171,7 +171,9 @@ def test_a_primary_that_was_replaced_is_stopped_and_with_a_watchdog_reset(pair):
     assert instance.lock.exists()
 
 
-def test_a_standby_without_quorum_gives_up_its_admission(pair):
+def test_a_standby_without_quorum_gives_up_its_admission(pair, monkeypatch):
+    # However recent the term is.
+    monkeypatch.setattr(guard, "VIP_SECONDS", 600)
     store = Store(pair.settings["n2"])
     before, pair.parted, pair.quorate = store.token(), True, False
     pair.until(lambda: store.token() != before, "it has a new token")
