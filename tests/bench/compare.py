@@ -11,14 +11,13 @@ import contextlib
 import os
 import sys
 import tempfile
-import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import lost_commits
-from ansible_collections.pgha.cluster.tests.bench import comparison, raw
+from ansible_collections.pgha.cluster.tests.bench import comparison, raw, recovery
 from ansible_collections.pgha.cluster.tests.bench.comparison import Result
+from ansible_collections.pgha.cluster.tests.bench.recovery import DEADLINE_SECONDS, after
 from ansible_collections.pgha.cluster.tests.support import faults
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import Server
@@ -33,14 +32,6 @@ SETTINGS: Mapping[str, Mapping[str, Mapping[str, Any]]] = {
         "fastest": {"pgha_patroni": {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "primary_start_timeout": 0}},
     },
 }
-DEADLINE_SECONDS = 300
-
-
-@contextlib.contextmanager
-def after(action: Callable[[], object]) -> Iterator[None]:
-    """A fault that needs no undoing."""
-    action()
-    yield
 
 
 def inject(fault: str, cluster: Cluster, primary: Server) -> contextlib.AbstractContextManager[None]:
@@ -56,20 +47,10 @@ def inject(fault: str, cluster: Cluster, primary: Server) -> contextlib.Abstract
 
 
 def measure(cluster: Cluster, setting: str, fault: str) -> Result:
-    """Keep a fault up until writes resume, and wait until the cluster has healed by itself."""
+    """Measure one of :data:`comparison.FAULTS`."""
     cluster.wait_healthy(DEADLINE_SECONDS)
-    primary = cluster.primary()
-    with cluster.traffic("compare") as traffic:
-        began = time.monotonic()
-        with inject(fault, cluster, primary):
-            traffic.wait_writes(time.monotonic(), DEADLINE_SECONDS, "clients commit again")
-            repaired = time.monotonic()
-        cluster.wait_healthy(DEADLINE_SECONDS)
-        redundant = time.monotonic() - repaired
-        traffic.wait_writes(time.monotonic(), DEADLINE_SECONDS, "clients commit on the recovered cluster")
-        outage = traffic.outages(began)[0]
-    lost = len(lost_commits(traffic.ledger(), cluster.rows(traffic)))
-    return Result(cluster.stack.name, setting, fault, round(outage, 2), round(redundant, 2), lost)
+    found = recovery.measure(cluster, inject(fault, cluster, cluster.primary()))
+    return Result(cluster.stack.name, setting, fault, round(found.outage, 2), round(found.redundant, 2), found.lost)
 
 
 def measure_stack(stack: str, runs: int, path: Path) -> None:

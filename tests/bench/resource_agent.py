@@ -13,25 +13,23 @@ import contextlib
 import os
 import sys
 import tempfile
-import time
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import lost_commits
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.observer import TABLE as OBSERVED
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE as WRITTEN
-from ansible_collections.pgha.cluster.tests.bench.compare import after
+from ansible_collections.pgha.cluster.tests.bench import recovery
 from ansible_collections.pgha.cluster.tests.bench.cost import unit_costs
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
-from ansible_collections.pgha.cluster.tests.support import faults, releases, steps
+from ansible_collections.pgha.cluster.tests.bench.recovery import DEADLINE_SECONDS, after
+from ansible_collections.pgha.cluster.tests.support import faults, releases
 from ansible_collections.pgha.cluster.tests.support.examples import SHOP, THIRD_NODE, Example, ExampleCluster, on_a_lab
 from ansible_collections.pgha.cluster.tests.support.lab import Server
 from ansible_collections.pgha.cluster.tests.support.playbooks import Playbooks
 
 Figures = Mapping[str, Sequence[float]]
 Fault = Callable[[ExampleCluster], contextlib.AbstractContextManager[None]]
-DEADLINE_SECONDS = 300
 OURS = ("pgha-guard", "pgha-watch", "pgha-recall")
 STACK = ("pacemaker", "corosync", "corosync-qdevice", *OURS)
 
@@ -54,17 +52,9 @@ FAULTS: Mapping[str, tuple[Fault, tuple[int, ...]]] = {
 
 def outage(cluster: ExampleCluster, fault: Fault) -> float:
     """Return the longest time without a commit until the cluster has healed. No commit may be lost."""
-    traffic = cluster.traffic("bench")
-    traffic.interval, traffic.eager = None, True
-    with traffic:
-        began = time.monotonic()
-        with fault(cluster):
-            traffic.wait_writes(time.monotonic(), DEADLINE_SECONDS, "clients commit again")
-        cluster.wait_healthy(DEADLINE_SECONDS)
-        traffic.wait_writes(time.monotonic(), DEADLINE_SECONDS, "clients commit on the recovered cluster")
-        seconds = traffic.outages(began)[0]
-    assert not lost_commits(traffic.ledger(), cluster.rows(traffic))
-    return seconds
+    found = recovery.measure(cluster, fault(cluster))
+    assert not found.lost
+    return found.outage
 
 
 def measure(cluster: ExampleCluster, runs: int) -> Figures:
@@ -82,14 +72,10 @@ def measure(cluster: ExampleCluster, runs: int) -> Figures:
 
 def migrate(cluster: ExampleCluster) -> float:
     """Deploy this tree, which must restart nothing; return the write outage."""
-
-    def instances() -> tuple[object, ...]:
-        return cluster.roles(), [cluster.must_sql(server, steps.STARTED) for server in cluster.servers()]
-
-    before = instances()
+    before = cluster.instances()
     cluster.playbooks = Playbooks(cluster.inventory, cluster.playbooks.variables)
     seconds = outage(cluster, lambda _cluster: after(lambda: cluster.playbooks.must("deploy")))
-    assert instances() == before
+    assert cluster.instances() == before
     return seconds
 
 

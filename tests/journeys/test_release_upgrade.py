@@ -20,10 +20,6 @@ def example(tmp_path_factory):
     return Example("vote", "jrelease", "10.157", additions=(PROXIES, BACKUPS), tree=tree)
 
 
-def instances(application):
-    return [application.ask(steps.STARTED, server) for server in application.cluster.servers()]
-
-
 def test_the_release_deploys_and_takes_a_backup(cluster, application, example):
     cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, cluster.playbooks.variables)
     must_deploy_and_start(application)
@@ -32,10 +28,10 @@ def test_the_release_deploys_and_takes_a_backup(cluster, application, example):
 
 
 def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(cluster, application):
-    before, promised = instances(application), shape_of(cluster.status())
+    before, promised = application.cluster.instances(), shape_of(cluster.status())
     cluster.playbooks = Playbooks(cluster.inventory, cluster.playbooks.variables)
     steps.must_not_interrupt(application, "deploy")
-    assert instances(application) == before
+    assert application.cluster.instances() == before
     assert not breaks(promised, shape_of(cluster.status()))
 
 

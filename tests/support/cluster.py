@@ -163,6 +163,11 @@ class Cluster:
         """Return `primary`, `standby` or `` for each database node."""
         return {one.name: self.node_state(one).role for one in self.servers()}
 
+    def instances(self) -> dict[str, tuple[str, str]]:
+        """Return each node's role and the start time of its postmaster, which a restart or failover changes."""
+        started = "SELECT pg_postmaster_start_time()"
+        return {one.name: (self.node_state(one).role, self.sql(one, started)) for one in self.servers()}
+
     def primary(self) -> Server:
         """Return the primary; there must be exactly one."""
         found = [name for name, role in self.roles().items() if role == "primary"]

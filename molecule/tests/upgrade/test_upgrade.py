@@ -34,14 +34,6 @@ MIGRATION_STEPS = ("Install the resource agent on the primary", "Begin the first
 """Where the replacement of the resource agent is interrupted."""
 
 
-def instances(cluster: Cluster) -> dict[str, tuple[str, str]]:
-    """Return each node's role and the start time of its postmaster."""
-    return {
-        server.name: (cluster.node_state(server).role, cluster.sql(server, "SELECT pg_postmaster_start_time()"))
-        for server in cluster.servers()
-    }
-
-
 def reports(cluster: Cluster) -> dict[str, object]:
     """Return the JSON that a user's scripts read."""
     status = cluster.status()
@@ -75,7 +67,7 @@ def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, fault_
     assert f"task path: {PROJECT}/" not in first
     cluster.wait_healthy()
     cluster.prepare_clients()
-    before, promised = instances(cluster), shape_of(reports(cluster))
+    before, promised = cluster.instances(), shape_of(reports(cluster))
     assert all(started for role, started in before.values() if role == "primary"), before
     with_agents = cluster.servers() if isinstance(cluster.stack, Agents) else []
     for server in with_agents:
@@ -96,7 +88,7 @@ def test_an_upgrade_under_load_keeps_postgresql_running(cluster: Cluster, fault_
         run.must_stay(OBSERVE_SECONDS)
         cluster.wait_healthy()
         assert not breaks(promised, shape_of(reports(cluster)))
-        assert instances(cluster) == before
+        assert cluster.instances() == before
         for server in cluster.servers():
             assert server.ssh(f"ls -d {' '.join(OBSOLETE)}").stdout == ""
         # Healthy means that each agent reports its peer as ready, in the same term.
