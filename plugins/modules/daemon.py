@@ -79,23 +79,19 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.systemd import RELOADED, RESTARTED, Unit, managed_steps_of, newer_than, read_unit, steps_of
+from ..module_utils.common.systemd import (
+    RELOADED,
+    RESTARTED,
+    START_SECONDS,
+    Unit,
+    apply_steps,
+    managed_steps_of,
+    newer_than,
+    read_unit,
+    steps_of,
+)
 from ..module_utils.common.wait import listens, wait_until
-
-START_SECONDS = 300
-
-
-def _apply(runner: Runner, name: str, steps: list[str]) -> None:
-    hint = f"check `journalctl -u {name} -n 50`, then run this again"
-    for step in steps:
-        argv = ["systemctl", step, *([] if step == "daemon-reload" else [name])]
-        done = runner(argv, timeout=START_SECONDS)
-        if done.rc != 0:
-            raise PghaError(f"systemctl {step} failed for {name}.", ran=argv, said=done.stderr, next_step=hint)
-    if {"start", "restart", "reload"} & set(steps) and not read_unit(runner, name).active:
-        raise PghaError(f"{name} exited immediately after it was started.", next_step=hint)
 
 
 def _newer(unit: Unit, files: list[str], on_change: str) -> list[str]:
@@ -111,7 +107,7 @@ def work(params: dict[str, Any], runner: Runner, *, check_mode: bool) -> dict[st
     newer = _newer(unit, params["files"], on_change)
     steps = (steps_of if params.get("start", True) else managed_steps_of)(unit, newer, on_change)
     if steps and not check_mode:
-        _apply(runner, name, steps)
+        apply_steps(runner, name, steps)
         if (port := params.get("port")) and {"start", "restart"} & set(steps):
             deadline = time.monotonic() + START_SECONDS
             wait_until(lambda: listens("127.0.0.1", port), deadline, f"{name} listens on port {port}", 0.05)

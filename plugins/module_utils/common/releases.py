@@ -31,6 +31,7 @@ NODE_PACKAGES = (
     "backup",
     "common",
     "daemons",
+    "etcd",
     "fencing",
     "model",
     "node",

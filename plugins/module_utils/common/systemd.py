@@ -20,6 +20,7 @@ from .errors import ParseError, PghaError
 from .runner import Runner
 
 ACTIVE = ("active", "reloading", "refreshing")
+START_SECONDS = 300
 RESTARTED, RELOADED = "restarted", "reloaded"
 PROPERTIES = (
     "LoadState",
@@ -141,3 +142,15 @@ def managed_steps_of(unit: Unit, newer: Sequence[str], on_change: str) -> list[s
     if unit.active and newer:
         steps.append("reload" if on_change == RELOADED else "restart")
     return steps
+
+
+def apply_steps(runner: Runner, name: str, steps: list[str]) -> None:
+    """Run systemctl commands on a unit."""
+    hint = f"check `journalctl -u {name} -n 50`, then run this again"
+    for step in steps:
+        argv = ["systemctl", step, *([] if step == "daemon-reload" else [name])]
+        done = runner(argv, timeout=START_SECONDS)
+        if done.rc != 0:
+            raise PghaError(f"systemctl {step} failed for {name}.", ran=argv, said=done.stderr, next_step=hint)
+    if {"start", "restart", "reload"} & set(steps) and not read_unit(runner, name).active:
+        raise PghaError(f"{name} exited immediately after it was started.", next_step=hint)

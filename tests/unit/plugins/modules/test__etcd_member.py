@@ -1,0 +1,52 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which member is kept, replaced or newly formed. The journeys with etcd run the steps on real members."""
+
+import json
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.etcd import membership
+from ansible_collections.pgha.cluster.plugins.modules._etcd_member import work
+
+MEMBERS = {"n1": "192.0.2.11", "n2": "192.0.2.12", "v1": "2001:db8::19"}
+
+
+def found(*tokens):
+    return {name: {"token": token, "nonce": name} for name, token in zip(MEMBERS, tokens, strict=True)}
+
+
+def step(tmp_path, name, tokens=("", "", ""), **changes):
+    member = {"name": "v1", "members": MEMBERS, "port": "2479", "peer_port": 2480, "unit": "u", "tls": "", **changes}
+    member |= {"directory": str(tmp_path), "bootstrap": str(tmp_path / "bootstrap")}
+    return work({"step": name, "member": member, "found": found(*tokens)}, None, check_mode=True)
+
+
+@pytest.mark.parametrize(
+    ("tokens", "done"),
+    [
+        (("a", "a", "a"), []),
+        (("", "a", "a"), []),
+        (("a", "a", ""), ["replace the member"]),
+        (("a", "a", "b"), ["replace the member"]),
+        (("", "", "a"), ["form a new cluster"]),
+        (("b", "", "a"), ["form a new cluster"]),
+    ],
+)
+def test_the_cluster_of_the_majority_is_kept(tmp_path, tokens, done):
+    assert step(tmp_path, "join", tokens)["done"] == done
+    assert (membership.plan(found(*tokens)).token == "a") == (done != ["form a new cluster"])
+
+
+def test_data_counts_only_with_its_wal_and_at_its_address(tmp_path):
+    (tmp_path / "member.json").write_text(
+        json.dumps({"name": "v1", "url": "https://[2001:db8::19]:2480", "token": "a"})
+    )
+    assert step(tmp_path, "inspect")["token"] == ""
+    (tmp_path / "data/member/wal").mkdir(parents=True)
+    assert (step(tmp_path, "inspect")["token"], step(tmp_path, "inspect", peer_port=2481)["token"]) == ("a", "")
+
+
+def test_a_joining_host_removes_only_what_belongs_to_no_other_host():
+    listed = [{"ID": number, "peerURLs": [url]} for number, url in enumerate(["n1", "n2", "old"])]
+    assert membership.stale(listed, ["n1", "n2"]) == ["2"]
