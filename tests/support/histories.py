@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres, Role
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.plan import WAITING
@@ -42,6 +42,7 @@ class Faults:
 
     world: World
     rng: random.Random
+    etcd: bool = False
     undo: list[tuple[float, Callable[[], None]]] = field(default_factory=list)
     heartbeats_missing_at: float = 0.0
 
@@ -62,6 +63,16 @@ class Faults:
             self.clients,
             self.operator,
         ]
+        if self.etcd:
+            kinds += [
+                self.one_way,
+                self.split,
+                self.split,
+                self.etcd_down,
+                self.etcd_slow,
+                self.etcd_reset,
+                self.deploy,
+            ]
         server = self.world.servers[self.rng.choice(["n1", "n2"])]
         kind = self.rng.choice(kinds)
         self.world.events.append(f"{self.world.now:6.2f} FAULT {kind.__name__} {server.name}")
@@ -141,13 +152,45 @@ class Faults:
             server.requested = "failover"
             self.later(lambda: setattr(server, "wanted", ""))
 
+    def one_way(self, server: Server) -> None:
+        server.deaf = True
+        self.later(lambda: setattr(server, "deaf", False))
+
+    def split(self, server: Server) -> None:
+        """The nodes lose each other, and both reach etcd. The witness does not see this one, so both claim."""
+        some = {"heartbeat", "replication", "relay"}
+        server.cut |= some
+        self.later(lambda: server.cut.difference_update(some))
+
+    def etcd_down(self, _server: Server) -> None:
+        self.world.etcd.on = False
+        self.later(lambda: setattr(self.world.etcd, "on", True))
+
+    def etcd_slow(self, _server: Server) -> None:
+        self.world.etcd.latency = 5.0
+        self.later(lambda: setattr(self.world.etcd, "latency", 0.1))
+
+    def etcd_reset(self, _server: Server) -> None:
+        self.rng.choice([self.world.etcd.wipe, self.world.etcd.roll_back])()
+
+    def deploy(self, server: Server) -> None:
+        """A deploy turns etcd off on one node, and later on again."""
+
+        def configure(*, on: bool) -> None:
+            self.world.settings[server.name] = replace(self.world.settings[server.name], uses_etcd=on)
+            if server.engine is not None:
+                self.world.stop_agent(server, 0.3)
+
+        configure(on=False)
+        self.later(lambda: configure(on=True))
+
     def bad_network(self, _server: Server) -> None:
         self.world.loss = 0.6
         self.later(lambda: setattr(self.world, "loss", 0.02))
 
 
 def _run_faults(world: World, rng: random.Random, rejoins: list[Rejoin]) -> None:
-    faults = Faults(world, rng)
+    faults = Faults(world, rng, world.settings["n1"].uses_etcd)
     due = world.now
     for now in world.run(FAULT_SECONDS):
         if now >= due:
@@ -169,16 +212,25 @@ def _redundant(world: World) -> bool:
     """Return whether one node accepts writes, the other may take over, and no commit is missing."""
     primaries = [server for server in world.servers.values() if world.accepts_writes(server)]
     standbys = [server for server in world.servers.values() if server.record.eligible and server.engine is not None]
+    key = world.etcd.past[-1].key
+    if world.settings["n1"].uses_etcd and not all(
+        key
+        and key.store == one.record.store
+        and not key.taken
+        and (key.term, key.dropped) < (one.record.term, one.record.admission)
+        for one in standbys
+    ):
+        return False
     return len(primaries) == 1 and len(standbys) == 1 and world.acknowledged <= set(primaries[0].log)
 
 
-def play(seed: int, *, strict: bool, fencing: bool, vote: bool) -> Outcome:
+def play(seed: int, *, strict: bool, fencing: bool, vote: bool, etcd: bool = False) -> Outcome:
     """Run one history.
 
     Odd seeds have the default failure tolerance, even ones the lowest. Two in five have the automatic rejoin, and there
     the operator ends up rebuilding a former primary only if it asks for that.
     """
-    world = World(seed, strict=strict, fencing=fencing, vote=vote, tolerance=5 if seed % 2 else 1)
+    world = World(seed, strict=strict, fencing=fencing, vote=vote, etcd=etcd, tolerance=5 if seed % 2 else 1)
     rejoins = [Rejoin(world, server) for server in world.servers.values() if seed % 5 in (2, 3)]
     try:
         for _now in world.run(5):

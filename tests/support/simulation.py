@@ -28,6 +28,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive
 
+from .simulated_etcd import Etcd
+
 STEP = 0.05
 LINKS = ("heartbeat", "replication", "vrrp", "witness", "device", "clients")
 
@@ -50,6 +52,7 @@ class Settings:
     fencing: bool
     timing: Timing = field(default_factory=Timing)
     off_means_no_power: bool = True
+    uses_etcd: bool = False
 
 
 @dataclass
@@ -61,6 +64,7 @@ class Server:
     :ivar off_at: when its BMC executes a requested power-off.
     :ivar owes_at: when it powers the peer on again; persistent.
     :ivar cut: the links that are down in both directions, such as ``heartbeat``.
+    :ivar deaf: it receives no heartbeats, but its own arrive.
     """
 
     name: str
@@ -89,6 +93,7 @@ class Server:
     owes_at: float | None = None
     device: str = "good"
     cut: set[str] = field(default_factory=set)
+    deaf: bool = False
     heard_vrrp_at: float = -9.0
     requested: str = ""
     pending: list[int] = field(default_factory=list)
@@ -120,20 +125,25 @@ class World:
     """The simulated cluster and its invariants.
 
     :param vote: the witness is a separate host; otherwise VRRP with a ping target.
+    :param etcd: the agents are configured for etcd.
     :ivar acknowledged: every commit that a client saw succeed.
     :ivar given_up: the acknowledged commits whose loss the operator has accepted.
     :ivar loss: the share of heartbeats that are lost. ``slow`` is the share that is delayed, and ``sudden_deaths`` the
         share of state file writes just before or after which the agent dies.
     """
 
-    def __init__(self, seed: int, *, strict: bool, fencing: bool, vote: bool, tolerance: float = 1) -> None:
+    def __init__(
+        self, seed: int, *, strict: bool, fencing: bool, vote: bool, etcd: bool = False, tolerance: float = 1
+    ) -> None:
         self.rng, self.now, self.vote, self.vote_on = random.Random(seed), 0.0, vote, True
         self.loss, self.slow, self.sudden_deaths = 0.02, 0.05, 0.002
         self.servers = {name: Server(name) for name in ("n1", "n2")}
         timing = Timing.from_stored(derive(tolerance).agent | ({"head_start": 0.0} if vote else {}))
         self.settings = {
-            one: Settings(one, other, strict, fencing, timing) for one, other in (("n1", "n2"), ("n2", "n1"))
+            one: Settings(one, other, strict, fencing, timing, uses_etcd=etcd)
+            for one, other in (("n1", "n2"), ("n2", "n1"))
         }
+        self.etcd = Etcd(random.Random(f"etcd {seed}"))
         self.flying: list[tuple[float, str, bytes]] = []
         self.acknowledged: set[int] = set()
         self.given_up: set[int] = set()
@@ -156,6 +166,7 @@ class World:
         """Start the agent's process, which knows only its state file."""
         server.sessions += 1
         server.agent_back_at = None
+        self.etcd.clients[server.name].restart()
 
         def store(record: StateRecord) -> None:
             if self.rng.random() < self.sudden_deaths:
@@ -202,6 +213,7 @@ class World:
             witness=self.witness_report(server),
             fenced=server.fence,
             requested=server.requested,
+            reply=self.etcd.clients[server.name].reply,
         )
 
     def witness_report(self, server: Server) -> Witness:
@@ -210,9 +222,13 @@ class World:
         if "witness" in server.cut or not self.vote_on:
             return Witness.SILENT
         if self.vote:
-            seen = "witness" not in peer.cut and peer.alive and peer.postgres is not Postgres.STOPPED
+            seen = not peer.cut & {"witness", "relay"} and peer.alive and peer.postgres is not Postgres.STOPPED
             return Witness.ALIVE if seen else Witness.GONE
         return Witness.ALIVE if self.now - server.heard_vrrp_at < 0.5 else Witness.GONE
+
+    def has_quorum(self, server: Server) -> bool:
+        """Return whether a node reaches a second member of etcd: the witness, or its peer."""
+        return ("witness" not in server.cut and self.vote_on) or (self.linked("heartbeat") and self.peer(server).alive)
 
     def step(self) -> None:
         """Advance by one step."""
@@ -221,6 +237,7 @@ class World:
             self._postgres(server)
             self._machine(server)
         self._deliver()
+        self.etcd.step(self.now)
         for server in self.servers.values():
             if server.engine is not None and server.alive and self.now >= server.next_tick:
                 server.next_tick = self.now + 0.2 + self.rng.random() * 0.1
@@ -263,7 +280,7 @@ class World:
         self.flying = [one for one in self.flying if one[0] > self.now]
         for _when, name, datagram in due:
             server = self.servers[name]
-            if server.engine is not None and server.alive:
+            if server.engine is not None and server.alive and not server.deaf:
                 try:
                     if server.engine.receive(datagram, self.now) and server.fence is FenceStatus.OFF:
                         server.fence = FenceStatus.NOT_REQUESTED
@@ -284,6 +301,8 @@ class World:
             self.given_up |= self.acknowledged - set(server.log)
             self.acknowledged &= set(server.log)
         self.execute(server, decision.action)
+        if self.settings[server.name].uses_etcd and self.has_quorum(server):
+            self.etcd.ask(server.name, engine.claims.request, self.now)
         for _copy in range(2):
             if self.linked("heartbeat") and self.rng.random() >= self.loss:
                 late = self.rng.random() * (2.5 if self.rng.random() < self.slow else 0.1)

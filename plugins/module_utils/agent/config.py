@@ -20,6 +20,7 @@ from typing import Any
 from ..common.agent_timing import STANDARD_KEYS, STORED_KEYS, stored_timing
 from ..common.errors import PghaError
 from ..common.timeouts import DEFAULT, Explicit, derive, tolerance_of
+from ..etcd.gateway import Gateway
 from .core.model import Timing
 
 PATH = "/etc/pgha/agent.json"
@@ -66,6 +67,7 @@ class Config:
     :ivar secret: signs the heartbeats.
     :ivar relay: the port on the witness that forwards to the primary; only on the ``vote`` stack.
     :ivar off_means_no_power: no fence device of the peer reports a suspended machine as off.
+    :ivar etcd: the cluster that decides between the nodes; only on the ``vote`` stack.
     :ivar timing: derived from the file's ``tolerance``; values in the file's ``timing`` take precedence.
     """
 
@@ -95,7 +97,13 @@ class Config:
     cluster: str = ""
     lag_limit_bytes: int = 64 * 1024 * 1024
     off_means_no_power: bool = False
+    etcd: Gateway | None = None
     timing: Timing = field(default_factory=Timing)
+
+    @property
+    def uses_etcd(self) -> bool:
+        """Whether this node is configured for etcd."""
+        return self.etcd is not None
 
     @property
     def uses_vrrp(self) -> bool:
@@ -186,6 +194,15 @@ def _hooks(value: Any) -> Hooks:
     return Hooks(**{key.name: _text(value[key.name]) for key in fields(Hooks) if key.name in value})
 
 
+def _etcd(value: Any) -> Gateway:
+    if not isinstance(value, Mapping) or not {one.name for one in fields(Gateway)} <= set(value):
+        raise _InvalidError("must contain members, port, ca, certificate and key")
+    if not isinstance(value["members"], Mapping) or not value["members"]:
+        raise _InvalidError("must map its members to their addresses")
+    members = {str(name): _ip(address) for name, address in value["members"].items()}
+    return Gateway(members, _port(value["port"]), *(_non_empty(value[name]) for name in ("ca", "certificate", "key")))
+
+
 def _timing(value: Any) -> dict[str, float]:
     if not isinstance(value, Mapping):
         raise _InvalidError("must be a mapping")
@@ -208,7 +225,7 @@ def _tolerance(value: Any) -> float:
 
 
 def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
-    return lambda value: None if value is None or value == [] else read(value)
+    return lambda value: None if value in (None, [], {}) else read(value)
 
 
 _READ: dict[str, Callable[[Any], Any]] = {
@@ -224,6 +241,7 @@ _READ: dict[str, Callable[[Any], Any]] = {
     "relay": _maybe(_endpoint),
     "addresses": _each(_address),
     "hooks": _hooks,
+    "etcd": _maybe(_etcd),
     "cluster": _text,
     "lag_limit_bytes": _number,
     "tolerance": _tolerance,
@@ -265,8 +283,10 @@ def _conflicts(config: Config) -> list[str]:
     if not config.listen or len(config.listen) != len(config.peers):
         problems.append("listen and peers must name the same networks, at least one")
     # S5: a primary that drops its standby without fencing it could leave two writable primaries.
-    if not config.strict and not config.fencing:
-        problems.append("without fencing, strict must be true")
+    if not (config.strict or config.fencing or config.uses_etcd):
+        problems.append("without fencing, strict must be true, or etcd set")
+    if config.uses_vrrp and config.uses_etcd:
+        problems.append("etcd needs the vote stack")
     if not config.uses_vrrp and config.relay is None:
         problems.append("the vote stack needs relay")
     if not timing.message_max_age <= timing.standby_timeout < timing.primary_timeout:

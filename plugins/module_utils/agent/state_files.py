@@ -24,6 +24,7 @@ from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
 
 ADDED_IN_FORMAT_2 = ("forced", "was_primary", "may_rejoin")
+ADDED_IN_FORMAT_10 = {"store": "", "admission": 0}
 KERNEL_BOOT = Path("/proc/sys/kernel/random/boot_id")
 
 
@@ -46,7 +47,7 @@ def load_record(path: Path) -> StateRecord:
     except FileNotFoundError:
         return StateRecord()
     try:
-        values = {**dict.fromkeys(ADDED_IN_FORMAT_2, False), **json.loads(text)}
+        values = {**dict.fromkeys(ADDED_IN_FORMAT_2, False), **ADDED_IN_FORMAT_10, **json.loads(text)}
         known = {one.name: values[json_key(one.name)] for one in fields(StateRecord)}
         return StateRecord(**{**known, "role": Role(known["role"])})
     except (ValueError, KeyError, TypeError) as error:

@@ -29,6 +29,7 @@ class AgentState:
     :ivar notes: the locally recorded attributes of each node: its hardware, and the fence device that was tested.
     :ivar hardware: the identity of this machine.
     :ivar decision: its last decision, with the reason.
+    :ivar etcd: whether each of its ``members`` has a quorum, and the ``problem`` of its key; empty without etcd.
     """
 
     notes: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
@@ -37,6 +38,7 @@ class AgentState:
     fence_delay_seconds: float = 0
     fence_action: FenceAction | None = None
     decision: Mapping[str, object] = field(default_factory=dict)
+    etcd: Mapping[str, object] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

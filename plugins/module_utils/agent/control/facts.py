@@ -86,8 +86,14 @@ def _hold_reason(status: Mapping[str, Any]) -> str:
     return str(decision.get("text", "")) if waits and status.get("role") != OUT else ""
 
 
+def cannot_commit(status: Mapping[str, Any]) -> bool:
+    """Return whether the silent peer is proven unable to acknowledge a commit: by its fence device, or by etcd."""
+    alone = status.get("etcd") and status["role"] == PRIMARY and not status["waits"] and not status.get("follows")
+    return status.get("fenced") == "off" or bool(alone)
+
+
 def _silent(status: Mapping[str, Any]) -> Membership:
-    if status.get("fenced") == "off":
+    if cannot_commit(status):
         return Membership.OFFLINE
     # While its PostgreSQL streams, it is neither lost nor in service.
     return Membership.PENDING if status.get("follows") else Membership.LOST
@@ -121,5 +127,6 @@ def view_of(status: Mapping[str, Any], notes: Notes | None = None, hardware: str
             fence_delay_seconds=status.get("fence_delay_seconds", 0),
             fence_action=FenceAction(name, result) if result else None,
             decision=status.get("decision") or {},
+            etcd=status.get("etcd") or {},
         ),
     )

@@ -87,6 +87,8 @@ def _lag(status: dict[str, Any], limits: tuple[int, int]) -> Finding:
 def _redundancy(status: dict[str, Any]) -> Finding:
     if status["role"] == "out":
         return CRITICAL, "the data on this node is not a verified copy of the primary: run rebuild_standby.yml"
+    if status.get("etcd") and status["etcd"]["problem"] and status["peer_state"]["fresh"]:
+        return WARNING, f"failover is blocked, because etcd cannot decide: {status['etcd']['problem']}"
     if status["redundant"] and status["reach"] is False:
         return WARNING, "no ping target responds: failover is blocked, and a primary that loses its standby stops"
     if status["redundant"] and status["stack"] == "vote" and status["arbiter"] == "silent":
@@ -102,7 +104,8 @@ def _redundancy(status: dict[str, Any]) -> Finding:
 
 def _fencing(status: dict[str, Any]) -> Finding:
     if not status["fencing"]:
-        return OK, "no fence device; writes stop while the standby is down"
+        effect = "etcd decides" if status.get("etcd") else "writes stop while the standby is down"
+        return OK, f"no fence device; {effect}"
     if status["fenced"] == "failed":
         return CRITICAL, f"{status['peer']} could not be powered off"
     if status["fence_device"] == "failed":

@@ -47,7 +47,10 @@ def _notes(status: dict[str, Any]) -> list[str]:
         found.append(f"ERROR: {status['error']}")
     if status["missing_addresses"]:
         found.append("NOT LISTENING on " + ", ".join(status["missing_addresses"]))
-    if not status["fencing"]:
+    if etcd := status.get("etcd"):
+        found.append("etcd: " + ", ".join(f"{name} {'up' if up else 'DOWN'}" for name, up in etcd["members"].items()))
+        found += [f"NO FAILOVER: etcd cannot decide. {etcd['problem']}"] if etcd["problem"] else []
+    elif not status["fencing"]:
         # S5: state the cost every time.
         found.append("NO FENCING: writes may block while the standby is down or after the primary loses power.")
     if status["role"] == "out":

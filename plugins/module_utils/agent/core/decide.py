@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from .arbitration import Outcome
 from .model import Action, Decision, FenceStatus, Observation, PeerState, Postgres, Proof, Role, Witness
 
 SWITCHOVER, FAILOVER = "switchover", "failover"
@@ -22,6 +23,9 @@ WAS_ISOLATED = "this node was isolated, or its pgha-agent has just started"
 ISOLATED = "the peer and the witness are unreachable, and the peer may take over"
 CHECK_POWER_SECONDS = 2.0
 """The time that a power status query usually needs at most. Fencing preempts a query that takes longer."""
+FENCE_PATIENCE_SECONDS = 5.0
+"""A node that has won in etcd waits this long for a fence device. A dead BMC would take half a minute to fail."""
+OVERTAKEN = "etcd shows that the peer has taken over"
 
 
 def no_action(reason: str, text: str) -> Decision:
@@ -85,6 +89,8 @@ def _vacant_term(o: Observation, number: int) -> Decision | None:
 def _primary(o: Observation) -> Decision:
     if o.postgres is Postgres.STOPPED:
         return _stopped_primary(o)
+    if o.overtaken:
+        return Decision(Action.STOP, "overtaken", OVERTAKEN)
     if o.postgres is Postgres.STARTING:
         return no_action("starting", "PostgreSQL is starting or stopping")
     if o.record.boot != o.boot:
@@ -165,9 +171,40 @@ def _standby_streaming(o: Observation, is_our_standby: bool) -> Decision:
         return Decision(Action.ENABLE_SYNC, "followed", "the standby is streaming: enabling synchronous replication")
     if not o.caught_up:
         return no_action("catching_up", "the standby is catching up")
+    if o.etcd.store != o.record.store or o.etcd.outcome is Outcome.LOST:
+        return _renew_admission(o)
     if not o.takeover_granted:
         return Decision(Action.GRANT_TAKEOVER, "caught_up", "the standby has every commit and may take over")
     return no_action("redundant", "the standby has every commit and may take over")
+
+
+def _renew_admission(o: Observation) -> Decision:
+    """End an admission that belongs to another store, or that the standby has taken without being promoted.
+
+    Both nodes must mean the same key, or both none. So the store changes only while the standby has no admission.
+    """
+    if o.takeover_granted:
+        return Decision(Action.REVOKE_TAKEOVER, "renewing", "etcd has changed: the standby needs a new admission")
+    if o.peer_state is None or not o.peer_state.revocation_acked or o.peer_state.eligible:
+        return no_action("withdrawing", "waiting for the standby to acknowledge that it may not take over")
+    text = "etcd decides who continues if a node is lost" if o.etcd.store else "etcd is no longer used"
+    return Decision(Action.ADOPT_STORE, "enrolled", text)
+
+
+def _arbitrate(o: Observation, lost: str, success: Decision) -> Decision:
+    """Win the admission in etcd, and then fence the peer if its device responds.
+
+    Fencing alone is no proof here: the peer may have won, and acknowledged commits, before it was powered off.
+    """
+    if not o.etcd.claimed or o.etcd.outcome is Outcome.UNKNOWN:
+        return Decision(Action.CLAIM, "claiming", f"{lost}: waiting for etcd")
+    if o.etcd.outcome is Outcome.DISTRUSTED:
+        return no_action("etcd_distrusted", f"{lost}, and etcd was wiped or rolled back: it cannot decide")
+    if not o.etcd.won:
+        return no_action("lost_in_etcd", f"{lost}, and etcd shows that it has continued without this node")
+    if o.fencing and o.fenced not in (FenceStatus.OFF, FenceStatus.FAILED) and o.won_for < FENCE_PATIENCE_SECONDS:
+        return _fence(o, "won_in_etcd", lost)
+    return success
 
 
 def _release_standby(o: Observation) -> Decision:
@@ -180,6 +217,8 @@ def _release_standby(o: Observation) -> Decision:
         return _manual_failover(o)
     if o.witness is Witness.SILENT:
         return no_action("no_arbiter", "the standby and the witness are unreachable: this node may be isolated")
+    if o.record.store:
+        return _drop_standby(o)
     if o.was_isolated:
         return no_action(
             "doubtful", f"{WAS_ISOLATED}: the standby may have taken over, and only it can confirm otherwise"
@@ -187,6 +226,11 @@ def _release_standby(o: Observation) -> Decision:
     if o.fencing and o.fenced is FenceStatus.OFF:
         return Decision(Action.DISABLE_SYNC, "standby_off", "the standby is confirmed to be powered off")
     return _fence(o, "standby_lost", "the standby is lost, and commits wait for it")
+
+
+def _drop_standby(o: Observation) -> Decision:
+    dropped = Decision(Action.DISABLE_SYNC, "dropped", "etcd has recorded that the standby may not take over")
+    return _arbitrate(o, "the standby is lost", dropped)
 
 
 def _not_streaming(o: Observation, peer_state: PeerState) -> Decision:
@@ -207,6 +251,8 @@ def _not_streaming(o: Observation, peer_state: PeerState) -> Decision:
 def _standby_may_be_stalled(o: Observation) -> Decision:
     """The standby is silent within the failure tolerance: only proof that it is off ends the wait (S7)."""
     if o.fencing and o.off_means_no_power and o.witness is not Witness.SILENT and not o.was_isolated:
+        if o.fenced is FenceStatus.OFF and o.record.store:
+            return _drop_standby(o)
         if o.fenced is FenceStatus.OFF:
             return Decision(Action.DISABLE_SYNC, "standby_off", "the standby is confirmed to be powered off")
         # Keep the fence device free for the end of the tolerance: some BMCs serve only one request at a time.
@@ -240,10 +286,17 @@ def _stopped_primary(o: Observation) -> Decision:
         )
     if o.fresh and peer_state is not None and peer_state.role is Role.PRIMARY:
         return no_action("two_records", "both nodes claim to be primary in the same term: run failover.yml")
+    if o.overtaken:
+        return no_action("overtaken", OVERTAKEN)
     if _isolated(o):
         return no_action("cut_off", ISOLATED)
     # When the network returns, the witness may respond before the first heartbeat arrives (S2).
     if o.was_isolated and o.record.sync_required and not o.fresh:
+        if o.record.store and not o.strict and o.silent_for > o.timing.standby_timeout:
+            start = Decision(
+                Action.START_PRIMARY, "dropped", "etcd shows that the peer has not taken over", Proof.OWN_TERM
+            )
+            return _arbitrate(o, "the standby is lost", start)
         return no_action("doubtful", f"{WAS_ISOLATED}: only the peer can confirm that it has not taken over")
     if not handover_blocker(o):
         return Decision(Action.OFFER, "stopped", "PostgreSQL on this node is down, and the standby has every commit")
@@ -288,7 +341,11 @@ def _against_takeover(o: Observation) -> Decision | None:
         (o.clients_reachable is False, "unreachable", "clients could not reach this node"),
         (o.witness is Witness.SILENT, "no_arbiter", "the witness does not respond: this node may be isolated"),
         (o.witness is Witness.ALIVE, "seen_by_arbiter", "the witness still reaches the primary"),
-        (o.was_isolated, "doubtful", f"{WAS_ISOLATED}: the primary may have committed without this standby"),
+        (
+            o.was_isolated and not o.record.store,
+            "doubtful",
+            f"{WAS_ISOLATED}: the primary may have committed without this standby",
+        ),
         (o.postgres is not Postgres.STANDBY or not o.healthy, "not_ready", "this node is not a healthy standby"),
     ):
         if applies:
@@ -311,6 +368,9 @@ def _primary_silent(o: Observation) -> Decision:
         return no_action("receives", "no heartbeat from the primary, but its WAL still arrives")
     if against is not None:
         return against
+    if o.record.store:
+        text = "the primary is lost, and etcd has recorded that it may not continue without this node"
+        return _arbitrate(o, "the primary is lost", Decision(Action.PROMOTE, "taken_in_etcd", text, Proof.TAKEN))
     if o.fencing and o.fenced is FenceStatus.OFF:
         return Decision(Action.PROMOTE, "primary_off", "the primary is confirmed to be powered off", Proof.OFF)
     if not o.fencing and o.strict:

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from typing import Protocol
 
 from ...common.errors import PghaError
+from .claims import Claims
 from .decide import SWITCHOVER, decide, no_action
 from .model import (
     Action,
@@ -46,6 +47,8 @@ class Settings(Protocol):
     def fencing(self) -> bool: ...
     @property
     def off_means_no_power(self) -> bool: ...
+    @property
+    def uses_etcd(self) -> bool: ...
     @property
     def timing(self) -> Timing: ...
 
@@ -90,6 +93,7 @@ class Engine:
         self._settings, self._boot, self._store = settings, boot, store
         self._session = PeerSession(settings.name, settings.peer, secret, session, settings.timing.message_max_age)
         self._durations = Durations()
+        self.claims = Claims(settings.name, settings.peer, f"{settings.name}-{session}", configured=settings.uses_etcd)
         self._takeover_granted = self._fence_requested = self._stopped_without_offer = self.write_failed = (
             self.stuck
         ) = False
@@ -147,11 +151,13 @@ class Engine:
         elif decision.action in (
             Action.REVOKE_TAKEOVER,
             Action.DISABLE_SYNC,
+            Action.CLAIM,
             Action.YIELD,
             Action.STOP,
             Action.ADOPT_TERM,
         ):
             self._revoke_takeover()
+        self.claims.decided(decision, self.record)
         if decision.action in (Action.FENCE, Action.CHECK_POWER):
             self._fence_requested = True
         survives = decision.action in (Action.OFFER, Action.STOP) and o.postgres is Postgres.UNKNOWN
@@ -186,6 +192,9 @@ class Engine:
             strict=o.strict,
             forced=record.forced,
             switchover=o.requested == SWITCHOVER and (record.offered or record.yielded),
+            etcd=o.etcd.configured,
+            store=record.store,
+            admission=record.admission,
         )
         return self._session.encode(state, now)
 
@@ -280,6 +289,10 @@ class Engine:
     def _observe(self, snapshot: Snapshot, now: float) -> Observation:
         durations = self._durations
         stopped = self.record.offered and snapshot.postgres is Postgres.STOPPED
+        fresh = not self._was_isolated and self.silent_for(now) <= self._settings.timing.message_max_age
+        etcd = self.claims.observe(
+            self.record, self.peer_state, snapshot.reply, fresh=fresh, granted=self._takeover_granted
+        )
         return Observation(
             strict=self._settings.strict,
             fencing=self._settings.fencing,
@@ -310,4 +323,6 @@ class Engine:
             requested=snapshot.requested,
             takeover_granted=self._takeover_granted,
             was_isolated=self._was_isolated,
+            etcd=etcd,
+            won_for=durations.track("won", etcd.won, now),
         )

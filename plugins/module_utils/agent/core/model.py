@@ -18,6 +18,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ...common.agent_timing import STANDARD_KEYS
+from .arbitration import Outcome, Reply
 
 
 class Role(enum.StrEnum):
@@ -89,6 +90,10 @@ class Action(enum.StrEnum):
     CHECK_POWER = "check power"
     """Ask the fence device whether the silent peer is off. Switches nothing off."""
     FENCE = "fence"
+    CLAIM = "claim"
+    """Ask etcd for the current admission: a primary drops it, and a standby takes it."""
+    ADOPT_STORE = "adopt store"
+    """Grant admissions under another etcd key, or under none."""
     PROMOTE = "promote"
     ADOPT_TERM = "follow"
     """Adopt the peer's newer term."""
@@ -103,6 +108,8 @@ class Proof(enum.StrEnum):
     """The fence device reports the old primary as powered off, and it no longer responds."""
     CANNOT_ACKNOWLEDGE = "cannot acknowledge"
     """Every commit on the old primary waits for this node, and only this node could release it."""
+    TAKEN = "taken in etcd"
+    """Every commit on the old primary waits for this node, and etcd will refuse to let it drop this node."""
     OWN_TERM = "untouched"
     """This node holds the term, and the peer cannot have started a newer one."""
     OPERATOR = "operator"
@@ -123,6 +130,8 @@ class StateRecord:
     :ivar forced: on a primary: the operator started this term.
     :ivar was_primary: on a node that is out: it is a former primary, and no playbook has taken charge of it.
     :ivar may_rejoin: on such a node: the primary of this term has every commit that this node acknowledged.
+    :ivar store: the identity of the etcd key that decides about the admissions; empty if none does.
+    :ivar admission: with a store, the number of the last admission in this term.
     """
 
     term: int = 0
@@ -135,6 +144,8 @@ class StateRecord:
     forced: bool = False
     was_primary: bool = False
     may_rejoin: bool = False
+    store: str = ""
+    admission: int = 0
 
 
 @dataclass(frozen=True)
@@ -153,6 +164,7 @@ class PeerState:
     :ivar strict: it never commits without its standby. A mode change reaches the nodes one after the other.
     :ivar forced: the operator started its term.
     :ivar switchover: it is handing over at the operator's request.
+    :ivar etcd: it is configured for etcd. ``store`` and ``admission`` are those of its state record.
     """
 
     term: int
@@ -173,6 +185,31 @@ class PeerState:
     strict: bool = False
     forced: bool = False
     switchover: bool = False
+    etcd: bool = False
+    store: str = ""
+    admission: int = 0
+
+
+@dataclass(frozen=True)
+class Arbitration:
+    """What is known of the etcd key.
+
+    :ivar configured: this node is configured for etcd.
+    :ivar store: on a primary: the store under which it should grant the next admission.
+    :ivar outcome: of the claim if ``claimed``, and otherwise of the routine request.
+    :ivar term: the term that the key last had.
+    """
+
+    configured: bool = False
+    store: str = ""
+    outcome: Outcome = Outcome.UNKNOWN
+    claimed: bool = False
+    term: int = 0
+
+    @property
+    def won(self) -> bool:
+        """Whether etcd has given the current admission to this node."""
+        return self.claimed and self.outcome is Outcome.GRANTED
 
 
 @dataclass(frozen=True)
@@ -222,6 +259,7 @@ class Snapshot:
     """The monitor's input to one tick. Each field means the same as in :class:`Observation`.
 
     :ivar polled: the first poll of PostgreSQL has finished.
+    :ivar reply: the last reply of etcd.
     """
 
     postgres: Postgres
@@ -239,6 +277,7 @@ class Snapshot:
     requested: str = ""
     polled: bool = True
     slow: bool = False
+    reply: Reply | None = None
 
 
 @dataclass(frozen=True)
@@ -270,6 +309,7 @@ class Observation:
     :ivar takeover_granted: this process has granted the peer permission to take over and has not revoked it.
     :ivar was_isolated: since the last heartbeat this node has lost the witness too, or was suspended. Only the peer can
         report what it did meanwhile, because a fence device may misreport.
+    :ivar won_for: for how long etcd has given the admission to this node.
     """
 
     strict: bool
@@ -300,6 +340,8 @@ class Observation:
     takeover_granted: bool = False
     was_isolated: bool = True
     off_means_no_power: bool = False
+    etcd: Arbitration = Arbitration()
+    won_for: float = 0.0
     timing: Timing = field(default_factory=Timing)
 
     @property
@@ -311,6 +353,13 @@ class Observation:
     def may_take_over(self) -> bool:
         """Whether, as far as this node knows, the primary of this term waits for it."""
         return self.record.eligible and self.record.boot == self.boot
+
+    @property
+    def overtaken(self) -> bool:
+        """Whether etcd shows that the silent peer of this primary has taken over."""
+        silent = self.was_isolated or not self.fresh
+        taken = self.etcd.outcome is Outcome.LOST and self.record.sync_required and not self.streaming
+        return self.record.role is Role.PRIMARY and silent and (taken or self.etcd.outcome is Outcome.SUPERSEDED)
 
     @property
     def in_fence_delay(self) -> bool:

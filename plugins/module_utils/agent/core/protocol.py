@@ -27,6 +27,8 @@ MAX_DATAGRAM_BYTES = 2048
 _TYPES: dict[str, tuple[type, ...]] = {
     "reign": (int,),
     "received": (int,),
+    "admission": (int,),
+    "store": (str,),
     "role": (str,),
     "postgres": (str,),
     "reach": (bool, type(None)),

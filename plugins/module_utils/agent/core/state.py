@@ -21,14 +21,22 @@ def after_heartbeat(record: StateRecord, peer_state: PeerState, boot: str) -> St
     if record.role is not Role.STANDBY or peer_state.role is not Role.PRIMARY or peer_state.term != record.term:
         return record
     if peer_state.grants_takeover:
-        return replace(record, eligible=True, boot=boot)
+        return replace(record, eligible=True, boot=boot, store=peer_state.store, admission=peer_state.admission)
     return replace(record, eligible=False)
 
 
 def after_decision(record: StateRecord, decision: Decision, o: Observation) -> StateRecord:
-    """Return the record after a decision."""
+    """Return the record after a decision. The store outlasts the term, so that a new primary can record its own."""
+    if decision.action is Action.ADOPT_STORE:
+        return replace(record, store=o.etcd.store)
+    if decision.action is Action.GRANT_TAKEOVER and record.store:
+        return replace(record, admission=record.admission + 1)
+    return replace(_after_decision(record, decision, o), store=record.store)
+
+
+def _after_decision(record: StateRecord, decision: Decision, o: Observation) -> StateRecord:
     if decision.proof is Proof.OPERATOR:
-        known = max(record.term, o.peer_state.term if o.peer_state is not None else 0)
+        known = max(record.term, o.etcd.term, o.peer_state.term if o.peer_state is not None else 0)
         return StateRecord(known + MANUAL_FAILOVER_STEP, Role.PRIMARY, o.boot, forced=True)
     if decision.action in (Action.ENABLE_SYNC, Action.DISABLE_SYNC):
         return replace(record, sync_required=decision.action is Action.ENABLE_SYNC)
@@ -74,4 +82,4 @@ def holds_write_vip(o: Observation) -> bool:
     """As :func:`may_hold_write_vip`, but false for a stale primary, which would attract clients until it is stopped."""
     peer_state = o.peer_state if o.fresh else None
     superseded = peer_state is not None and peer_state.role is Role.PRIMARY and peer_state.term > o.record.term
-    return may_hold_write_vip(o.record, o.postgres) and o.record.boot == o.boot and not superseded
+    return may_hold_write_vip(o.record, o.postgres) and o.record.boot == o.boot and not (superseded or o.overtaken)

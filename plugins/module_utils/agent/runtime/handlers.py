@@ -32,7 +32,7 @@ Verb = Callable[[dict[str, Any]], Answer]
 
 
 class FactSource(Protocol):
-    """The part of the state collector that the handlers need."""
+    """The part of the state collector and the etcd client that the handlers need."""
 
     def facts(self) -> dict[str, Any]: ...
 
@@ -56,7 +56,9 @@ class Handlers:
         collector: FactSource,
         transport: Transport,
         clock: Callable[[], float],
+        arbiter: FactSource | None = None,
     ) -> None:
+        self._arbiter = arbiter
         self._config, self._engine, self._pause, self._scheduler = config, engine, pause, scheduler
         self._event_log, self._collector, self._transport, self._clock = event_log, collector, transport, clock
         self.requested = self.error = ""
@@ -141,6 +143,7 @@ class Handlers:
         return {
             **report.of_cluster(self._config),
             **report.of_server(engine.record, o),
+            **(report.of_etcd(self._arbiter.facts(), o) if self._arbiter else {}),
             "peer_state": report.of_peer(engine.peer_state, o, engine.silent_for(now)),
             "decision": report.of_decision(engine.decision, now - self._event_log.decided_at),
             "paused": self._pause.on,

@@ -30,6 +30,7 @@ from ..config import Config
 from ..core.engine import Engine
 from ..core.model import Action, Decision, Observation, PeerState, Snapshot
 from ..monitor.vrrp_fifo import VrrpFifo
+from ..peer.arbiter import Arbiter
 from ..peer.transport import Transport
 from .control_socket import ControlSocket
 from .events import ERROR, EventLog
@@ -112,6 +113,7 @@ class Service:
         state = Path(config.state_directory)
         self._scheduler = Scheduler(executor, self.wake, clock, state_files.Flag(state, "power_owed"))
         self._pause = state_files.Flag(state, "paused")
+        self._arbiter = Arbiter(config.etcd, config.secret.encode(), state / "etcd.json") if config.etcd else None
         self.handlers = Handlers(
             config,
             engine,
@@ -120,6 +122,7 @@ class Service:
             event_log=event_log,
             collector=collector,
             transport=self._transport,
+            arbiter=self._arbiter,
             clock=clock,
         )
         run_directory = Path(config.run_directory)
@@ -154,6 +157,8 @@ class Service:
         try:
             # The control socket is registered first, because a client may connect right after the start.
             self._collector.start(self.wake)
+            if self._arbiter:
+                self._arbiter.start(self.wake)
             if self._vrrp_fifo is not None:
                 self._selector.register(self._vrrp_fifo.pipe, selectors.EVENT_READ, self._read_vrrp_fifo)
                 for instance, state in self._vrrp_fifo.last():
@@ -246,6 +251,8 @@ class Service:
             decision = self._engine.tick(self._snapshot(now), now)
             self._event_log.decided(decision, self._engine.observation)
             self._start_action(decision)
+            if self._arbiter and self._engine.observation is not None:
+                self._arbiter.ask(self._engine.claims.request, urgent=not self._engine.observation.fresh)
             if decision.action is not Action.FENCE and not self._pause.on:
                 self._scheduler.restore_peer_power()
             self.handlers.ticked(now)
@@ -269,7 +276,11 @@ class Service:
         snapshot = self._scheduler.correct(self._collector.collect(self._engine.observation))
         self._polled = snapshot.polled
         return replace(
-            snapshot, fenced=self._scheduler.fenced, paused=self._pause.on, requested=self.handlers.due_request
+            snapshot,
+            fenced=self._scheduler.fenced,
+            paused=self._pause.on,
+            requested=self.handlers.due_request,
+            reply=self._arbiter.reply if self._arbiter else None,
         )
 
     def _start_action(self, decision: Decision) -> None:
@@ -302,6 +313,8 @@ class Service:
 
     def _close(self) -> None:
         self._collector.close()
+        if self._arbiter:
+            self._arbiter.close()
         self._vips.stop()
         self._control.close()
         if self._vrrp_fifo is not None:

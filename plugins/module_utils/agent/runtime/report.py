@@ -39,8 +39,8 @@ def redundant(o: Observation) -> bool:
         return False
     if o.record.role is Role.PRIMARY:
         return o.takeover_granted and o.streaming and not handover_blocker(o)
-    # Without fencing, this node takes over only from a primary in strict mode.
-    proof = o.fencing or (o.strict and peer_state.strict)
+    # Without fencing or etcd, this node takes over only from a primary in strict mode.
+    proof = o.fencing or bool(o.record.store) or (o.strict and peer_state.strict)
     return o.may_take_over and o.streaming and peer_state.role is Role.PRIMARY and peer_state.grants_takeover and proof
 
 
@@ -83,6 +83,12 @@ def of_server(record: StateRecord, o: Observation) -> dict[str, Any]:
         "lag_bytes": lag_bytes(o),
         "redundant": redundant(o),
     }
+
+
+def of_etcd(facts: dict[str, Any], o: Observation) -> dict[str, Any]:
+    """Return the state of etcd, without which no node could take over."""
+    problem = facts["problem"] or ("" if o.record.store else "The nodes have not enrolled it yet.")
+    return {"etcd": {**facts, "problem": problem}, "redundant": redundant(o) and not problem}
 
 
 def of_peer(peer_state: PeerState | None, o: Observation, silent_for: float) -> dict[str, Any]:

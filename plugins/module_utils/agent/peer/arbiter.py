@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent's client of etcd. It runs the engine's current request in a thread of its own, again and again.
+
+The value of the key is signed with the agents' secret, because etcd accepts every certificate of the cluster.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import math
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor, as_completed
+from dataclasses import asdict
+from pathlib import Path
+from typing import Any
+
+from ...common.errors import PghaError
+from ...etcd.gateway import Gateway, Value
+from .. import state_files
+from ..core import arbitration
+from ..core.arbitration import Entry, Key, Outcome, Reply, Request, Seen
+from ..core.protocol import sign, verify
+
+NAME = "/pgha-agent/arbitration"
+ROUTINE_SECONDS, URGENT_SECONDS, RETRY_SECONDS = 3.0, 0.5, 0.1
+REFRESH_SECONDS = 30.0
+"""The primary rewrites the key this often. That proves that etcd can write, and makes an older snapshot detectable."""
+
+
+class Arbiter:
+    """No method blocks.
+
+    :param memory: the file with the newest revision that this node has seen.
+    :ivar reply: the last reply.
+    """
+
+    def __init__(self, gateway: Gateway, secret: bytes, memory: Path) -> None:
+        self._gateway, self._secret, self._memory = gateway, secret, memory
+        self._seen = self._saved = Seen()
+        with contextlib.suppress(FileNotFoundError, ValueError, TypeError):
+            self._seen = self._saved = Seen(**json.loads(memory.read_text(encoding="utf-8")))
+        self._pool = ThreadPoolExecutor(len(gateway.members), thread_name_prefix="etcd")
+        self._reads: dict[str, Future[tuple[str, Entry]]] = {}
+        self._serving = dict.fromkeys(gateway.members, False)
+        self._asked: tuple[Request, bool] | None = None
+        self._changed, self._stopped = threading.Event(), False
+        self._wrote_at = -math.inf
+        self._problem = "It has not answered yet."
+        self.reply: Reply | None = None
+
+    def start(self, wake: Callable[[], None]) -> None:
+        """Start the thread. It calls ``wake`` when the reply has changed."""
+        threading.Thread(target=self._run, args=(wake,), name="arbiter", daemon=True).start()
+
+    def close(self) -> None:
+        """Stop asking."""
+        self._stopped = True
+        self._changed.set()
+
+    def ask(self, request: Request, *, urgent: bool) -> None:
+        """Set the request. It is ``urgent`` while the peer is silent."""
+        if self._asked != (request, urgent):
+            self._asked = (request, urgent)
+            self._changed.set()
+
+    def facts(self) -> dict[str, Any]:
+        """Return which members have a quorum, and why the key could not decide now, if that is so."""
+        return {"members": dict(self._serving), "problem": self._problem}
+
+    def _run(self, wake: Callable[[], None]) -> None:
+        self._changed.wait()
+        while not self._stopped and self._asked is not None:
+            self._changed.clear()
+            (request, urgent), before = self._asked, self.reply
+            self.reply = self.execute(request)
+            if self.reply != before:
+                wake()
+            # Only now: a failover must not wait for this disk. And a full one must not disable it.
+            with contextlib.suppress(OSError):
+                if self._seen != self._saved:
+                    state_files.write(self._memory, json.dumps(asdict(self._seen)))
+                    self._saved = self._seen
+            if self.reply.outcome is Outcome.UNKNOWN:
+                self._changed.wait(RETRY_SECONDS if urgent else URGENT_SECONDS)
+            else:
+                self._changed.wait(URGENT_SECONDS if urgent else ROUTINE_SECONDS)
+
+    def _read(self, member: str) -> tuple[str, Entry]:
+        try:
+            cluster, values = self._gateway.read(member, NAME)
+        except PghaError:
+            self._serving[member] = False
+            raise
+        self._serving[member], value, key = True, values.get("", Value()), None
+        with contextlib.suppress(ValueError, TypeError):
+            key = Key(**(verify(value.content, self._secret) or {}))
+        return member, Entry(cluster, value.revision, key)
+
+    def _first_answer(self) -> tuple[str, Entry]:
+        """Read from all members at once, so that a lost one costs no time. A read of an earlier round is too old."""
+        idle = [one for one in self._gateway.members if one not in self._reads or self._reads[one].done()]
+        self._reads |= {one: self._pool.submit(self._read, one) for one in idle}
+        for read in as_completed(self._reads[one] for one in idle):
+            with contextlib.suppress(PghaError):
+                return read.result()
+        raise PghaError("It has no quorum, or is unreachable.")
+
+    def execute(self, request: Request) -> Reply:
+        """Run a request once, and wait for its outcome."""
+        try:
+            member, entry = self._first_answer()
+            reply, wanted = arbitration.resolve(request, entry, self._seen)
+            revision, now = entry.revision, time.monotonic()
+            if wanted is not None and (wanted != entry.key or now - self._wrote_at > REFRESH_SECONDS):
+                revision = self._gateway.swap(member, NAME, entry.revision, sign(asdict(wanted), self._secret))
+                if not revision:
+                    return Reply(request, Outcome.UNKNOWN)
+                self._wrote_at = now
+        except (PghaError, KeyError, ValueError) as error:
+            self._problem = f"{error} {getattr(error, 'said', None) or ''}".strip()
+            return Reply(request, Outcome.UNKNOWN)
+        self._seen = arbitration.after_reply(reply, revision, self._seen)
+        distrusted = reply.outcome is Outcome.DISTRUSTED
+        self._problem = "Its key is not enrolled, or was wiped or rolled back." if distrusted else ""
+        return reply

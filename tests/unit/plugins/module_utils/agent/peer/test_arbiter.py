@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The agent's etcd client against a real etcd."""
+
+import shutil
+from dataclasses import replace
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.arbitration import Kind, Outcome, Request
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.arbiter import NAME, Arbiter
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local_etcd import gateway_in, running
+
+ENROL, READ = Request(Kind.ENROL, "store", 1, "n1"), Request(Kind.READ, "store")
+DROP = Request(Kind.DROP, "store", 1, "n1", admission=1)
+TAKE = replace(DROP, kind=Kind.TAKE)
+
+
+@pytest.fixture
+def gateway(tmp_path):
+    return gateway_in(tmp_path)
+
+
+@pytest.fixture
+def ask(gateway, tmp_path):
+    """Each request comes from a new process of the agent."""
+    return lambda request, secret=b"secret": Arbiter(gateway, secret, tmp_path / "seen").execute(request).outcome
+
+
+@pytest.mark.parametrize(("first", "second"), [(DROP, TAKE), (TAKE, DROP)])
+def test_only_the_first_claim_wins_however_often_it_is_repeated(gateway, ask, tmp_path, first, second):
+    assert ask(ENROL) is Outcome.UNKNOWN
+    with running(gateway, tmp_path / "data"):
+        outcomes = [ask(one) for one in (first, ENROL, first, second, first, second)]
+    assert outcomes == ["distrusted", "granted", "granted", "lost", "granted", "lost"]
+
+
+def test_a_write_fails_if_the_key_has_changed_since_it_was_read(gateway, tmp_path):
+    with running(gateway, tmp_path / "data"):
+        revision = gateway.swap("one", "/key", 0, b"first")
+        assert gateway.swap("one", "/key", 0, b"late") == 0
+        assert gateway.swap("one", "/key", revision, b"second") > revision
+        assert gateway.read("one", "/k")[1]["ey"].content == b"second"
+
+
+def test_a_value_without_the_agents_signature_is_distrusted(gateway, ask, tmp_path):
+    with running(gateway, tmp_path / "data"):
+        assert (ask(ENROL, b"other"), ask(TAKE)) == ("granted", "distrusted")
+        gateway.swap("one", NAME, gateway.read("one", NAME)[1][""].revision, b"\xff")
+        assert ask(TAKE) is Outcome.DISTRUSTED
+
+
+def test_a_restored_snapshot_is_distrusted_even_after_a_restart_of_the_agent(gateway, ask, tmp_path):
+    with running(gateway, tmp_path / "data"):
+        ask(ENROL)
+    shutil.copytree(tmp_path / "data", tmp_path / "snapshot")
+    with running(gateway, tmp_path / "data"):
+        ask(DROP)
+        arbiter = Arbiter(gateway, b"secret", tmp_path / "seen")
+        arbiter.start(lambda: None)
+        arbiter.ask(READ, urgent=False)
+        wait_until((tmp_path / "seen").exists, 30, "the revision is saved")
+        arbiter.close()
+        assert arbiter.facts() == {"members": {"lost": False, "one": True}, "problem": ""}
+    with running(gateway, tmp_path / "snapshot"):
+        assert ask(TAKE) is Outcome.DISTRUSTED
+        (tmp_path / "seen").unlink()
+        assert ask(TAKE) is Outcome.GRANTED
