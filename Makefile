@@ -50,7 +50,7 @@ $(READY): requirements.txt
 	@touch $@
 
 .PHONY: demo
-demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|drbd|patroni PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
+demo: venv ## Create a lab on this machine and deploy a cluster on it (STACK=pacemaker|keepalived|vote|cloud|drbd|patroni PROXY=haproxy|pgpool BACKUP=yes RELEASE=bookworm|trixie|forky PREFIX=172.28)
 	$(if $(filter-out haproxy pgpool,$(PROXY)),$(error PROXY must be haproxy or pgpool))
 	$(if $(filter-out yes true 1 no false 0,$(BACKUP)),$(error BACKUP must be yes or no))
 	$(PLAY) playbooks/lab.yml
@@ -185,7 +185,7 @@ molecule-%: venv programs ## One scenario, such as molecule-pacemaker (RELEASE=b
 	molecule destroy -s $* && molecule test -s $*
 
 .PHONY: soak
-soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|patroni NODES=2|3 MINUTES=30 SEED= RELEASE=)
+soak: venv programs ## Random faults and operations under the application's load (STACK=pacemaker|keepalived|vote|cloud|patroni NODES=2|3 MINUTES=30 SEED= RELEASE=)
 	@PYTHONPATH=$(COLLECTIONS) python -m tests.soak $(STACK) --release $(RELEASE) $(if $(NODES),--nodes $(NODES)) $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED))
 
 .PHONY: bench

@@ -16,6 +16,11 @@
         tasks_from: prepare
       when: "'hosts' in __pgha_due"
 
+    - name: Set up etcd
+      ansible.builtin.include_role:
+        name: pgha.cluster.etcd
+      when: "'hosts' in __pgha_due and inventory_hostname in etcd_members"
+
     - name: Use the nodes' package repository
       ansible.builtin.include_role:
         name: pgha.cluster.postgresql

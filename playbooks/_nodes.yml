@@ -103,3 +103,17 @@
       when:
         - "'monitoring' in __pgha_due"
         - pgha_config.monitoring or 'prometheus-node-exporter.service' in host_running.split()
+
+# Only now, because the nodes have used it until they were reconfigured.
+- name: Remove an etcd member that is no longer needed
+  hosts: "{{ __pgha_nodes + groups['pgha_vote'] | default([]) }}"
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Remove the member
+      ansible.builtin.include_role:
+        name: pgha.cluster.etcd
+        tasks_from: remove
+      when: "'hosts' in __pgha_due and inventory_hostname not in etcd_members and 'etcd-server' in host_installed.split()"

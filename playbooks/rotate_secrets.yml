@@ -81,6 +81,7 @@
   vars:
     pgha_thorough: true
     postgresql_tls_renew: &renew "{{ 'certificates' in pgha_config.rotate }}"
+    etcd_tls_renew: *renew
     pgbackrest_tls_renew: *renew
     pgbouncer_tls_renew: *renew
     pgpool_tls_renew: *renew

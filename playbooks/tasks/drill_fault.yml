@@ -4,7 +4,7 @@
 - name: Choose the nodes
   ansible.builtin.set_fact:
     pgha_switchover: {primary: "{{ __pgha_drill_primary }}", target: "{{ __pgha_drill_standby }}"}
-    __pgha_drill_victim: "{{ __pgha_drill_standby if __pgha_drill_fault == 'fence_standby' else __pgha_drill_primary }}"
+    __pgha_drill_victim: "{{ __pgha_drill_standby if __pgha_drill_fault in ['fence_standby', 'isolate_standby'] else __pgha_drill_primary }}"
   vars:
     __pgha_drill_primary: "{{ __pgha_drill_roles.primary }}"
     __pgha_drill_standby: "{{ hostvars[__pgha_drill_primary]['__pgha_drill_roles']['candidates'] | first }}"
@@ -29,6 +29,12 @@
   pgha.cluster.drill_fault:
     fault: "{{ __pgha_drill_fault }}"
   when: __pgha_drill_fault in ['kill', 'stall'] and inventory_hostname == __pgha_drill_victim
+
+- name: Isolate a node
+  pgha.cluster.drill_fault:
+    fault: isolate
+    addresses: "{{ (pgha_topology.database + [pgha_topology.vote]) | difference([inventory_hostname]) | map('extract', pgha_topology.addresses) | flatten }}"
+  when: __pgha_drill_fault in ['isolate_standby', 'isolate_primary'] and inventory_hostname == __pgha_drill_victim
 
 # Asynchronous, so that the node is powered on again even if the controller is lost.
 - name: Fence a node and wait until it is back

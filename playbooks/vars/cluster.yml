@@ -45,6 +45,12 @@ stack_pacemaker_proxy_vip: >-
 # The base roles that the stacks include.
 corosync_timeouts: "{{ pgha_timeouts.corosync }}"
 drbd_timeouts: "{{ pgha_timeouts.drbd }}"
+etcd_members: "{{ pgha_config.etcd_layout.members | default({}) }}"
+etcd_name: "{{ pgha_config.cluster_name }}"
+etcd_peer_port: "{{ pgha_config.etcd.peer_port | default(2480) }}"
+etcd_port: "{{ pgha_config.etcd.port | default(2479) }}"
+etcd_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
+etcd_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
 failover_agent_cluster_name: "{{ pgha_config.cluster_name }}"
 failover_agent_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
 host_further_firewall: "{{ pgha_config.service_ports }}"

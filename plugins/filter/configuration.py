@@ -20,7 +20,7 @@ from ansible.errors import AnsibleUndefinedVariable
 from jinja2 import Undefined, pass_context
 from jinja2.runtime import Context
 
-from ..module_utils.inventory import monitoring_layout, proxy_layout
+from ..module_utils.inventory import etcd_layout, monitoring_layout, proxy_layout
 from ..module_utils.inventory.layout_rules import layout_problems
 from ..module_utils.inventory.ports import ports
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
@@ -108,6 +108,10 @@ class Resolver:
             settings=self["postgresql_settings"],
         )
 
+    def etcd_layout(self) -> dict[str, Any]:
+        """Return where etcd runs; empty without it."""
+        return etcd_layout.layout(self["etcd"], self["servers"], lease=self["capabilities"]["lease"])
+
     def proxies(self) -> dict[str, Any]:
         """Return which proxies run where."""
         return clients.proxies(self["topology"], self._first_node())
@@ -184,6 +188,7 @@ class Resolver:
             "vote": topology["vote"] or "",
             "fenced": topology["database"] if self["watchdog"] else with_device,
             "accept_split_brain": self["accept_split_brain"],
+            "etcd": bool(self["etcd"]),
             "command": inventory.how_to_call(
                 playbooks, program, sources, self["playbook_options"], os.environ.get("PWD")
             ),
@@ -193,7 +198,7 @@ class Resolver:
 DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
-    "package_source", "ports", "vips", "output_path", "expected",
+    "package_source", "ports", "vips", "output_path", "expected", "etcd_layout",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

@@ -36,7 +36,7 @@ options:
     description:
       - The keys C(cluster), C(stack), C(mode), C(virtual) (kind to address), C(vote) (name or empty), C(fenced) (names
         of the servers that have a device), C(accept_split_brain) and C(command) (the call of ansible-playbook up to the
-        playbook). Optionally C(hba_bypasses) and C(accept_hba_bypass).
+        playbook). Optionally C(hba_bypasses), C(accept_hba_bypass) and C(etcd).
     type: dict
     required: true
   path:

@@ -2,19 +2,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kills or stalls PostgreSQL for a drill."""
+"""Kills or stalls PostgreSQL, or isolates a node, for a drill."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_fault
-short_description: Kill PostgreSQL or stall a node, for a drill
+short_description: Kill PostgreSQL, or stall or isolate a node, for a drill
 version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Run it as root on the primary. Neither fault needs the controller to end. The cluster manager recovers from a kill,
-    and a transient systemd unit ends a stall.
+  - Run it as root on the primary, or for V(isolate) on either node. No fault needs the controller to end. The cluster
+    manager recovers from a kill, a transient systemd unit ends a stall, and the kernel ends an isolation.
 extends_documentation_fragment:
   - pgha.cluster.attributes.drill
   - pgha.cluster.attributes.internal
@@ -23,9 +23,16 @@ options:
     description:
       - V(kill) sends SIGKILL to the postmaster.
       - V(stall) stops PostgreSQL and Corosync, pgha-agent or Patroni for 40 percent of the failure tolerance.
+      - V(isolate) drops all packets from and to O(addresses), for ten seconds more than the failure tolerance.
     type: str
-    choices: [kill, stall]
+    choices: [kill, stall, isolate]
     required: true
+  addresses:
+    description: The addresses of the other node and the witness.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""
@@ -37,6 +44,8 @@ EXAMPLES = r"""
 RETURN = r"""
 """
 
+import ipaddress
+import math
 import os
 import signal
 import time
@@ -50,11 +59,12 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.systemd import show
 from ..module_utils.common.wait import wait_until
-from ..module_utils.drill.faults import STALL_SHARE
+from ..module_utils.drill.faults import ISOLATION_SECONDS, STALL_SHARE
 from ..module_utils.node import config, snapshot
 from ..module_utils.postgres import pgdata
 
 NOTICE_SECONDS = 30.0
+TABLE = "inet pgha_drill"
 
 
 def stall_command(pids: list[int], seconds: float) -> list[str]:
@@ -74,6 +84,33 @@ def _stall(node: config.NodeConfig, runner: Runner) -> None:
     done = runner(argv, timeout=node.tolerance + NOTICE_SECONDS)
     if done.rc != 0:
         raise PghaError("The stall could not be injected.", ran=argv, said=done.stderr)
+
+
+def isolation_rules(addresses: list[str], seconds: int) -> str:
+    """Return the nftables commands. The addresses expire by themselves."""
+    lines = [f"add table {TABLE}", f"delete table {TABLE}", f"add table {TABLE}"]
+    lines += [f"add chain {TABLE} {way} {{ type filter hook {way} priority -300; }}" for way in ("input", "output")]
+    for version, family in ((4, "ip"), (6, "ip6")):
+        lines.append(f"add set {TABLE} v{version} {{ type ipv{version}_addr; timeout {seconds}s; }}")
+        for way, side in (("input", "saddr"), ("output", "daddr")):
+            lines.append(f"add rule {TABLE} {way} {family} {side} @v{version} drop")
+    lines += [f"add element {TABLE} v{one.version} {{ {one} }}" for one in map(ipaddress.ip_address, addresses)]
+    return "; ".join(lines)
+
+
+def isolate(
+    addresses: list[str], node: config.NodeConfig, runner: Runner, published: Path = snapshot.PATH
+) -> dict[str, Any]:
+    """Cut this node off from these addresses, and return when that is over."""
+    state, seconds = snapshot.read(time.monotonic(), published), math.ceil(node.tolerance + ISOLATION_SECONDS)
+    if state is None or not state.redundant:
+        raise PghaError("The cluster is no longer redundant, so no fault was injected.")
+    done = runner(["nft", isolation_rules(addresses, seconds)], timeout=NOTICE_SECONDS)
+    if done.rc != 0:
+        raise PghaError(f"{node.name} could not be isolated.", said=done.stderr)
+    time.sleep(seconds)
+    runner(["nft", f"delete table {TABLE}"], timeout=NOTICE_SECONDS)
+    return {"changed": True}
 
 
 def work(fault: str, node: config.NodeConfig, runner: Runner, published: Path = snapshot.PATH) -> dict[str, Any]:
@@ -97,8 +134,17 @@ def work(fault: str, node: config.NodeConfig, runner: Runner, published: Path = 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"fault": {"type": "str", "choices": ["kill", "stall"], "required": True}})
-    finish(module, lambda: work(module.params["fault"], config.load(), run))
+    module = AnsibleModule(
+        argument_spec={
+            "fault": {"type": "str", "choices": ["kill", "stall", "isolate"], "required": True},
+            "addresses": {"type": "list", "elements": "str", "default": []},
+        }
+    )
+    fault, addresses = module.params["fault"], module.params["addresses"]
+    finish(
+        module,
+        lambda: isolate(addresses, config.load(), run) if fault == "isolate" else work(fault, config.load(), run),
+    )
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ version_added: 0.2.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
-  - Polls ZooKeeper and the REST API of the leader, with the certificate that the role C(patroni) has set up.
+  - Polls ZooKeeper or etcd, and the REST API of the leader, with the certificate that the role C(patroni) has set up.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.info
@@ -67,7 +67,7 @@ def missing(gateway: Gateway, cluster: Mapping[str, Any], until: str) -> tuple[s
     """Return what is still missing, or an empty string, and the leader."""
     leader, why = leader_of(cluster), ""
     if not cluster:
-        why = "ZooKeeper has no quorum, or no Patroni has connected to it"
+        why = "ZooKeeper or etcd has no quorum, or no Patroni has connected to it"
     elif until == "configured":
         why = "" if gateway.applied() == cluster["configuration"] else "Patroni has not applied its configuration"
     elif not leader:

@@ -12,6 +12,8 @@ import enum
 
 STALL_SHARE = 0.4
 """A stall lasts this share of the failure tolerance. Stopping and resuming the processes adds to it."""
+ISOLATION_SECONDS = 10
+"""An isolation lasts this much longer than the failure tolerance."""
 
 
 @enum.unique
@@ -27,6 +29,11 @@ class Fault(enum.Enum):
         self.title, self.crashes, self.moves, self.fences = title, crashes, moves, fences
 
     @property
+    def isolates(self) -> bool:
+        """Whether it needs etcd to decide, in place of fencing."""
+        return self.name.startswith("ISOLATE")
+
+    @property
     def code(self) -> str:
         """The spelling in ``pgha_drill_faults`` and in the report."""
         return self.name.lower()
@@ -36,6 +43,8 @@ class Fault(enum.Enum):
     STALL = ("Short stall", False, False, False)
     FENCE_STANDBY = ("Fence the standby", False, False, True)
     FENCE_PRIMARY = ("Fence the primary", True, True, True)
+    ISOLATE_STANDBY = ("Isolate the standby", False, False, False)
+    ISOLATE_PRIMARY = ("Isolate the primary", True, True, False)
 
 
 BY_CODE = {fault.code: fault for fault in Fault}

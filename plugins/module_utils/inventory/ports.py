@@ -50,7 +50,12 @@ def ports(config: Any, variables: Mapping[str, Any]) -> Iterator[Port]:
     if witnesses and not can["lease"]:
         service, number = ("corosync-qnetd", QNETD) if can["corosync"] else ("the relay", config["relay_port"])
         yield Port(topology["vote"], service, number, address=topology["vote_address"])
-    for name in patroni.ensemble(config["patroni"], topology["database"], witnesses) if can["lease"] else ():
+    etcd = config["etcd_layout"]
+    for name, address in etcd.get("members", {}).items():
+        yield from (Port(name, "etcd", etcd[key], address=address) for key in ("port", "peer_port"))
+    for name in (
+        patroni.ensemble(config["patroni"], topology["database"], witnesses) if can["lease"] and not etcd else ()
+    ):
         for number in (patroni.ZOOKEEPER_PORT, *patroni.ENSEMBLE_PORTS):
             yield Port(name, "ZooKeeper", number, address=public[name])
     for name in dict.fromkeys(filter(None, [*topology["database"], topology["backup"]])) if config["backup"] else ():

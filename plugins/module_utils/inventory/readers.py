@@ -16,10 +16,12 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ..common import spellings
+from ..etcd import membership
 from ..postgres.conf_file import canonical_settings
 
 NFS_UNIT = "nfs-server"
 PLAIN_PATH = re.compile(r"(/[A-Za-z0-9._-]+)+")
+ETCD_DEFAULTS = {"port": membership.PORT, "peer_port": membership.PEER_PORT}
 WATCHDOG_DEFAULTS = {"device": "/dev/watchdog", "module": ""}
 
 
@@ -97,6 +99,14 @@ def watchdog(value: Any) -> Any:
         return dict(WATCHDOG_DEFAULTS) if switched else {}
     found = fields(value, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
     return {**WATCHDOG_DEFAULTS, **found} if found and isinstance(found, Mapping) else found
+
+
+def etcd(value: Any) -> Any:
+    """Read the settings of etcd; an empty mapping if it is off."""
+    if isinstance(switched := spellings.boolean(value), bool):
+        return dict(ETCD_DEFAULTS) if switched else {}
+    found = fields(value, port=spellings.integer, peer_port=spellings.integer)
+    return {**ETCD_DEFAULTS, **found} if found and isinstance(found, Mapping) else found
 
 
 def patroni(value: Any) -> Any:

@@ -95,7 +95,7 @@ _CLUSTER = {
             "keepalived": "`pgha-agent` with VRRP as witness, and streaming replication.",
             "vote": "`pgha-agent` with a witness host, and streaming replication.",
             "drbd": "Corosync and Pacemaker, with the data on a DRBD device or a shared disk.",
-            "patroni": "Patroni on ZooKeeper, with streaming replication and without VIPs.",
+            "patroni": "Patroni on ZooKeeper or etcd, with streaming replication and without VIPs.",
         },
         uniform=True,
     ),
@@ -322,6 +322,21 @@ _CLUSTER = {
         spellings.integer,
         default=5433,
         stacks=("vote",),
+        uniform=True,
+    ),
+    "etcd": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Runs [etcd](../guides/etcd.md) on three hosts. On `vote` it makes fence devices optional, and on a new "
+        "`patroni` cluster it replaces ZooKeeper. `true` selects the defaults. Clusters that share a witness need "
+        "different ports.",
+        readers.etcd,
+        default={},
+        keys={
+            "port": Key("int", "The port for clients.", default=readers.ETCD_DEFAULTS["port"]),
+            "peer_port": Key("int", "The port for the other members.", default=readers.ETCD_DEFAULTS["peer_port"]),
+        },
+        stacks=("vote", "patroni"),
         uniform=True,
     ),
     "patroni": Variable(
@@ -582,7 +597,7 @@ _HOST = {
         "list",
         Scope.HOST,
         "The devices with which another node fences this one. Required unless `pgha_replication_mode` is `strict`, or "
-        "`pgha_watchdog` or `pgha_accept_split_brain` is set. Not on `patroni`.",
+        "`pgha_etcd`, `pgha_watchdog` or `pgha_accept_split_brain` is set. Not on `patroni`.",
         readers.fence_devices,
         default=[],
         keys={
@@ -839,7 +854,7 @@ _RUN = {
     "drill_faults": Variable(
         "list",
         Scope.RUN,
-        "The faults of a drill, in order. By default, all that the cluster's fencing allows.",
+        "The faults of a drill, in order. By default, all that the cluster's fencing or etcd allows.",
         readers.risks,
         default=[],
         choices={
@@ -848,6 +863,8 @@ _RUN = {
             "stall": "PostgreSQL and the cluster manager stop on the primary for 40 % of the failure tolerance.",
             "fence_standby": "The primary fences a standby.",
             "fence_primary": "A standby fences the primary.",
+            "isolate_standby": "With `pgha_etcd` on `vote`: the standby loses the primary and the witness for a while.",
+            "isolate_primary": "Likewise the primary, from which the standby takes over.",
         },
         playbooks=("drill",),
     ),

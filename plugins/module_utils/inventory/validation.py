@@ -24,6 +24,7 @@ from ..stacks.base import Stack
 from ..stacks.registry import stack_named
 from .application_rules import application_problems
 from .backup_rules import backup_problems
+from .etcd_layout import etcd_problems
 from .fencing_rules import devices, fence_devices, reservations, shared_devices
 from .network_rules import Subnets, address_in, subnets_of, vip_problems
 from .node_service_rules import node_services
@@ -154,6 +155,7 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
         if not packages.NAME.fullmatch(str(package)):
             yield Problem("pgha_packages", f"{package!r} is not the name of a package, such as postgresql-17-cron")
     yield from watchdog_problems(inventory, stack)
+    yield from etcd_problems(inventory, stack)
     yield from _ping_targets(inventory, stack)
     if clone_rate(values["clone_max_rate"]) is None:
         yield Problem("pgha_clone_max_rate", f"{values['clone_max_rate']!r} {NO_RATE}")

@@ -129,6 +129,12 @@ class Code(enum.Enum):
 
     MAINTENANCE_MODE = (Topic.MANAGER, _PROBLEM, "The cluster is in maintenance mode, so automatic failover is off.")
     SWITCHOVER_IN_PROGRESS = (Topic.MANAGER, _PROBLEM, "A switchover is in progress or was interrupted.")
+    ETCD_NOT_SERVING = (Topic.MANAGER, _PROBLEM, "A member of etcd is down, unreachable or without quorum.")
+    ETCD_CANNOT_DECIDE = (
+        Topic.MANAGER,
+        _PROBLEM,
+        "A node cannot use the etcd key, so the loss of a node stops writes.",
+    )
     ZOOKEEPER_NOT_SERVING = (Topic.MANAGER, _PROBLEM, "A ZooKeeper server is down, unreachable or without quorum.")
     RESOURCE_BLOCKED = (Topic.MANAGER, _PROBLEM, "Pacemaker could not stop a resource and has blocked it.")
     RESOURCE_UNMANAGED = (Topic.MANAGER, _PROBLEM, "A Pacemaker resource is unmanaged.")

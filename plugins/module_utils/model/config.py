@@ -30,6 +30,7 @@ class ClusterConfig:
     :ivar fenced: the nodes that have a fence device.
     :ivar command: the operator's ``ansible-playbook`` command, up to the name of the playbook.
     :ivar hba_bypasses: the rules of ``postgresql_hba`` that a proxy cannot enforce.
+    :ivar etcd: ``pgha_etcd`` is on.
     """
 
     name: str = ""
@@ -41,6 +42,7 @@ class ClusterConfig:
     command: str = ""
     hba_bypasses: tuple[str, ...] = ()
     accept_hba_bypass: bool = False
+    etcd: bool = False
 
     def play(self, playbook: str, target: str = "") -> str:
         """Return the command that runs a playbook. Every advised playbook command is built here."""

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..agent.control import client
+from ..agent.control import client, facts
 from ..common.errors import PghaError
 from .rejoin.plan import Situation
 from .snapshot import PRIMARY, STANDBY, ManagerView
@@ -30,7 +30,7 @@ def view_of(status: Mapping[str, Any]) -> ManagerView:
     name, peer, heard = status["name"], status["peer"], _heard(status)
     peer_is_primary = heard.get("role") == heard.get("postgres") == PRIMARY and not heard.get("offered")
     standby = status["role"] == STANDBY
-    absent = "offline" if status["fenced"] == "off" else "lost"
+    absent = "offline" if facts.cannot_commit(status) else "lost"
     return ManagerView(
         running=True,
         quorum=bool(heard) or status["arbiter"] != "silent",
@@ -43,6 +43,7 @@ def view_of(status: Mapping[str, Any]) -> ManagerView:
         candidates=[name if standby else peer] if status["redundant"] else [],
         members={name: "online", peer: "online" if heard else absent},
         fencing={peer: _FENCING[status["fenced"]]} if status["fenced"] in _FENCING else {},
+        etcd=(status.get("etcd") or {}).get("members", {}),
     )
 
 

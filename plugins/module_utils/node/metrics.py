@@ -41,6 +41,10 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         "1 if the last fencing of an absent node failed.",
         lambda state: "failed" in state.manager.fencing.values(),
     ),
+    "pgha_etcd_members_down": (
+        "The members of etcd that this node does not find in a quorum.",
+        lambda state: list(state.manager.etcd.values()).count(False) if state.manager.etcd else None,
+    ),
     "pgha_rejoin_waiting": (
         "1 if this former primary needs the operator.",
         lambda state: state.rejoin.state == plan.WAITING,

@@ -32,6 +32,7 @@ def findings(state: Snapshot, *, streaming: bool) -> Iterator[tuple[int, str]]:
     elif not manager.primary:
         yield (WARNING, "a switchover is in progress") if manager.switchover else (CRITICAL, "there is no primary")
     yield from ((CRITICAL, f"fencing of {node} failed") for node, one in manager.fencing.items() if one == "failed")
+    yield from ((WARNING, f"etcd on {name} is down or without quorum") for name, up in manager.etcd.items() if not up)
     if state.rejoin.state == plan.WAITING:
         yield CRITICAL, f"{state.name} does not rejoin by itself: {state.rejoin.reason}"
     elif state.rejoin.state in (plan.PENDING, plan.RUNNING, plan.FAILED):

@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import threading
 import time
 from collections.abc import Collection, Mapping
 from dataclasses import replace
@@ -69,6 +70,18 @@ class PatroniManager:
     def __init__(self, *, synchronous: bool = True) -> None:
         self._synchronous = synchronous
         self._store: Store | None = None
+        self._etcd: dict[str, bool] = {}
+        self._probe: threading.Thread | None = None
+
+    def _probe_etcd(self, gateway: Gateway) -> None:
+        """In the background, because a lost member would delay the health endpoints."""
+
+        def probe() -> None:
+            self._etcd = gateway.etcd_gateway.serving()
+
+        if gateway.etcd and not (self._probe and self._probe.is_alive()):
+            self._probe = threading.Thread(target=probe, daemon=True)
+            self._probe.start()
 
     def hint(self) -> object:
         """Return whether a switchover has been announced."""
@@ -78,6 +91,7 @@ class PatroniManager:
         """Query the state."""
         # Each time, because a deploy may have added a node or renewed the certificate.
         gateway = Gateway.load()
+        self._probe_etcd(gateway)
         status, own = gateway.request("/primary")
         # The health endpoints do not wait for ZooKeeper, and the loss of one server is not that of the quorum.
         seconds, self._store = (STORE_SECONDS, self._store) if self._store else (CONNECT_SECONDS, Store(gateway))
@@ -85,7 +99,7 @@ class PatroniManager:
         view = view_of(own, cluster, name=gateway.name, nodes=gateway.nodes, leads=status == HTTPStatus.OK)
         roles, switching = roles_of(cluster), _switching()
         eligible = [one for one in view.candidates if not self._synchronous or roles[one] == SYNCHRONOUS]
-        return replace(view, candidates=eligible, switchover=switching, planned=switching), Situation()
+        return replace(view, candidates=eligible, switchover=switching, planned=switching, etcd=self._etcd), Situation()
 
     def is_paused(self) -> bool:
         """Return whether the cluster is paused."""

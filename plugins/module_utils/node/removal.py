@@ -166,6 +166,7 @@ class Removal:
         backups = [f"pgha-backup-{self.cluster}-{job}" for job in ("full", "incremental", "verify", "check")]
         timers = [path.name for path in UNITS.glob(f"pgha-backup-{self.cluster}-*.timer") if path.stem in backups]
         self._disable([*timers, f"pgha-backup-{self.cluster}-server", f"pgha-relay-{self.cluster}"])
+        self._disable([f"pgha-etcd-{self.cluster}"])
         if (node or proxy.exists()) and (UNITS / "keepalived.service.d/pgha.conf").exists():
             self._disable(["keepalived"])
         self._disable([*PROXIES * proxy.exists(), *ON_NODES * node, *["pgha-zookeeper"] * zookeeper])
@@ -174,6 +175,7 @@ class Removal:
                 self._run("ip", "address", "flush", "to", vip)
                 self.done.append(f"removed the VIP {vip}")
         self._set_aside(map(Path, [*MANAGER_STATE * node, *["/var/lib/pgha-zookeeper"] * zookeeper]))
+        self._set_aside([Path(f"/var/lib/pgha-etcd-{self.cluster}")])
         for path in (
             proxy,
             Path(f"/var/lib/pgha-deploy-{self.cluster}.json"),

@@ -37,6 +37,7 @@ class ManagerView:
     :ivar candidates: the nodes that could take over.
     :ivar members: ``online``, ``offline`` or ``lost``, by node.
     :ivar fencing: the result of the last attempt to fence each absent node: ``fenced`` or ``failed``.
+    :ivar etcd: whether each member of etcd has a quorum; empty without etcd.
     """
 
     running: bool = False
@@ -50,6 +51,7 @@ class ManagerView:
     candidates: list[str] = field(default_factory=list)
     members: dict[str, str] = field(default_factory=dict)
     fencing: dict[str, str] = field(default_factory=dict)
+    etcd: dict[str, bool] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -80,7 +80,11 @@ def greet(host: str, port: int, *, pooler: bool) -> str | None:
 
 def _certificates(config: NodeConfig) -> Iterator[tuple[str, str]]:
     paths = [*Path(config.config_directory).glob("pgha-*.crt")] if config.config_directory else []
-    paths += [path for name in ("backup", "patroni", "zookeeper") for path in (PATH.parent / name).glob("*.crt")]
+    paths += [
+        path
+        for name in ("agent", "backup", "etcd/*", "patroni", "zookeeper")
+        for path in PATH.parent.glob(f"{name}/*.crt")
+    ]
     for path in sorted(paths):
         with contextlib.suppress(OSError):
             yield str(path), path.read_text(encoding="utf-8", errors="replace")

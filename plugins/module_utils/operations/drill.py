@@ -33,9 +33,22 @@ class Plan:
     verdict: Verdict
 
 
+def _arbitrates(cluster: ClusterState) -> bool:
+    return cluster.config.etcd and cluster.capabilities.agent
+
+
+def _default_faults(cluster: ClusterState) -> list[Fault]:
+    """Lose a host by its fence device if there is one, and otherwise by isolating it."""
+    fences = bool(cluster.config.fenced)
+    isolates = _arbitrates(cluster) and not fences
+    return [one for one in Fault if (fences or not one.fences) and (isolates or not one.isolates)]
+
+
 def _fault_reasons(cluster: ClusterState, faults: Sequence[Fault], accepted: Collection[str]) -> Iterator[Reason]:
     if not cluster.config.fenced and (fencing := [one.code for one in faults if one.fences]):
         yield unsafe("no_fencing", f"{' and '.join(fencing)} needs fence devices, and this cluster has none.")
+    if not _arbitrates(cluster) and (isolating := [one.code for one in faults if one.isolates]):
+        yield unsafe("no_etcd", f"{' and '.join(isolating)} needs pgha_etcd on the stack vote.")
     crashes = " and ".join(dict.fromkeys(one.code for one in faults if one.crashes))
     if crashes and cluster.config.mode is Mode.ASYNC:
         if len(cluster.nodes) > 2:
@@ -62,7 +75,7 @@ def drill_plan(status: Status, wanted: Sequence[str], accepted: Collection[str],
     ]
     faults = [BY_CODE[code] for code in wanted if code in BY_CODE]
     if not wanted:
-        faults = [one for one in Fault if cluster.config.fenced or not one.fences]
+        faults = _default_faults(cluster)
     if cluster.node(client):
         reasons.append(unsafe("client_is_node", f"pgha_drill_client is {client}, which the drill may power off."))
     if cluster.units:

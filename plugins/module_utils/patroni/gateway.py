@@ -13,13 +13,15 @@ import json
 import socket
 import ssl
 from collections.abc import Mapping
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields
 from functools import cached_property
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.tls import client_context
+from ..etcd.gateway import Gateway as EtcdGateway
 
 CONFIG = Path("/etc/pgha/patroni.json")
 VERIFIED = Path("/var/lib/pgha/patroni/verified")
@@ -33,7 +35,8 @@ class Gateway:
 
     :ivar nodes: the address of each member's REST API.
     :ivar zookeeper: the address of each server of the ensemble.
-    :ivar znode: where Patroni keeps the cluster in ZooKeeper.
+    :ivar znode: where Patroni keeps the cluster in ZooKeeper or etcd.
+    :ivar etcd: the address of each member of etcd, if that replaces ZooKeeper.
     :ivar tls: the directory of ``ca.crt``, ``node.crt`` and ``node.key``.
     """
 
@@ -45,23 +48,30 @@ class Gateway:
     tls: str
     data_directory: str
     znode: str
+    etcd: Mapping[str, str] = field(default_factory=dict)
+    etcd_port: int = 0
 
     @classmethod
     def load(cls, path: Path = CONFIG) -> Gateway:
         """Read the file that the role patroni has written."""
         try:
             data = json.loads(path.read_text(encoding="utf-8"))
-            return cls(*(data[one.name] for one in fields(cls)))
-        except (OSError, ValueError, KeyError) as error:
+            return cls(**{one.name: data[one.name] for one in fields(cls) if one.name in data})
+        except (OSError, ValueError, TypeError) as error:
             raise PghaError(f"{path} cannot be read: {error}.", next_step="run the deploy playbook") from error
+
+    @property
+    def _files(self) -> tuple[str, str, str]:
+        return f"{self.tls}/ca.crt", f"{self.tls}/node.crt", f"{self.tls}/node.key"
 
     @cached_property
     def _context(self) -> ssl.SSLContext:
-        context = ssl.create_default_context(cafile=f"{self.tls}/ca.crt")
-        # Python 3.13 would demand key usage extensions, which the cluster's authority may lack.
-        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-        context.load_cert_chain(f"{self.tls}/node.crt", f"{self.tls}/node.key")
-        return context
+        return client_context(*self._files)
+
+    @cached_property
+    def etcd_gateway(self) -> EtcdGateway:
+        """The way to etcd, which has no members if the cluster uses ZooKeeper."""
+        return EtcdGateway(self.etcd, self.etcd_port, *self._files)
 
     def request(self, path: str, *, node: str = "", patch: Mapping[str, Any] | None = None) -> tuple[int, Any]:
         """Return the status and the JSON body of a GET, or of a PATCH.
@@ -85,7 +95,7 @@ class Gateway:
             raise PghaError(
                 f"Patroni on {name} does not answer {method} {path}.",
                 said=str(error),
-                next_step=f"on {name}: journalctl -u patroni -u pgha-zookeeper",
+                next_step=f"on {name}: journalctl -u patroni -u pgha-zookeeper -u 'pgha-etcd-*'",
             ) from error
 
     def get(self, path: str, node: str = "") -> dict[str, Any]:

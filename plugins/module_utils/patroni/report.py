@@ -86,11 +86,12 @@ def report_of(gateway: Gateway, own: Facts, cluster: Facts, leader: Facts, *, ve
 
 @dataclass(frozen=True)
 class Observed:
-    """A node's report, with Patroni's dynamic configuration, and whether each ZooKeeper server is in a quorum."""
+    """A node's report, with Patroni's dynamic configuration, and whether each server of its store is in a quorum."""
 
     report: ManagerReport
     configuration: Facts = field(default_factory=dict)
     zookeeper: Mapping[str, bool] = field(default_factory=dict)
+    etcd: Mapping[str, bool] = field(default_factory=dict)
 
 
 def look(name: str) -> Observed:
@@ -102,6 +103,7 @@ def look(name: str) -> Observed:
         return Observed(ManagerReport(_stored(name, verified=True) if VERIFIED.exists() else Member(name)))
     with ThreadPoolExecutor() as pool:
         serving = pool.map(gateway.serves, gateway.zookeeper)
+        etcd = pool.submit(gateway.etcd_gateway.serving)
         try:
             own = gateway.request("/patroni")[1]
         except PghaError:
@@ -110,4 +112,6 @@ def look(name: str) -> Observed:
         holder = leader_of(cluster)
         leader = own if holder == name else gateway.get("/patroni", holder) if holder else {}
         report = report_of(gateway, own, cluster, leader, verified=VERIFIED.exists())
-        return Observed(report, cluster.get("configuration", {}), dict(zip(gateway.zookeeper, serving, strict=True)))
+        return Observed(
+            report, cluster.get("configuration", {}), dict(zip(gateway.zookeeper, serving, strict=True)), etcd.result()
+        )

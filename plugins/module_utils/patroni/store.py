@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads Patroni's state from ZooKeeper, in a session of its own.
+"""Reads Patroni's state from ZooKeeper or etcd, with a connection of its own.
 
 Patroni's ``/cluster`` has the same data, but must not be polled. Each call is a request in the session that holds the
 lease, and kazoo notices a dead server only when a session is idle. An isolated primary would never demote itself.
@@ -22,6 +22,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..common.endpoint import endpoint
+from ..common.errors import PghaError
+from ..etcd.gateway import PROBE_SECONDS
 from .gateway import Gateway
 
 LEADER, SYNCHRONOUS, REPLICA = "leader", "sync_standby", "replica"
@@ -39,8 +41,8 @@ def cluster_of(leader: str, members: Mapping[str, Any], sync: Mapping[str, Any],
     return {"members": listed, "configuration": config}
 
 
-class Store:
-    """A session that reconnects by itself. At most one read is in progress, so that the session can become idle."""
+class _ZooKeeper:
+    """A session that reconnects by itself."""
 
     def __init__(self, gateway: Gateway) -> None:
         self._path = gateway.znode
@@ -56,8 +58,6 @@ class Store:
             keyfile=f"{gateway.tls}/node.key",
         )
         self._connected = self._client.start_async()
-        self._reader: threading.Thread | None = None
-        self._last: tuple[float, dict[str, Any]] = (-math.inf, {})
 
     def _text(self, key: str) -> str:
         try:
@@ -65,16 +65,48 @@ class Store:
         except self._errors.NoNodeError:
             return ""
 
-    def _fetch(self) -> None:
+    def keys(self) -> dict[str, str]:
         self._connected.wait()
-        with contextlib.suppress(self._errors.KazooException, ValueError):
-            names = self._client.get_children(f"{self._path}/members")
-            members = {name: json.loads(text) for name in sorted(names) if (text := self._text(f"members/{name}"))}
-            sync, config = (json.loads(self._text(key) or "{}") for key in ("sync", "config"))
-            self._last = (time.monotonic(), cluster_of(self._text("leader"), members, sync, config))
+        with contextlib.suppress(self._errors.KazooException):
+            members = [f"members/{name}" for name in self._client.get_children(f"{self._path}/members")]
+            return {key: self._text(key) for key in (*members, "sync", "config", "leader")}
+        return {}
+
+
+class _Etcd:
+    """Asks the members in turn, beginning with the one that answered last."""
+
+    def __init__(self, gateway: Gateway) -> None:
+        self._gateway, self._prefix = gateway.etcd_gateway, f"{gateway.znode}/"
+        self._order = sorted(gateway.etcd, key=lambda name: name != gateway.name)
+
+    def keys(self) -> dict[str, str]:
+        for _attempt in range(len(self._order)):
+            with contextlib.suppress(PghaError):
+                values = self._gateway.read(self._order[0], self._prefix, PROBE_SECONDS)[1]
+                return {key: value.content.decode() for key, value in values.items()}
+            self._order.append(self._order.pop(0))
+        return {}
+
+
+class Store:
+    """At most one read is in progress, so that a ZooKeeper session can become idle."""
+
+    def __init__(self, gateway: Gateway) -> None:
+        self._source = _Etcd(gateway) if gateway.etcd else _ZooKeeper(gateway)
+        self._reader: threading.Thread | None = None
+        self._last: tuple[float, dict[str, Any]] = (-math.inf, {})
+
+    def _fetch(self) -> None:
+        with contextlib.suppress(ValueError):
+            if keys := self._source.keys():
+                named = {key.removeprefix("members/"): text for key, text in keys.items() if key.startswith("members/")}
+                members = {name: json.loads(text) for name, text in sorted(named.items()) if text}
+                sync, config = (json.loads(keys.get(key) or "{}") for key in ("sync", "config"))
+                self._last = (time.monotonic(), cluster_of(keys.get("leader", ""), members, sync, config))
 
     def read(self, seconds: float = CONNECT_SECONDS, max_age: float = 0.0) -> dict[str, Any]:
-        """Return :func:`cluster_of`; empty if ZooKeeper has no quorum, or does not know the cluster.
+        """Return :func:`cluster_of`; empty if the store has no quorum, or does not know the cluster.
 
         :param max_age: without an answer within ``seconds``, an earlier one of up to this age is returned.
         """

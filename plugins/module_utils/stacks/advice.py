@@ -57,8 +57,8 @@ PATRONI = Advice(
     start="on {name}: systemctl start patroni",
     logs="journalctl -u patroni",
     resume="on any node: pgha resume",
-    confirm_off_without_device="this playbook again once ZooKeeper has its quorum",
+    confirm_off_without_device="this playbook again once ZooKeeper or etcd has its quorum",
     stop_primary="on the node whose commits you can afford to lose: pgha resume; systemctl stop patroni",
     change_synchronous="'systemctl stop patroni' on {current} until status shows {name} as sync, then start it again",
-    offline_means="its session in ZooKeeper has ended, and with it any lease",
+    offline_means="its session in ZooKeeper or etcd has ended, and with it any lease",
 )

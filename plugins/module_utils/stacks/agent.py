@@ -8,10 +8,14 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from ..model.capabilities import Capabilities
+from ..model.cluster import ClusterState
+from ..model.findings import Finding
 from ..model.manager import Member
+from . import etcd
 from .advice import KEEPALIVED, VOTE
 from .inventory_rules.agent import KeepalivedRules, VoteRules
 from .manager_report import ManagerReportStack
@@ -49,3 +53,7 @@ class VoteStack(AgentStack):
     name = "vote"
     advice = VOTE
     inventory_rules = VoteRules()
+
+    def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterable[Finding]:
+        """Report on etcd."""
+        return etcd.findings(cluster.config, own_reports)

@@ -61,6 +61,7 @@ def _of_agent(agent: AgentState, *, running: bool) -> dict[str, Any]:
         "properties": properties if running else {},
         "hardware": agent.hardware,
         "decision": dict(agent.decision),
+        **({"etcd": dict(agent.etcd)} if agent.etcd else {}),
     }
 
 

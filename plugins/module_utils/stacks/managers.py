@@ -15,7 +15,7 @@ from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..pacemaker import state as pacemaker
 from ..patroni import report as patroni
-from . import fence_probe
+from . import etcd, fence_probe
 from .crm_keys import crm_keys
 from .fencing_state import Cluster
 
@@ -27,11 +27,8 @@ def look(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster 
         return report, fence_probe.by_agent(report), None
     if kind == "patroni":
         found = patroni.look(name)
-        return (
-            {**crm_keys(found.report), "configuration": found.configuration, "zookeeper": found.zookeeper},
-            None,
-            None,
-        )
+        store = {"zookeeper": found.zookeeper, **({"etcd": {"members": found.etcd}} if found.etcd else {})}
+        return {**crm_keys(found.report), "configuration": found.configuration, **store}, None, None
     observed = pacemaker.read_state(runner)
     return pacemaker.as_result(observed), fence_probe.by_pacemaker(observed), observed
 
@@ -43,5 +40,5 @@ def has_all_votes(kind: str, name: str, runner: Runner) -> bool:
     except PghaError:
         # It is still starting.
         return False
-    votes, ensemble = report.get("votes") or {}, report.get("zookeeper") or {}
+    votes, ensemble = report.get("votes") or {}, report.get("zookeeper") or etcd.members_of(report)
     return bool(report.get("with_quorum")) and votes.get("total") == votes.get("expected") and all(ensemble.values())

@@ -21,18 +21,18 @@ from ..model.manager import Member, Votes
 from ..model.replication import Slot
 from ..model.service import Role
 from ..patroni.settings import differences, slot_of
+from . import etcd
 from .advice import PATRONI
 from .inventory_rules.patroni import PatroniRules
 from .manager_report import ManagerReportStack
 from .node_facts import Facts
 
-ENSEMBLE = "it runs one of the three ZooKeeper servers, and the ensemble cannot be changed"
+ENSEMBLE = "it runs one of the three servers of ZooKeeper or etcd, which the cluster needs"
 
 
 def _serving(reports: Sequence[Facts]) -> dict[str, bool]:
-    """Return for each ZooKeeper server whether any node has seen it in a quorum."""
-    seen = [one.get("zookeeper") or {} for one in reports]
-    return {name: any(one.get(name) for one in seen) for name in sorted(set().union(*seen))}
+    """Return for each server of ZooKeeper or etcd whether any node has seen it in a quorum."""
+    return etcd.in_quorum([one.get("zookeeper") or etcd.members_of(one) for one in reports])
 
 
 def _with_standby_slots(cluster: ClusterState) -> ClusterState:
@@ -84,7 +84,9 @@ class PatroniStack(ManagerReportStack):
 
     def findings(self, cluster: ClusterState, report: Facts, own_reports: Mapping[str, Facts]) -> Iterator[Finding]:
         """Report on the ensemble and the dynamic configuration."""
-        for name in (name for name, serves in _serving(list(own_reports.values())).items() if not serves):
+        yield from etcd.findings(cluster.config, own_reports)
+        zookeeper = etcd.in_quorum([one.get("zookeeper") or {} for one in own_reports.values()])
+        for name in (name for name, serves in zookeeper.items() if not serves):
             yield Finding(
                 Code.ZOOKEEPER_NOT_SERVING,
                 f"ZooKeeper on {name} is down, unreachable or without quorum",

@@ -46,6 +46,7 @@ def read_observed(servers: Sequence[Mapping[str, Any]], expected: Mapping[str, A
         command=expected["command"],
         hba_bypasses=tuple(expected.get("hba_bypasses", ())),
         accept_hba_bypass=bool(expected.get("accept_hba_bypass")),
+        etcd=bool(expected.get("etcd")),
     )
     return stack_named(expected["stack"]).read_observed(servers, config)
 

@@ -32,6 +32,8 @@ def check_of(cluster: ClusterState, target: str) -> FenceCheck:
     """Return the check of a node's fencing. With both a device and a watchdog, the worse of the two counts."""
     if cluster.capabilities.lease:
         return FenceCheck(Value.UNKNOWN, (FenceReason("this stack uses a lease instead of fencing"),))
+    if cluster.config.etcd and target not in cluster.config.fenced:
+        return FenceCheck(Value.UNKNOWN, (FenceReason("etcd decides instead of fencing"),))
     node, devices = cluster.node(target), _check_of_devices(cluster, target)
     watchdog = node.watchdog if node else None
     if devices and watchdog:
@@ -47,7 +49,10 @@ def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -
     if primary and cluster.config.mode is Mode.STRICT:
         # In strict mode the primary never continues without a standby, whatever is proven.
         return "bring it back, or replace it with a new machine: docs/guides/standbys.md"
-    if name in cluster.config.fenced:
+    if cluster.config.etcd:
+        action = "bring it back, or restore the quorum of etcd and the witness."
+        confirm = advice.release_writes if primary else advice.confirm_off_without_device
+    elif name in cluster.config.fenced:
         action = f"repair the fence device of {name}: the cluster retries automatically."
         confirm = advice.confirm_off or (advice.release_writes if primary else "")
     else:
@@ -67,7 +72,9 @@ def lost_nodes(cluster: ClusterState, primary: NodeState | None) -> Iterator[Fin
     effect = " No node is promoted until then." if not primary and manager.fencing_enabled else ""
     for name in (one.name for one in manager.members if one.membership is Membership.LOST):
         why = "it has no fence device"
-        if name in cluster.config.fenced:
+        if cluster.config.etcd:
+            why = "etcd has not decided about it"
+        elif name in cluster.config.fenced:
             why = f"its fencing {'failed' if name in manager.fencing_failed else 'has not succeeded yet'}"
         message = f"{name} is lost and not confirmed to be off: {why}.{effect}"
         yield Finding(Code.NODE_LOST_UNFENCED, message, _resolve_lost(cluster, name, primary))
@@ -83,7 +90,8 @@ def _devices(cluster: ClusterState, name: str) -> Iterator[Finding]:
         )
     if name not in cluster.config.fenced:
         # In strict mode a missing device can block writes, which status reports anyway, but never loses a commit.
-        if cluster.config.mode is not Mode.STRICT:
+        # With etcd it does neither.
+        if cluster.config.mode is not Mode.STRICT and not cluster.config.etcd:
             message = f"{name} has no fence device"
             yield Finding(
                 Code.NO_FENCE_DEVICE, message, f"add pgha_fence_devices and run {cluster.config.play('deploy')}"

@@ -35,6 +35,11 @@
     failover_agent_slot: "{{ pgha_topology.slots[inventory_hostname] }}"
     failover_agent_peer_slot: "{{ pgha_topology.slots[__common_agent_peer] }}"
     failover_agent_hooks: "{{ pgha_config.hooks }}"
+    failover_agent_etcd_members: "{{ pgha_config.etcd_layout.members | default({}) }}"
+    failover_agent_etcd_port: "{{ pgha_config.etcd.port | default(2479) }}"
+    failover_agent_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate | default('') }}"
+    failover_agent_tls_ca_key: "{{ pgha_secrets.tls_ca_key | default('') }}"
+    failover_agent_tls_renew: "{{ postgresql_tls_renew | default(false) }}"
 
 # The restarted agent does not know them.
 - name: Remove the VIPs that the inventory no longer has

@@ -41,7 +41,8 @@ __common_agent_poolers: "{{ pgha_config.all_poolers | default([]) }}"
 __common_agent_vip_addresses: "{{ __common_agent_vips | map(attribute='ip') }}"
 
 # Allowed sources per port when pgha_firewall is on.
-__common_agent_ports: "{{ __common_agent_own_ports + (__common_agent_relay_ports if __common_agent_relay else []) }}"
+__common_agent_ports: >-
+  {{ __common_agent_own_ports + (__common_agent_relay_ports if __common_agent_relay else []) + pgha_config.etcd_layout.firewall | default([]) }}
 __common_agent_own_ports:
   - name: failover_agent
     protocol: udp

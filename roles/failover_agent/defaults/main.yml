@@ -24,3 +24,8 @@ failover_agent_timing: {}
 failover_agent_fence_delay_seconds: 3
 failover_agent_watchdog_seconds: "{{ (failover_agent_failure_tolerance_seconds | pgha.cluster.timeouts).services.agent_watchdog_seconds }}"
 failover_agent_failure_tolerance_seconds: 5
+failover_agent_etcd_members: {}
+failover_agent_etcd_port: 2479
+failover_agent_tls_ca_certificate: ""
+failover_agent_tls_ca_key: ""
+failover_agent_tls_renew: false

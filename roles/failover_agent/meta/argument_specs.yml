@@ -167,3 +167,28 @@ argument_specs:
         description: A stall shorter than this has no consequence; from 1 to 60. The agent's timeouts derive from it.
         type: float
         default: 5
+      failover_agent_etcd_members:
+        type: dict
+        default: {}
+        version_added: 0.3.0
+        description: The address of each member of the etcd that decides between the nodes, by name. Only for the C(vote) stack.
+      failover_agent_etcd_port:
+        type: int
+        default: 2479
+        version_added: 0.3.0
+        description: Their port for clients.
+      failover_agent_tls_ca_certificate:
+        type: str
+        default: ""
+        version_added: 0.3.0
+        description: With etcd, the certificate of its authority, in PEM format.
+      failover_agent_tls_ca_key:
+        type: str
+        default: ""
+        version_added: 0.3.0
+        description: Its key, which signs the agent's client certificate on the controller.
+      failover_agent_tls_renew:
+        type: bool
+        default: false
+        version_added: 0.3.0
+        description: Replace the agent's key and certificate, even if that is not due.

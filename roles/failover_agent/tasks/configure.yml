@@ -12,6 +12,10 @@
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
 
+- name: Set up the client certificate for etcd
+  ansible.builtin.include_tasks: certificate.yml
+  when: failover_agent_etcd_members | length > 0 and not (ansible_check_mode and __failover_agent_groups | default({}) is changed)
+
 # Readable only by the agent: the secret in it is enough to make a standby promote.
 - name: Configure pgha-agent
   block:

@@ -13,10 +13,10 @@
 - name: Refuse an unsafe configuration
   ansible.builtin.assert:
     that:
-      - failover_agent_strict or failover_agent_fencing
+      - failover_agent_strict or failover_agent_fencing or failover_agent_etcd_members | length > 0
       - failover_agent_listen | length == failover_agent_peers | length
       - failover_agent_stack != 'vote' or failover_agent_relay | length == 2
     fail_msg: >-
-      Without fencing, failover_agent_strict must be true. failover_agent_listen and failover_agent_peers must name the same
+      Without fencing or etcd, failover_agent_strict must be true. failover_agent_listen and failover_agent_peers must name the same
       networks. The vote stack needs failover_agent_relay.
     quiet: true

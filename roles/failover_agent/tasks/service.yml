@@ -10,6 +10,7 @@
       - "{{ __failover_agent_program }}"
       - "{{ __failover_agent_config_file }}"
       - "{{ __failover_agent_unit }}"
+      - "{{ __failover_agent_tls }}"
 
 # Only now: until its restart, the agent of that release ran from there.
 - name: Remove the unversioned code of release 0.1.0

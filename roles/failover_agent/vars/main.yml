@@ -6,6 +6,13 @@ __failover_agent_program: /usr/bin/pgha-agent
 __failover_agent_config_file: /etc/pgha/agent.json
 # The older spelling of --check-config, which every installed version accepts.
 __failover_agent_check: "{{ __failover_agent_program }} run --only-read-it --config %s"
+__failover_agent_tls: /etc/pgha/agent
+__failover_agent_etcd:
+  members: "{{ failover_agent_etcd_members }}"
+  port: "{{ failover_agent_etcd_port }}"
+  ca: "{{ __failover_agent_tls }}/ca.crt"
+  certificate: "{{ __failover_agent_tls }}/client.crt"
+  key: "{{ __failover_agent_tls }}/client.key"
 __failover_agent_unit: /etc/systemd/system/pgha-agent.service
 
 # On Debian 13 ping has no capability of its own, and ping_group_range may exclude the agent. Without keepalived, the agent
@@ -41,5 +48,6 @@ __failover_agent_config:
   off_means_no_power: >-
     {{ failover_agent_fence_devices | length > 0
     and failover_agent_fence_devices | map(attribute='off_means_no_power', default=false) is all }}
+  etcd: "{{ __failover_agent_etcd if failover_agent_etcd_members else {} }}"
   tolerance: "{{ failover_agent_failure_tolerance_seconds }}"
   timing: "{{ {'head_start': failover_agent_fence_delay_seconds | float} | combine(failover_agent_timing | pgha.cluster.agent_timing) }}"

@@ -197,6 +197,14 @@ groups:
           summary: "A proxy of {{ $labels.cluster }} does not answer."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
 
+      - alert: PghaEtcdMemberDown
+        expr: pgha_etcd_members_down > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of the etcd of {{ $labels.cluster }} is down: the loss of another host would block failover."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/guides/etcd.md
+
       - alert: PghaExporterDown
         expr: up{job=~"pgha-.+"} == 0 unless on (cluster, node) up{job="pgha"} == 0
         for: 5m

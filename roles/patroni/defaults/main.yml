@@ -11,3 +11,5 @@ patroni_bootstrap: {}
 patroni_tls_ca_certificate: ""
 patroni_tls_ca_key: ""
 patroni_tls_renew: false
+patroni_etcd: {}
+patroni_etcd_port: 2479

@@ -60,3 +60,13 @@ argument_specs:
         type: bool
         default: false
         description: Replace the member's key and certificate, even if that is not due.
+      patroni_etcd:
+        type: dict
+        default: {}
+        version_added: 0.3.0
+        description: The address of each member of etcd, by name. It replaces ZooKeeper.
+      patroni_etcd_port:
+        type: int
+        default: 2479
+        version_added: 0.3.0
+        description: Their port for clients.

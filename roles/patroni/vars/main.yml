@@ -18,6 +18,8 @@ __patroni_client:
   port: "{{ patroni_port | int }}"
   zookeeper: "{{ patroni_zookeeper }}"
   zookeeper_port: "{{ patroni_zookeeper_port | int }}"
+  etcd: "{{ patroni_etcd }}"
+  etcd_port: "{{ patroni_etcd_port | int }}"
   tls: "{{ __patroni_tls }}"
   data_directory: "{{ patroni_postgresql.data_directory }}"
   znode: "/pgha/{{ patroni_scope }}"

@@ -7,7 +7,9 @@
     patroni_scope: "{{ pgha_config.cluster_name }}"
     patroni_nodes: "{{ __stack_patroni_layout.nodes }}"
     patroni_port: "{{ __stack_patroni_layout.port }}"
-    patroni_zookeeper: "{{ __stack_patroni_layout.zookeeper }}"
+    patroni_zookeeper: "{{ __stack_patroni_zookeeper }}"
+    patroni_etcd: "{{ pgha_config.etcd_layout.members | default({}) }}"
+    patroni_etcd_port: "{{ pgha_config.etcd.port | default(2479) }}"
     patroni_zookeeper_port: "{{ __stack_patroni_layout.zookeeper_port }}"
     # Strict mode follows in `start`: it would block the creation of the roles that the first standby needs.
     patroni_bootstrap: "{{ __stack_patroni_settings | combine({'synchronous_mode_strict': false}) }}"

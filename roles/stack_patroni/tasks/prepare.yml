@@ -1,6 +1,13 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on every host, including the witness.
+# The members would not share one leader lease during the change.
+- name: Refuse to change between ZooKeeper and etcd
+  ansible.builtin.assert:
+    that: stack_patroni_discovered.crm['zookeeper' if pgha_config.etcd else 'etcd'] | default({}) | length == 0
+    fail_msg: A running Patroni cluster cannot change between ZooKeeper and etcd. Restore the former pgha_etcd. Nothing was changed.
+    quiet: true
+
 - name: Refuse to change the ZooKeeper ensemble
   ansible.builtin.assert:
     that: __stack_patroni_ensemble in [[], __stack_patroni_layout.zookeeper | sort]
@@ -18,7 +25,7 @@
   vars:
     host_cluster: "{{ pgha_config.cluster_name }}"
     host_servers: "{{ pgha_topology.hosts }}"
-    host_firewall: "{{ __stack_patroni_ports if pgha_config.firewall else [] }}"
+    host_firewall: "{{ __stack_patroni_ports + pgha_config.etcd_layout.firewall | default([]) if pgha_config.firewall else [] }}"
 
 # Here, so that the witness and the nodes form the ensemble together.
 - name: Set up ZooKeeper
@@ -31,4 +38,4 @@
     zookeeper_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
     zookeeper_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
     zookeeper_tls_renew: "{{ postgresql_tls_renew | default(false) }}"
-  when: inventory_hostname in __stack_patroni_layout.zookeeper
+  when: inventory_hostname in __stack_patroni_zookeeper

@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 __stack_patroni_layout: "{{ pgha_config.patroni | pgha.cluster.patroni_layout(pgha_topology) }}"
+__stack_patroni_zookeeper: "{{ {} if pgha_config.etcd else __stack_patroni_layout.zookeeper }}"
 __stack_patroni_settings: >-
   {{ pgha_config.patroni | pgha.cluster.patroni_settings(pgha_topology, mode=pgha_config.replication_mode,
   tolerance=pgha_timeouts.tolerance, rejoin=pgha_config.rejoin, postgresql=__postgresql_wanted) }}

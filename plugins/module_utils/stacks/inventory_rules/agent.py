@@ -21,14 +21,15 @@ QNETD_PORT = 5403
 RELAY_PORTS = range(1024, 65536)
 
 
-def _fencing_problems(inventory: Inventory) -> Iterator[Problem]:
-    """S5: before a primary runs without its synchronous standby, it has to prove that the standby is off."""
+def _fencing_problems(inventory: Inventory, *, can_use_etcd: bool) -> Iterator[Problem]:
+    """S5: before a primary runs without its synchronous standby, it has to prove that the standby cannot take over."""
     unfenced = ", ".join(inventory.unfenced)
-    if unfenced and inventory.values["replication_mode"] != "strict":
+    if unfenced and inventory.values["replication_mode"] != "strict" and not inventory.values["etcd"]:
+        etcd = "set pgha_etcd: true, " if can_use_etcd else ""
         yield Problem(
             "pgha_fence_devices",
             f"{unfenced} cannot be powered off by another node, and in sync mode the primary runs without its "
-            "synchronous standby only once that is proven to be off. Add a fence device to each node, or set "
+            f"synchronous standby only once that is proven to be off. Add a fence device to each node, {etcd}or set "
             "pgha_replication_mode: strict, which blocks writes while either node is down",
         )
     elif unfenced and len(inventory.unfenced) < len(inventory.nodes):
@@ -36,7 +37,7 @@ def _fencing_problems(inventory: Inventory) -> Iterator[Problem]:
 
 
 class AgentRules(InventoryRules):
-    """Exactly two nodes, a witness, and either fence devices or the mode ``strict``."""
+    """Exactly two nodes, a witness, and fence devices, etcd or the mode ``strict``."""
 
     modes = ("sync", "strict")
     refused_modes: ClassVar[Mapping[str, str]] = {
@@ -59,7 +60,7 @@ class AgentRules(InventoryRules):
                 "pgha_accept_split_brain",
                 f"is not supported on the stack {stack}; use pgha_replication_mode: strict instead",
             )
-        yield from _fencing_problems(inventory)
+        yield from _fencing_problems(inventory, can_use_etcd=self.can_use_etcd)
 
     def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Check what lets a node determine whether it is the isolated one."""
@@ -69,7 +70,9 @@ class AgentRules(InventoryRules):
         """Warn about the mode ``strict`` and about missing ping targets."""
         if inventory.values["replication_mode"] == "strict":
             yield "pgha_replication_mode is strict: while the standby is down, writes wait until it is back."
-        if not inventory.values["ping_targets"]:
+        # With one network, clients and the witness lose the primary together.
+        single = inventory.values["etcd"] and len(inventory.values["networks"]) == 1
+        if not inventory.values["ping_targets"] and not single:
             yield (
                 "pgha_ping_targets is empty: a primary that clients cannot reach is not detected as long as the nodes "
                 "reach each other over another network."
@@ -106,6 +109,11 @@ class VoteRules(AgentRules):
     """A third host is the witness."""
 
     needs_write_vip = False
+    can_use_etcd = True
+
+    def describe_witness(self, inventory: Inventory) -> str:
+        """Name the witness, and etcd."""
+        return super().describe_witness(inventory) + (", with etcd" if inventory.values["etcd"] else "")
 
     def witness_problems(self, inventory: Inventory) -> Iterator[Problem]:
         """Check that both nodes can reach exactly one witness, on a usable port."""

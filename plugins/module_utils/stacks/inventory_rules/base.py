@@ -25,6 +25,7 @@ class InventoryRules:
     :cvar runs_proxy_clone: its cluster manager can run HAProxy and the proxy VIP on the nodes.
     :cvar uses_keepalived: the configuration of keepalived on the nodes is the stack's.
     :cvar has_priorities: it supports ``pgha_failover_priority``.
+    :cvar can_use_etcd: it supports ``pgha_etcd``.
     :cvar modes: the supported replication modes.
     :cvar refused_modes: the modes of other stacks, each with the reason why this stack lacks it.
     :cvar timeouts: which of the derived timeouts apply.
@@ -35,6 +36,7 @@ class InventoryRules:
     runs_proxy_clone: ClassVar[bool] = False
     uses_keepalived: ClassVar[bool] = False
     has_priorities: ClassVar[bool] = False
+    can_use_etcd: ClassVar[bool] = False
     modes: ClassVar[tuple[str, ...]] = ("sync",)
     refused_modes: ClassVar[Mapping[str, str]] = {}
     timeouts: ClassVar[Profile] = Profile()

@@ -27,6 +27,10 @@ def _names(hosts: Sequence[Host]) -> list[str]:
     return [str(one.get("name")) for one in hosts]
 
 
+def _store(inventory: Inventory) -> str:
+    return "etcd" if inventory.values["etcd"] else "ZooKeeper"
+
+
 def _tolerance(inventory: Inventory) -> float:
     try:
         return tolerance_of(inventory.values["failure_tolerance_seconds"])
@@ -50,6 +54,11 @@ def _values(chosen: Mapping[str, Any], inventory: Inventory) -> Iterator[Problem
         yield Problem(f"{WHERE}.port", f"{port} is used by the health endpoints, PostgreSQL or ZooKeeper")
     if health in zookeeper:
         yield Problem("pgha_health_port", f"{health} is reserved for ZooKeeper; use another port")
+    if isinstance(etcd := inventory.values["etcd"], Mapping) and etcd:
+        if "zookeeper" in chosen:
+            yield Problem(f"{WHERE}.zookeeper", "has no effect with pgha_etcd; remove it")
+        if port in etcd.values():
+            yield Problem(f"{WHERE}.port", f"{port} is used by etcd")
     hosts, named = _names([*inventory.nodes, *inventory.witnesses]), chosen.get("zookeeper", [])
     if not isinstance(named, list) or any(one not in hosts for one in named):
         yield Problem(f"{WHERE}.zookeeper", f"{named!r} must name nodes or the witness: {', '.join(hosts)}")
@@ -67,18 +76,19 @@ def _layout(chosen: Mapping[str, Any], inventory: Inventory) -> Iterator[Problem
     if len(ensemble) != settings.ENSEMBLE_SIZE or len(set(ensemble)) != len(ensemble):
         yield Problem(
             f"{WHERE}.zookeeper" if chosen.get("zookeeper") else "pgha_vote",
-            f"ZooKeeper needs three different hosts, not {', '.join(ensemble) or 'none'}; with two nodes, add a "
-            "witness",
+            f"{_store(inventory)} needs three different hosts, not {', '.join(ensemble) or 'none'}; with two "
+            "nodes, add a witness",
         )
     for name in (name for name in _names(inventory.witnesses) if name not in ensemble):
         yield Problem("pgha_vote", f"{name} is not in {WHERE}.zookeeper, and a witness runs nothing else")
 
 
 class PatroniRules(InventoryRules):
-    """At least two nodes, three hosts for ZooKeeper, and neither VIPs nor fence devices."""
+    """At least two nodes, three hosts for ZooKeeper or etcd, and neither VIPs nor fence devices."""
 
     vips: ClassVar[Mapping[str, str]] = {}
     needs_write_vip = False
+    can_use_etcd = True
     modes = ("sync", "strict", "async")
     timeouts = Profile(corosync_first=False)
 
@@ -94,7 +104,7 @@ class PatroniRules(InventoryRules):
         if values["accept_split_brain"] is not False:
             yield Problem("pgha_accept_split_brain", NO_FENCING)
         if values["ping_targets"]:
-            yield Problem("pgha_ping_targets", "is not used by the stack patroni, where ZooKeeper decides; remove it")
+            yield Problem("pgha_ping_targets", "is not used by the stack patroni, where the lease decides; remove it")
         if values["rejoin"] == "clone":
             yield Problem("pgha_rejoin", "clone is refused: Patroni would delete the old data. Use rewind or manual")
         if not isinstance(chosen, Mapping):
@@ -118,4 +128,4 @@ class PatroniRules(InventoryRules):
     def describe_witness(self, inventory: Inventory) -> str:
         """Name the servers of the ensemble."""
         ensemble = settings.ensemble(inventory.values["patroni"], _names(inventory.nodes), _names(inventory.witnesses))
-        return f"ZooKeeper on {', '.join(ensemble)}"
+        return f"{_store(inventory)} on {', '.join(ensemble)}"

@@ -30,6 +30,7 @@ def test_a_healthy_cluster_gets_every_fault():
     [
         ({"reached": False}, "The cluster is degraded"),
         ({"faults": ["flood"]}, "There is no fault flood"),
+        ({"faults": ["isolate_primary"]}, "needs pgha_etcd"),
         ({"client": "n2"}, "which the drill may power off"),
     ],
 )

@@ -37,3 +37,9 @@ def test_a_stall_is_shorter_than_the_tolerance_and_systemd_ends_it(tmp_path, mon
 def test_only_the_primary_of_a_redundant_cluster_gets_a_fault(tmp_path, monkeypatch, state):
     with pytest.raises(PghaError, match="no fault was injected"):
         stall(tmp_path, monkeypatch, state)
+
+
+def test_the_kernel_ends_an_isolation():
+    rules = drill_fault.isolation_rules(["192.0.2.12", "2001:db8::19"], 15)
+    assert rules.count("timeout 15s") == 2
+    assert rules.endswith("v4 { 192.0.2.12 }; add element inet pgha_drill v6 { 2001:db8::19 }")

@@ -37,6 +37,7 @@ CASES = [
     ({ARCHIVE: "0+1"}, {}, "PghaArchivingFailing"),
     ({EXPORTER: 0}, {}, "PghaExporterDown"),
     ({"pgha_backup_failed": 1, "pgha_backup_damaged": 1}, {}, "PghaBackupFailed PghaBackupDamaged"),
+    ({"pgha_etcd_members_down": 1}, {}, "PghaEtcdMemberDown"),
     ({"pgha_proxies_down": 2}, {"pgha_data_damaged": 1}, "PghaProxyDown PghaDataDamaged"),
     (
         {"pgha_certificate_expiry_seconds": 86400},
