@@ -13,6 +13,7 @@ ports:
   - {stacks: [keepalived], port: IP protocol 112 (VRRP), to: nodes, from: nodes}
   - {stacks: [vote], port: TCP, variable: pgha_relay_port, to: witness, from: nodes}
   - {stacks: [patroni], port: TCP 8009 (Patroni's REST API), to: nodes, from: nodes}
+  - {stacks: [vote, patroni], port: "TCP 2479 and 2480 (etcd, with `pgha_etcd`)", to: "nodes, witness", from: "nodes, witness"}
   - {stacks: [patroni], port: "TCP 2281, 2888 and 3888 (ZooKeeper)", to: "nodes, witness", from: "nodes, witness"}
   - {stacks: [drbd], port: "TCP 2049 (NFS, with `exports`)", to: nodes, from: the clients of the exports}
   - {port: "TCP 5000 and 5001 (HAProxy), 6432 (PgBouncer), 9999 (Pgpool-II)", to: proxies, from: "nodes, `pgha_client_networks`"}
@@ -38,6 +39,9 @@ files:
   /etc/pgha/standby.conninfo: the standby's connection timeouts (`pacemaker`)
   /etc/pgha/relays: the relay configurations, on the witness (`vote`)
   /etc/pgha/patroni: Patroni's certificate (`patroni`)
+  /etc/pgha/agent: the client certificate of `pgha-agent` for etcd
+  /etc/pgha/etcd/<cluster>/etcdctl.env: the environment for `etcdctl`, beside etcd's certificate
+  /var/lib/pgha-etcd-<cluster>: etcd's data
   /etc/pgha/zookeeper: ZooKeeper's configuration and certificate (`patroni`)
   /var/lib/pgha/patroni: the `postgresql.conf` that Patroni writes, and the file `verified` that lets it start (`patroni`)
   /var/lib/pgha-zookeeper: ZooKeeper's data (`patroni`)
@@ -50,7 +54,7 @@ files:
   /etc/sysctl.d/50-pgha.conf: kernel settings
   /etc/apt/apt.conf.d/52pgha: excludes the cluster's packages from `unattended-upgrades`
   /etc/needrestart/conf.d/pgha.conf: keeps `needrestart` from restarting the cluster's services
-  /etc/needrestart/conf.d/pgha-host.conf: the same for the proxies, the witness and ZooKeeper
+  /etc/needrestart/conf.d/pgha-host.conf: the same for the proxies, the witness, etcd and ZooKeeper
   /etc/sudoers.d/pgha-agent: the privileged actions of `pgha-agent`
   /usr/bin/pgha-agent: the [command](cli.md) and daemon
   /usr/local/bin/pgha: the [command](node-services.md) on every node

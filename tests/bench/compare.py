@@ -25,13 +25,13 @@ from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
 OUTPUT = PROJECT / "build" / "bench"
 OURS = {"T = 5": {}, "T = 1": {"pgha_failure_tolerance_seconds": 1}}
+FASTEST = {"pgha_patroni": {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "primary_start_timeout": 0}}
 SETTINGS: Mapping[str, Mapping[str, Mapping[str, Any]]] = {
-    **dict.fromkeys(("pacemaker", "keepalived", "vote", "drbd"), OURS),
-    "patroni": {
-        "defaults": {},
-        "fastest": {"pgha_patroni": {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "primary_start_timeout": 0}},
-    },
+    **dict.fromkeys(("pacemaker", "keepalived", "vote", "cloud", "drbd"), OURS),
+    "patroni": {"defaults": {}, "fastest": FASTEST},
+    "patroni-etcd": {"fastest": {**FASTEST, "pgha_etcd": True}},
 }
+"""By lab inventory. A variant after a hyphen needs a lab of its own."""
 
 
 def inject(fault: str, cluster: Cluster, primary: Server) -> contextlib.AbstractContextManager[None]:
@@ -46,11 +46,11 @@ def inject(fault: str, cluster: Cluster, primary: Server) -> contextlib.Abstract
     }[fault]()
 
 
-def measure(cluster: Cluster, setting: str, fault: str) -> Result:
+def measure(cluster: Cluster, stack: str, setting: str, fault: str) -> Result:
     """Measure one of :data:`comparison.FAULTS`."""
     cluster.wait_healthy(DEADLINE_SECONDS)
     found = recovery.measure(cluster, inject(fault, cluster, cluster.primary()))
-    return Result(cluster.stack.name, setting, fault, round(found.outage, 2), round(found.redundant, 2), found.lost)
+    return Result(stack, setting, fault, round(found.outage, 2), round(found.redundant, 2), found.lost)
 
 
 def measure_stack(stack: str, runs: int, path: Path) -> None:
@@ -60,7 +60,7 @@ def measure_stack(stack: str, runs: int, path: Path) -> None:
     if not any(missing.values()):
         return
     with tempfile.TemporaryDirectory() as directory:
-        cluster = Cluster.chosen(Path(directory), {**raw.PLACE, **os.environ, "PGHA_STACK": stack})
+        cluster = Cluster.chosen(Path(directory), {**raw.PLACE, **os.environ, "PGHA_STACK": stack.partition("-")[0]})
         usual = cluster.playbooks.variables
         with raw.lab_removed(cluster):
             raw.fresh(cluster)
@@ -70,7 +70,7 @@ def measure_stack(stack: str, runs: int, path: Path) -> None:
                 cluster.wait_healthy(DEADLINE_SECONDS)
                 cluster.prepare_clients()
                 for fault in missing[setting]:
-                    result = measure(cluster, setting, fault)
+                    result = measure(cluster, stack, setting, fault)
                     print(result, flush=True)
                     comparison.append(path, result)
 

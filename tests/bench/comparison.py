@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 from ansible_collections.pgha.cluster.tests.bench.plot import add, canvas, serialised
 
 FAULTS = ("switchover", "kill -9", "power cut", "freeze", "cable cut", "4 s stall")
-LABEL_WIDTH, PANEL_WIDTH, BAR_WIDTH, ROW_HEIGHT, TOP = 150, 148, 105, 24, 60
+LABEL_WIDTH, PANEL_WIDTH, BAR_WIDTH, ROW_HEIGHT, TOP = 170, 148, 105, 24, 60
 OURS, PEER = "#2e86c1", "#e67e22"
 
 
@@ -54,7 +54,7 @@ def missing(results: Sequence[Result], stack: str, setting: str, runs: int) -> l
 
 def _rows(results: Sequence[Result]) -> dict[tuple[str, str], list[Result]]:
     rows: dict[tuple[str, str], list[Result]] = {}
-    for one in sorted(results, key=lambda one: (one.stack == "patroni", one.stack)):
+    for one in sorted(results, key=lambda one: (one.stack.startswith("patroni"), one.stack)):
         rows.setdefault((one.stack, one.setting), []).append(one)
     return rows
 
@@ -95,5 +95,5 @@ def drawn(results: Sequence[Result]) -> str:
         for column, fault in enumerate(FAULTS):
             if (value := medians[key, fault]) is not None:
                 left = LABEL_WIDTH + column * PANEL_WIDTH
-                _bar(root, left, top, value / longest, f"{value:.1f}", peer=key[0] == "patroni")
+                _bar(root, left, top, value / longest, f"{value:.1f}", peer=key[0].startswith("patroni"))
     return serialised(root)

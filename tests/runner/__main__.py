@@ -178,7 +178,7 @@ def parser() -> argparse.ArgumentParser:
         commands.choices[name].set_defaults(command=function)
         commands.choices[name].add_argument("--labs", type=int, default=2, help="jobs at a time (default: 2)")
     commands.add_parser("durations", help=record_durations.__doc__).set_defaults(command=record_durations)
-    default.add_argument("--journey", choices=(*parts.EVERY_RUN, *parts.ROTATION), help="instead of the rotation")
+    default.add_argument("--journey", choices=parts.JOURNEYS, help="instead of the rotation")
     default.add_argument("--slice", type=int, help="the position in the rotation; default: the number of commits")
     default.add_argument("--only", choices=("core", "slice"), help="only the journeys of every run, or the other one")
     changed.add_argument("--base", help="a commit; default: the uncommitted changes, or else the last commit")

@@ -27,7 +27,10 @@ ROTATION = (
     "release_upgrade",
     "ordinary_days",
     "whole_life",
+    "cloud",
 )
+JOURNEYS = (*EVERY_RUN, *ROTATION, "etcd_faults", "patroni_etcd")
+"""Those that are not in rotation run in `make test-all`, and when a change affects them."""
 
 
 @cache

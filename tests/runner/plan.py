@@ -61,7 +61,7 @@ def durations() -> dict[str, dict[str, float]]:
 
 def everything(catalog: Sequence[ServerTest]) -> list[Job]:
     """Return the jobs of `make test-all`."""
-    journeys = [Job(JOURNEY + name) for name in (*parts.EVERY_RUN, *parts.ROTATION)]
+    journeys = [Job(JOURNEY + name) for name in parts.JOURNEYS]
     return [Job(CHECKS), *journeys, *(Job(part.name, part, part.tests(catalog)) for part in parts.ALL)]
 
 

@@ -18,14 +18,14 @@ from ..support.application import application_on, must_deploy_and_start
 from ..support.examples import THIRD_NODE, Example, on_a_lab
 from .events import EVENTS, sequence
 
-STACKS = ("pacemaker", "keepalived", "vote", "patroni")
+STACKS = ("pacemaker", "keepalived", "vote", "patroni", "cloud")
 
 
 def soak(stack: str, release: str, nodes: int, minutes: float, seed: int) -> int:
     """Deploy, start events for this many minutes, and check the data; return the number of events."""
     example = Example(stack, f"s{stack}", f"10.{160 + STACKS.index(stack)}", release)
     if nodes == 3:
-        example = replace(example, lab="sthree", prefix="10.164", additions=(THIRD_NODE,))
+        example = replace(example, lab="sthree", prefix="10.169", additions=(THIRD_NODE,))
     with on_a_lab(example) as cluster, application_on(cluster) as application:
         print(f"Deploying. The inventory and the logs are in {cluster.work}", flush=True)
         must_deploy_and_start(application)

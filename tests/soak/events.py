@@ -24,8 +24,8 @@ def stall(application: Application) -> None:
 
 
 def freeze(application: Application) -> None:
-    """Freeze the primary. Without fencing it resumes, and is writable until its lease is found to have expired."""
-    steps.must_fail_over(application, "freeze", faults.frozen, resumes=application.cluster.stack.lease_seconds > 0)
+    """Freeze the primary. Without fencing it resumes, and is writable until it notices the failover."""
+    steps.must_fail_over(application, "freeze", faults.frozen, resumes=not application.cluster.fenced)
 
 
 def crash_standby(application: Application) -> None:

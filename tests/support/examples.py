@@ -24,6 +24,7 @@ from .lab import ROOT
 from .playbooks import PROJECT, Playbooks
 from .stacks import STACKS
 from .traffic import Traffic
+from .users import add_sudo_user
 
 NETWORKS = ("public", "replication", "management")
 """In the order of the third octet of a lab's addresses."""
@@ -115,6 +116,7 @@ class ExampleCluster(Cluster):
 
     :ivar inventory: the edited copy of the example.
     :ivar vips: its VIPs by kind.
+    :ivar fenced: its nodes have fence devices.
     """
 
     client_database = SHOP
@@ -138,6 +140,7 @@ class ExampleCluster(Cluster):
         super().__init__(example.lab, example.prefix, example.release, work, stack=STACKS[settings["pgha_stack"]])
         self.cluster_name: str = settings["pgha_cluster_name"]
         self.vips: Mapping[str, str] = settings.get("pgha_virtual_addresses", {})
+        self.fenced = "pgha_fence_devices" in (self.inventory / "hosts.yml").read_text(encoding="utf-8")
         self._bmc_subnet = f"{self.prefix}.{2 if 'management' in settings['pgha_networks'] else 0}"
         self.database = tuple(host for host, group in self.hosts if group == "pgha_database")
         self.playbooks = Playbooks(self.inventory, {"ansible_ssh_common_args": self.ssh_options})
@@ -173,7 +176,7 @@ class ExampleCluster(Cluster):
         """Create or remove the servers. What only the lab needs to know stays out of the inventory."""
         hosts: dict[str, dict[str, Any]] = {host: {} for host, _group in self.hosts}
         for number, host in enumerate(hosts, 201):
-            if host not in self.database or self.stack.name == "patroni":
+            if host not in self.database or not self.fenced:
                 hosts[host]["lab_bmc_address"] = f"{self._bmc_subnet}.{number}"
             elif self.stack.name == "drbd":
                 hosts[host] |= MACHINE
@@ -235,5 +238,8 @@ def on_a_lab(example: Example) -> Iterator[ExampleCluster]:
             cleanup.callback(cluster.run_lab, "absent")
         cluster.run_lab("present")
         cleanup.callback(_keep_logs, cluster)
+        if example.inventory == "cloud":
+            for server in cluster.lab:
+                add_sudo_user(server)
         cluster.fill_in_secrets((cluster.lab.directory / "bmc_password").read_text(encoding="utf-8").strip())
         yield cluster

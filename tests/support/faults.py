@@ -273,3 +273,25 @@ def network_stall(server: Server, seconds: float) -> None:
         )
         start, stop = f"nft 'add table inet pgha_fault; {chains}'", "nft delete table inet pgha_fault"
     server.must(f"{start} && sleep {seconds}; dropped=$?; {stop} && exit $dropped")
+
+
+@contextlib.contextmanager
+def deaf_to(server: Server, *others: Server) -> Iterator[None]:
+    """Drop the packets from these others to a node, while its own still reach them."""
+    addresses = ", ".join(address for other in others for address in other.addresses.values())
+    with _dropping(server, ("input", f"ip saddr {{ {addresses} }}")):
+        yield
+
+
+@contextlib.contextmanager
+def fsync_delayed(server: Server, program: str, seconds: float) -> Iterator[None]:
+    """Delay each fsync and fdatasync of a program, as on a disk that something else saturates."""
+    server.must("command -v strace || apt-get install -qq --no-install-recommends strace", timeout=300)
+    calls = "fsync,fdatasync"
+    trace = f"strace -f -qq -o /dev/null -e trace={calls} -e inject={calls}:delay_exit={round(seconds * 1e6)}"
+    traced = f"grep -q 'TracerPid:.[1-9]' /proc/$(pgrep -x {program})/status"
+    with contextlib.ExitStack() as undo:
+        undo.callback(server.ssh, "systemctl stop pgha-fault-fsync")
+        server.must(f"systemd-run --collect --unit pgha-fault-fsync {trace} -p $(pgrep -x {program})")
+        wait_until(lambda: server.ssh(traced).rc == 0, 10, f"{program} is traced")
+        yield

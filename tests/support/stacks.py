@@ -303,6 +303,15 @@ class Routed(Vote):
     tablespace = ()
 
 
+class Cloud(Vote):
+    """The vote stack with etcd, on one network and without fence devices or VIPs."""
+
+    name = "cloud"
+    virtual = ()
+    variables: ClassVar[Mapping[str, Any]] = {}
+    tablespace = ()
+
+
 class Patroni(Stack):
     """Patroni on ZooKeeper, without VIPs."""
 
@@ -339,7 +348,20 @@ class Patroni(Stack):
 
 
 NOTHING = "nothing"
-ALL = (Pacemaker(), Watchdog(), Proxy(), Keepalived(), Vote(), Routed(), Drbd(), Nfs(), Shared(), San(), Patroni())
+ALL = (
+    Pacemaker(),
+    Watchdog(),
+    Proxy(),
+    Keepalived(),
+    Vote(),
+    Routed(),
+    Cloud(),
+    Drbd(),
+    Nfs(),
+    Shared(),
+    San(),
+    Patroni(),
+)
 STACKS: Mapping[str, Stack] = {stack.name: stack for stack in ALL}
 
 

@@ -16,17 +16,21 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import W
 
 from .client import login
 
+SSL_REQUEST = bytes.fromhex("0000000804d2162f")
 RETRY_SECONDS = 0.1
 
 
 class EagerClient(Client):
-    """Repeats a lost SYN after a tenth of a second, where the kernel waits for a whole one."""
+    """Tries again after a tenth of a second, where the kernel repeats a lost SYN after a whole one."""
 
     def connect(self, address: str = "") -> None:
-        """Connect if the port answers."""
+        """Connect if the server answers."""
         address = address or next(self.hosts)
         try:
-            socket.create_connection((address, self.login.port), RETRY_SECONDS).close()
+            # The kernel of a frozen container still accepts connections.
+            with socket.create_connection((address, self.login.port), RETRY_SECONDS) as probe:
+                probe.sendall(SSL_REQUEST)
+                probe.recv(1)
         except OSError as error:
             raise NoAnswerError(str(error)) from error
         super().connect(address)

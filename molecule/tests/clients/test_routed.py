@@ -4,7 +4,7 @@
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import proxies
+from ansible_collections.pgha.cluster.tests.support import faults, proxies
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay
 
@@ -44,3 +44,12 @@ def test_the_witness_prevents_a_failover_while_it_reaches_the_primary(clients: C
 def test_the_drill_finds_the_primary_without_a_vip(clients: Cluster) -> None:
     options = {"pgha_confirm": clients.name, "pgha_drill_faults": "kill", "pgha_output_directory": str(clients.work)}
     assert "PASSED" in clients.playbooks.must("drill", **options).output
+
+
+def test_with_etcd_the_proxies_follow_a_failover_without_fencing(clients: Cluster) -> None:
+    with clients.reconfigured(pgha_etcd=True, pgha_fence_devices=[]):
+        primary = clients.primary()
+        with proxies.writing(clients, "etcd") as writers, faults.power_cut(primary):
+            writers.wait_writes(time.monotonic())
+            assert clients.node_state(clients.other(primary)).role == "primary"
+        clients.wait_healthy()

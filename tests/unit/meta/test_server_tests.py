@@ -50,7 +50,7 @@ def test_every_part_runs_a_test(catalog) -> None:
 
 def test_every_journey_is_run() -> None:
     found = {path.stem.removeprefix("test_") for path in house.files("tests/journeys/test_*.py")}
-    assert found <= {*parts.EVERY_RUN, *parts.ROTATION}
+    assert found <= set(parts.JOURNEYS)
 
 
 def test_a_change_of_any_product_file_selects_a_job() -> None:

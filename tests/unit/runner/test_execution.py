@@ -51,7 +51,7 @@ def _programs(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHONPATH", str(PROJECT / ".collections"))
     monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
     (tmp_path / "tests" / "journeys").mkdir(parents=True)
-    for name in (*parts.EVERY_RUN, *parts.ROTATION):
+    for name in parts.JOURNEYS:
         write_journey(tmp_path, name, "def test_step(): pass")
     programs = FakePrograms(tmp_path / "bin", monkeypatch)
     programs.add("make", "nice")

@@ -6,7 +6,10 @@
 import json
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.etcd import membership
+from ansible_collections.pgha.cluster.plugins.module_utils.etcd.gateway import Gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.etcd.member import Member
 from ansible_collections.pgha.cluster.plugins.modules._etcd_member import work
 
 MEMBERS = {"n1": "192.0.2.11", "n2": "192.0.2.12", "v1": "2001:db8::19"}
@@ -50,3 +53,22 @@ def test_data_counts_only_with_its_wal_and_at_its_address(tmp_path):
 def test_a_joining_host_removes_only_what_belongs_to_no_other_host():
     listed = [{"ID": number, "peerURLs": [url]} for number, url in enumerate(["n1", "n2", "old"])]
     assert membership.stale(listed, ["n1", "n2"]) == ["2"]
+
+
+def test_a_new_member_starts_without_its_previous_data(tmp_path):
+    (tmp_path / "data/member/wal").mkdir(parents=True)
+    steps = []
+
+    def systemctl(argv, **_options):
+        steps.append((argv[1], (tmp_path / "data").exists(), (tmp_path / "bootstrap").exists()))
+        if argv[1] == "start":
+            raise KeyboardInterrupt
+        return Completed(0, "", "")
+
+    member = Member("n1", Gateway(MEMBERS, 2479, "", "", ""), 2480, "u", tmp_path, tmp_path / "bootstrap", systemctl)
+    with pytest.raises(KeyboardInterrupt):
+        member.join(membership.Plan("token", ()))
+    assert (steps[1], steps[-1]) == (("stop", True, False), ("start", False, True))
+    assert (tmp_path / "data.previous/member/wal").is_dir()
+    # Interrupted before etcd has run, it is still no holder.
+    assert member.token() == ""

@@ -13,12 +13,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files imp
 from ansible_collections.pgha.cluster.tests.support.agent_formats import FIXTURE, KINDS, record_formats
 
 RELEASED = json.loads(FIXTURE.read_text(encoding="utf-8"))
-ADDED = r'"(?:forced|switchover|was_primary|may_rejoin|switched_over)": ?(?:true|false)'
+ADDED = r'"(?:forced|switchover|was_primary|may_rejoin|switched_over|etcd|store|admission)": ?(?:true|false|""|0)'
 
 
 def as_format_1(text):
-    """Remove the keys of format 2, and the signature that covers them."""
-    return re.sub(rf"^[0-9a-f]{{64}}|, ?{ADDED}", "", text)
+    """Remove the keys of later formats, and the signature that covers them."""
+    return re.sub(rf"^[0-9a-f]{{64}}|, ?{ADDED}|{ADDED},", "", text)
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -11,9 +11,11 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.arbitration import Outcome
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.decide import decide
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
+    Arbitration,
     Decision,
     FenceStatus,
     Observation,
@@ -33,6 +35,7 @@ RECORD: Mapping[str, tuple[Any, ...]] = {
     "role": tuple(Role),
     "boot": ("b", "before"),
     **dict.fromkeys(("sync_required", "eligible", "offered", "yielded"), BOTH),
+    "store": ("", "", "store"),
 }
 PEER_STATE: Mapping[str, tuple[Any, ...]] = {
     "term": (2, 3, 4, 5),
@@ -56,6 +59,8 @@ OWN: Mapping[str, tuple[Any, ...]] = {
     "sync_active": (None, True, False),
     "witness": tuple(Witness),
     "fenced": tuple(FenceStatus),
+    "etcd": tuple(Arbitration(True, "store", outcome, claimed) for outcome in Outcome for claimed in BOTH),
+    "won_for": SECONDS,
     "requested": ("", "", "switchover", "failover", "failover_seen_off"),
     "received": (0, 1, 2, 3),
 }
@@ -111,6 +116,10 @@ def proven(o: Observation, decision: Decision) -> bool:
     peer_state, fresh = o.peer_state, o.fresh
     if decision.proof is Proof.STOPPED:
         return peer_state is not None and fresh and peer_state.yielded and peer_state.term == o.record.term + 1
+    if decision.proof in (Proof.OFF, Proof.CANNOT_ACKNOWLEDGE) and o.record.store:
+        return False
+    if decision.proof is Proof.TAKEN:
+        return (o.etcd.claimed, o.etcd.outcome, o.record.eligible, o.record.boot) == (True, "granted", True, o.boot)
     if decision.proof is Proof.OFF:
         return o.fencing and o.fenced is FenceStatus.OFF and o.record.eligible and o.record.boot == o.boot
     if decision.proof is Proof.CANNOT_ACKNOWLEDGE:
@@ -184,6 +193,7 @@ def test_s7_nothing_is_fenced_or_replaced_for_a_silence_within_the_tolerance() -
         o = replace(drawn, requested="", silent_for=min(drawn.silent_for, 5.0))
         decision = decide(o)
         assert decision.action is not Action.FENCE
+        assert decision.action is not Action.CLAIM or (o.fenced is FenceStatus.OFF and o.off_means_no_power)
         assert decision.reason not in ("cut_off", "primary_gone")
         if decision.reason in ("primary_off", "standby_off"):
             assert (o.fenced, o.off_means_no_power, o.was_isolated) == (FenceStatus.OFF, True, False)
@@ -202,6 +212,8 @@ def test_commits_are_released_only_when_the_standby_cannot_take_over() -> None:
                 and not o.takeover_granted
             )
             off = o.fencing and o.fenced is FenceStatus.OFF and not o.fresh and not o.was_isolated
+            if o.record.store:
+                off = o.etcd.claimed and o.etcd.outcome is Outcome.GRANTED
             assert not o.strict
             ordered = decision.proof is Proof.OPERATOR and not o.fresh and proven(o, decision)
             assert acknowledged or off or ordered

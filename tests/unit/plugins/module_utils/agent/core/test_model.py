@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any, get_type_hints
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.arbitration import Reply
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Observation,
     PeerState,
@@ -65,5 +66,5 @@ def test_a_standby_waits_briefly_for_the_last_wal_of_a_clean_shutdown() -> None:
 
 
 def test_each_snapshot_field_is_an_observation_field() -> None:
-    known = {**get_type_hints(Observation), "polled": bool}
+    known = {**get_type_hints(Observation), "polled": bool, "reply": Reply | None}
     assert {name: known.get(name) for name in get_type_hints(Snapshot)} == get_type_hints(Snapshot)

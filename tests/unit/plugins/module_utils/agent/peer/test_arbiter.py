@@ -3,12 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The agent's etcd client against a real etcd."""
 
+import http.client
 import shutil
+import ssl
 from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.arbitration import Kind, Outcome, Request
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.arbiter import NAME, Arbiter
+from ansible_collections.pgha.cluster.plugins.module_utils.common.tls import client_context
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_etcd import gateway_in, running
 
@@ -67,3 +70,10 @@ def test_a_restored_snapshot_is_distrusted_even_after_a_restart_of_the_agent(gat
         assert ask(TAKE) is Outcome.DISTRUSTED
         (tmp_path / "seen").unlink()
         assert ask(TAKE) is Outcome.GRANTED
+
+
+def test_a_server_of_another_authority_is_not_trusted(gateway, tmp_path):
+    (tmp_path / "other").mkdir()
+    context = client_context(gateway_in(tmp_path / "other").ca, gateway.certificate, gateway.key)
+    with running(gateway, tmp_path / "data"), pytest.raises(ssl.SSLCertVerificationError):
+        http.client.HTTPSConnection("127.0.0.1", gateway.port, context=context).connect()
