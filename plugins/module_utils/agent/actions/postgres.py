@@ -301,7 +301,7 @@ class PostgresAction:
                         self._server.run_helper("way")
                 return False
 
-            self._until(promoted, PROMOTE_SECONDS, "this node is promoted", PROMOTE_RETRY_SECONDS)
+            self._until(promoted, PROMOTE_SECONDS, "this node is promoted")
             session.ask(SLOT, slot)
 
     def _accepts_connections(self) -> bool:
