@@ -66,6 +66,7 @@ def must_survive_freeze(application: Application, seconds: float) -> None:
     """Freeze the primary with its clients attached, and print for how long it is still up once it resumes."""
     with application.step("freeze") as run:
         run.resumed = True
+        run.shared.add(application.cluster.write)
         with faults.frozen(run.primary):
             run.writes_return(steps.OUTAGE_SECONDS)
             run.watch(run.fault_time + seconds - time.monotonic())

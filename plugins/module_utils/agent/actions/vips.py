@@ -183,8 +183,18 @@ class InterfaceVips:
         more = ["nodad", "preferred_lft", "0"] if ipv6 and take else []
         self._ip("addr", "add" if take else "del", f"{one.ip}/{prefix}", "dev", interface, *more)
         if take:
-            method = _advertise if ipv6 else self._announce
-            threading.Thread(target=method, args=(one.ip, interface), name="announce", daemon=True).start()
+            self._start_announcing(one.ip, interface)
+
+    def announce_again(self) -> None:
+        """Announce the VIPs that this node has, because another one may have answered for them."""
+        listing = self._ip("-j", "addr", "show")
+        for one in self._addresses:
+            if interface := interface_of(listing, one.ip):
+                self._start_announcing(one.ip, interface)
+
+    def _start_announcing(self, ip: str, interface: str) -> None:
+        method = _advertise if ipaddress.ip_address(ip).version == 6 else self._announce
+        threading.Thread(target=method, args=(ip, interface), name="announce", daemon=True).start()
 
     def _announce(self, ip: str, interface: str) -> None:
         """Send gratuitous ARP repeatedly. A neighbour that misses it uses the old node until its cache expires."""
@@ -213,7 +223,7 @@ class VipManager:
         self._desired: tuple[frozenset[str], frozenset[str]] | None = None
         self._last_logged = ""
         self._wake = threading.Event()
-        self._stopped_event = False
+        self._stopped_event = self._peer_may_hold = self._announce = False
         if addresses is not None:
             self._thread = threading.Thread(target=self._run, args=(addresses,), name="addresses", daemon=True)
             self._thread.start()
@@ -224,6 +234,12 @@ class VipManager:
         if desired != self._desired:
             self._desired = desired
             self._wake.set()
+        # A former primary that was not fenced has the VIPs from when it resumes until it has noticed the failover.
+        peer_may_hold = o.peer_state is None or not o.fresh or o.peer_state.role is Role.PRIMARY
+        if self._peer_may_hold and not peer_may_hold and o.record.store and holds_write_vip(o):
+            self._announce = True
+            self._wake.set()
+        self._peer_may_hold = peer_may_hold
         self._files.write(track_values(o))
 
     def stop(self) -> None:
@@ -245,6 +261,9 @@ class VipManager:
             return
         try:
             message = ", ".join(addresses.set(*self._desired))
+            if self._announce:
+                self._announce = False
+                addresses.announce_again()
         except Exception as failed:
             # Any error, such as a failed fork, may be temporary, and the next attempt may succeed.
             message = f"{failed} {getattr(failed, 'said', None) or ''}".strip()

@@ -265,3 +265,16 @@ def test_a_new_address_is_announced() -> None:
     some, runner = addresses()
     some._announce("10.0.0.20", "eth0")
     assert runner.ran == [f"arping {method} -c 2 -I eth0 10.0.0.20" for method in ("-U", "-A")]
+
+
+def test_with_etcd_the_vips_are_announced_again_once_the_former_primary_has_given_them_up(tmp_path, monkeypatch):
+    listing = [{"ifname": "eth0", "addr_info": [{"local": ip, "prefixlen": 24} for ip in ("10.0.0.11", WRITE.ip)]}]
+    some = InterfaceVips([WRITE], "10.0.0.11", FakeRunner({"ip -j addr show": Completed(0, json.dumps(listing), "")}))
+    announced, counts = [], []
+    monkeypatch.setattr(some, "_start_announcing", lambda ip, _interface: announced.append(ip))
+    vip_manager, out = VipManager(TrackFiles(str(tmp_path)), None, print), PeerState(3, Role.OUT, Postgres.STOPPED)
+    for peer_state in (None, PeerState(2, Role.PRIMARY, Postgres.PRIMARY), out, out):
+        vip_manager.update(observed(record=StateRecord(3, Role.PRIMARY, "b", store="store"), peer_state=peer_state))
+        vip_manager.execute(some)
+        counts.append(len(announced))
+    assert counts == [0, 0, 1, 1]
