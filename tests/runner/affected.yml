@@ -65,7 +65,7 @@
   run: [journey-vote, vote, clients/test_routed.py]
 - paths: ["*patroni*", roles/zookeeper/*]
   run: [journey-patroni, "patroni*"]
-- paths: ["*etcd*", "*/arbit*.py", "*/claims.py", inventories/*_cloud/*]
+- paths: ["*etcd*", "*/arbitration.py", "*/claims.py", inventories/*_cloud/*]
   run: [journey-cloud, journey-etcd_faults, journey-patroni_etcd]
 - paths: ["*drbd*", plugins/module_utils/storage/*, plugins/modules/cluster_split_brain_*, "*/cluster_verify_*"]
   run: [journey-drbd, "drbd*", web]

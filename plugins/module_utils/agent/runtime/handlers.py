@@ -56,9 +56,9 @@ class Handlers:
         collector: FactSource,
         transport: Transport,
         clock: Callable[[], float],
-        arbiter: FactSource | None = None,
+        etcd: FactSource | None = None,
     ) -> None:
-        self._arbiter = arbiter
+        self._etcd = etcd
         self._config, self._engine, self._pause, self._scheduler = config, engine, pause, scheduler
         self._event_log, self._collector, self._transport, self._clock = event_log, collector, transport, clock
         self.requested = self.error = ""
@@ -143,7 +143,7 @@ class Handlers:
         return {
             **report.of_cluster(self._config),
             **report.of_server(engine.record, o),
-            **(report.of_etcd(self._arbiter.facts(), o) if self._arbiter else {}),
+            **(report.of_etcd(self._etcd.facts(), o) if self._etcd else {}),
             "peer_state": report.of_peer(engine.peer_state, o, engine.silent_for(now)),
             "decision": report.of_decision(engine.decision, now - self._event_log.decided_at),
             "paused": self._pause.on,

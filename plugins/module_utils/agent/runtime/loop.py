@@ -30,7 +30,7 @@ from ..config import Config
 from ..core.engine import Engine
 from ..core.model import Action, Decision, Observation, PeerState, Snapshot
 from ..monitor.vrrp_fifo import VrrpFifo
-from ..peer.arbiter import Arbiter
+from ..peer.etcd_client import EtcdClient
 from ..peer.transport import Transport
 from .control_socket import ControlSocket
 from .events import ERROR, EventLog
@@ -113,7 +113,7 @@ class Service:
         state = Path(config.state_directory)
         self._scheduler = Scheduler(executor, self.wake, clock, state_files.Flag(state, "power_owed"))
         self._pause = state_files.Flag(state, "paused")
-        self._arbiter = Arbiter(config.etcd, config.secret.encode(), state / "etcd.json") if config.etcd else None
+        self._etcd = EtcdClient(config.etcd, config.secret.encode(), state / "etcd.json") if config.etcd else None
         self.handlers = Handlers(
             config,
             engine,
@@ -122,7 +122,7 @@ class Service:
             event_log=event_log,
             collector=collector,
             transport=self._transport,
-            arbiter=self._arbiter,
+            etcd=self._etcd,
             clock=clock,
         )
         run_directory = Path(config.run_directory)
@@ -157,8 +157,8 @@ class Service:
         try:
             # The control socket is registered first, because a client may connect right after the start.
             self._collector.start(self.wake)
-            if self._arbiter:
-                self._arbiter.start(self.wake)
+            if self._etcd:
+                self._etcd.start(self.wake)
             if self._vrrp_fifo is not None:
                 self._selector.register(self._vrrp_fifo.pipe, selectors.EVENT_READ, self._read_vrrp_fifo)
                 for instance, state in self._vrrp_fifo.last():
@@ -251,8 +251,8 @@ class Service:
             decision = self._engine.tick(self._snapshot(now), now)
             self._event_log.decided(decision, self._engine.observation)
             self._start_action(decision)
-            if self._arbiter and self._engine.observation is not None:
-                self._arbiter.ask(self._engine.claims.request, urgent=not self._engine.observation.fresh)
+            if self._etcd and self._engine.observation is not None:
+                self._etcd.ask(self._engine.claims.request, urgent=not self._engine.observation.fresh)
             if decision.action is not Action.FENCE and not self._pause.on:
                 self._scheduler.restore_peer_power()
             self.handlers.ticked(now)
@@ -280,7 +280,7 @@ class Service:
             fenced=self._scheduler.fenced,
             paused=self._pause.on,
             requested=self.handlers.due_request,
-            reply=self._arbiter.reply if self._arbiter else None,
+            reply=self._etcd.reply if self._etcd else None,
         )
 
     def _start_action(self, decision: Decision) -> None:
@@ -313,8 +313,8 @@ class Service:
 
     def _close(self) -> None:
         self._collector.close()
-        if self._arbiter:
-            self._arbiter.close()
+        if self._etcd:
+            self._etcd.close()
         self._vips.stop()
         self._control.close()
         if self._vrrp_fifo is not None:

@@ -34,7 +34,7 @@ REFRESH_SECONDS = 30.0
 """The primary rewrites the key this often. That proves that etcd can write, and makes an older snapshot detectable."""
 
 
-class Arbiter:
+class EtcdClient:
     """No method blocks.
 
     :param memory: the file with the newest revision that this node has seen.
@@ -57,7 +57,7 @@ class Arbiter:
 
     def start(self, wake: Callable[[], None]) -> None:
         """Start the thread. It calls ``wake`` when the reply has changed."""
-        threading.Thread(target=self._run, args=(wake,), name="arbiter", daemon=True).start()
+        threading.Thread(target=self._run, args=(wake,), name="etcd", daemon=True).start()
 
     def close(self) -> None:
         """Stop asking."""

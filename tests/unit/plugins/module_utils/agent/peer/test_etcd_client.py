@@ -10,7 +10,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.arbitration import Kind, Outcome, Request
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.arbiter import NAME, Arbiter
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.etcd_client import NAME, EtcdClient
 from ansible_collections.pgha.cluster.plugins.module_utils.common.tls import client_context
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_etcd import gateway_in, running
@@ -28,7 +28,7 @@ def gateway(tmp_path):
 @pytest.fixture
 def ask(gateway, tmp_path):
     """Each request comes from a new process of the agent."""
-    return lambda request, secret=b"secret": Arbiter(gateway, secret, tmp_path / "seen").execute(request).outcome
+    return lambda request, secret=b"secret": EtcdClient(gateway, secret, tmp_path / "seen").execute(request).outcome
 
 
 @pytest.mark.parametrize(("first", "second"), [(DROP, TAKE), (TAKE, DROP)])
@@ -60,12 +60,12 @@ def test_a_restored_snapshot_is_distrusted_even_after_a_restart_of_the_agent(gat
     shutil.copytree(tmp_path / "data", tmp_path / "snapshot")
     with running(gateway, tmp_path / "data"):
         ask(DROP)
-        arbiter = Arbiter(gateway, b"secret", tmp_path / "seen")
-        arbiter.start(lambda: None)
-        arbiter.ask(READ, urgent=False)
+        etcd = EtcdClient(gateway, b"secret", tmp_path / "seen")
+        etcd.start(lambda: None)
+        etcd.ask(READ, urgent=False)
         wait_until((tmp_path / "seen").exists, 30, "the revision is saved")
-        arbiter.close()
-        assert arbiter.facts() == {"members": {"lost": False, "one": True}, "problem": ""}
+        etcd.close()
+        assert etcd.facts() == {"members": {"lost": False, "one": True}, "problem": ""}
     with running(gateway, tmp_path / "snapshot"):
         assert ask(TAKE) is Outcome.DISTRUSTED
         (tmp_path / "seen").unlink()
