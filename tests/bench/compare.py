@@ -31,7 +31,7 @@ SETTINGS: Mapping[str, Mapping[str, Mapping[str, Any]]] = {
     "patroni": {"defaults": {}, "fastest": FASTEST},
     "patroni-etcd": {"fastest": {**FASTEST, "pgha_etcd": True}},
 }
-"""By lab inventory. A variant after a hyphen needs a lab of its own."""
+"""By lab inventory. Patroni on etcd needs a lab of its own, on Debian 13."""
 
 
 def inject(fault: str, cluster: Cluster, primary: Server) -> contextlib.AbstractContextManager[None]:
@@ -60,7 +60,10 @@ def measure_stack(stack: str, runs: int, path: Path) -> None:
     if not any(missing.values()):
         return
     with tempfile.TemporaryDirectory() as directory:
-        cluster = Cluster.chosen(Path(directory), {**raw.PLACE, **os.environ, "PGHA_STACK": stack.partition("-")[0]})
+        chosen = (
+            {"PGHA_STACK": "patroni", "PGHA_RELEASE": "trixie"} if stack == "patroni-etcd" else {"PGHA_STACK": stack}
+        )
+        cluster = Cluster.chosen(Path(directory), {**raw.PLACE, **os.environ, **chosen})
         usual = cluster.playbooks.variables
         with raw.lab_removed(cluster):
             raw.fresh(cluster)

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""example_patroni on etcd with a busy application: a switchover, a power cut, a lost member and a restore."""
+"""example_patroni on etcd with a busy application: a switchover, a power cut, a freeze, a lost member and a restore."""
 
-from ansible_collections.pgha.cluster.tests.support import etcd_steps, steps
+from ansible_collections.pgha.cluster.tests.support import etcd_steps, faults, steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
 
@@ -21,6 +21,10 @@ def test_switchover(application):
 
 def test_power_cut(application):
     steps.must_survive_power_cut(application)
+
+
+def test_freeze(application):
+    steps.must_fail_over(application, "freeze", faults.frozen, resumes=True)
 
 
 def test_a_member_is_replaced(application):
