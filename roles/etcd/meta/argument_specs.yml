@@ -40,6 +40,7 @@ argument_specs:
         description: Replace the member's key and certificate, even if that is not due.
   remove:
     short_description: Stop this host's member, and delete its files and data
+    description: It does not change the member list of the others. The package stays installed.
     version_added: 0.3.0
     options:
       etcd_name: *name
