@@ -203,7 +203,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A member of the etcd of {{ $labels.cluster }} is down: the loss of another host would block failover."
-          runbook_url: https://github.com/pgha/cluster/blob/main/docs/guides/etcd.md
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
 
       - alert: PghaExporterDown
         expr: up{job=~"pgha-.+"} == 0 unless on (cluster, node) up{job="pgha"} == 0

@@ -21,4 +21,6 @@ def test_an_example_is_valid_with_a_lab_s_addresses_and_passwords(name, tmp_path
 @pytest.mark.parametrize("name", [name for name in EXAMPLES if name != "patroni"])
 def test_a_password_that_was_not_filled_in_is_named(name):
     refused = Playbooks(PROJECT / "inventories" / f"example_{name}", {}).run("refuse")
-    assert "db1: pgha_fence_devices: secrets.password is missing or empty" in refused.output
+    fencing = "db1: pgha_fence_devices: secrets.password is missing or empty"
+    assert refused.rc != 0
+    assert ("pgha_users" if name == "cloud" else fencing) in refused.output

@@ -28,7 +28,7 @@ def sources(*, standby="n2", state="streaming", leader="n1", synchronous=True, w
         ({}, "primary", "n1 is the primary"),
         ({"leader": ""}, "leader", "no member holds the leader lease"),
         ({"writes": False}, "leader", "the leader n1 does not accept writes"),
-        ({"quorum": False}, "leader", "ZooKeeper has no quorum, or no Patroni has connected to it"),
+        ({"quorum": False}, "leader", "ZooKeeper or etcd has no quorum, or no Patroni has connected to it"),
         ({"synchronous": False}, "configured", "Patroni has not applied its configuration"),
     ],
 )
