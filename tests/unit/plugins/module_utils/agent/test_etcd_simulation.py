@@ -49,12 +49,12 @@ def quiet(**settings):
     return world, *world.servers.values()
 
 
-def dropped(world, first, second, cut=SPLIT):
+def dropped(world, first, second):
     """The primary continues alone while the standby is frozen. That resumes, and cannot ask the primary."""
     second.frozen = True
     wait(world, lambda: not first.in_force and not first.pending)
     run(world, 1)
-    first.cut |= cut
+    first.cut |= SPLIT
     second.frozen = False
 
 
