@@ -93,20 +93,22 @@ def _seconds(value: Any) -> Any:
     return int(found[1]) if found else spellings.integer(value)
 
 
+def _feature(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any], Any]) -> Any:
+    """Read a feature that is off, on with its defaults, or on with some settings."""
+    if isinstance(switched := spellings.boolean(value), bool):
+        return dict(defaults) if switched else {}
+    found = fields(value, **readers)
+    return {**defaults, **found} if found and isinstance(found, Mapping) else found
+
+
 def watchdog(value: Any) -> Any:
     """Read the settings of watchdog fencing; an empty mapping if it is off."""
-    if isinstance(switched := spellings.boolean(value), bool):
-        return dict(WATCHDOG_DEFAULTS) if switched else {}
-    found = fields(value, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
-    return {**WATCHDOG_DEFAULTS, **found} if found and isinstance(found, Mapping) else found
+    return _feature(value, WATCHDOG_DEFAULTS, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
 
 
 def etcd(value: Any) -> Any:
     """Read the settings of etcd; an empty mapping if it is off."""
-    if isinstance(switched := spellings.boolean(value), bool):
-        return dict(ETCD_DEFAULTS) if switched else {}
-    found = fields(value, port=spellings.integer, peer_port=spellings.integer)
-    return {**ETCD_DEFAULTS, **found} if found and isinstance(found, Mapping) else found
+    return _feature(value, ETCD_DEFAULTS, port=spellings.integer, peer_port=spellings.integer)
 
 
 def patroni(value: Any) -> Any:
