@@ -38,7 +38,7 @@ class Claims:
         if not record.sync_required:
             void = record.admission
         elif peer is not None and (peer.role, peer.term) == (Role.STANDBY, record.term):
-            revoked = peer.revocation_acked and not peer.eligible and not granted
+            revoked = peer.gave_up_admission and not granted
             void = max(void, record.admission if revoked else peer.admission - 1)
         self._void = (record.term, void)
         return void

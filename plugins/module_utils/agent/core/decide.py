@@ -185,7 +185,7 @@ def _renew_admission(o: Observation) -> Decision:
     """
     if o.takeover_granted:
         return Decision(Action.REVOKE_TAKEOVER, "renewing", "etcd has changed: the standby needs a new admission")
-    if o.peer_state is None or not o.peer_state.revocation_acked or o.peer_state.eligible:
+    if o.peer_state is None or not o.peer_state.gave_up_admission:
         return no_action("withdrawing", "waiting for the standby to acknowledge that it may not take over")
     text = "etcd decides who continues if a node is lost" if o.etcd.store else "etcd is no longer used"
     return Decision(Action.ADOPT_STORE, "enrolled", text)
@@ -240,7 +240,7 @@ def _not_streaming(o: Observation, peer_state: PeerState) -> Decision:
         return no_action("patience", "the standby has just stopped streaming")
     if o.takeover_granted:
         return Decision(Action.REVOKE_TAKEOVER, "not_following", "the standby is not streaming")
-    if not peer_state.revocation_acked or peer_state.eligible:
+    if not peer_state.gave_up_admission:
         return no_action("withdrawing", "waiting for the standby to acknowledge that it may not take over")
     runs = peer_state.role is Role.STANDBY and peer_state.postgres in (Postgres.STANDBY, Postgres.UNKNOWN)
     if runs and o.not_streaming_for <= o.timing.sync_standby_timeout:

@@ -189,6 +189,11 @@ class PeerState:
     store: str = ""
     admission: int = 0
 
+    @property
+    def gave_up_admission(self) -> bool:
+        """Whether it has acknowledged that it may not take over."""
+        return self.revocation_acked and not self.eligible
+
 
 @dataclass(frozen=True)
 class Arbitration:
