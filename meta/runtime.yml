@@ -5,6 +5,8 @@ plugin_routing:
   modules:
     _preflight_check:
       action_plugin: pgha.cluster.cluster_check
+    _promotion_check:
+      action_plugin: pgha.cluster.cluster_check
     _removal_check:
       action_plugin: pgha.cluster.cluster_check
     cluster_access_check:

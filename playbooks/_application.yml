@@ -8,9 +8,9 @@
   vars_files: [vars/cluster.yml, vars/proxies.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Stop if none are declared
+    - name: Stop if none are declared, or there is no primary to apply them on
       ansible.builtin.meta: end_play
-      when: not pgha_config.databases and not pgha_config.users
+      when: (not pgha_config.databases and not pgha_config.users) or __pgha_follows
 
     - name: Find the primary
       ansible.builtin.import_tasks: tasks/find_primary.yml

@@ -46,6 +46,14 @@
         name: pgha.cluster.common_node
       when: "'services' in __pgha_due"
 
+    - name: Install or remove the link to the other site
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_site
+        tasks_from: "{{ 'main' if pgha_config.peer else 'disable' }}"
+      when:
+        - "'services' in __pgha_due"
+        - pgha_config.peer | length > 0 or 'pgha-site.service' in host_running.split()
+
     - name: Install or disable pgBackRest
       ansible.builtin.include_role:
         name: pgha.cluster.pgbackrest
@@ -63,7 +71,7 @@
       vars:
         postgresql_sizing:
           policy: "{{ pgha_config.sizing }}"
-          new: "{{ 'initialise' in pgha_data_plan.actions.values() }}"
+          new: "{{ pgha_data_plan.empty }}"
           memory: "{{ pgha_config.memory }}"
           storage: "{{ '' if pgha_config.capabilities.streaming else pgha_config.disk }}"
       when:
@@ -89,6 +97,12 @@
       when:
         - "'nodes' in __pgha_due"
         - not ansible_check_mode or hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered'].crm.cluster_running
+
+    - name: Follow the source
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_site
+        tasks_from: follow
+      when: "'nodes' in __pgha_due and __pgha_follows and not ansible_check_mode"
 
     - name: Install or remove the Prometheus exporters
       ansible.builtin.include_role:

@@ -14,6 +14,7 @@
         cluster: "{{ pgha_config.cluster_name }}"
         leaving: "{{ pgha_config.leaving }}"
         restored: "{{ pgha_replace_data | default(false) }}"
+        peer: "{{ pgha_config.peer.role | default('') }}"
         servers: "{{ hostvars | pgha.cluster.discovered(pgha_topology.database, pgha_config.stack) }}"
       register: pgha_data_plan
 
@@ -21,10 +22,19 @@
       ansible.builtin.debug:
         msg: "{{ pgha_data_plan.lines }}"
 
+    - name: Require the secrets file of the source
+      ansible.builtin.assert:
+        that: pgha_secrets_file is file
+        fail_msg: >-
+          {{ pgha_secrets_file }} is missing. A standby cluster has the roles of its source, so set pgha_secrets_file to the
+          secrets file of {{ pgha_config.peer.name }}, or to a copy. Nothing was changed.
+        quiet: true
+      when: __pgha_follows and pgha_config.peer.kind == 'cluster'
+
     - name: Generate or read the cluster secrets
       ansible.builtin.include_role:
         name: pgha.cluster.secrets
       vars:
         secrets_file: "{{ pgha_secrets_file }}"
-        secrets_new_cluster: "{{ pgha_data_plan.first | length > 0 }}"
+        secrets_new_cluster: "{{ pgha_data_plan.first | length > 0 or pgha_data_plan.empty }}"
         secrets_cluster_name: "{{ pgha_config.cluster_name }}"

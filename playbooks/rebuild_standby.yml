@@ -41,10 +41,17 @@
       ansible.builtin.meta: end_host
       when: inventory_hostname not in hostvars['localhost']['pgha_rebuild_order']['targets']
 
-    - name: Rebuild the standby
+    - name: Rebuild the standby from the primary
+      ansible.builtin.include_tasks: tasks/rebuild.yml
+      when: "'follows' not in hostvars['localhost']['pgha_rebuild_order']"
+
+    - name: Rebuild the node of a standby cluster from its source
       ansible.builtin.include_role:
-        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
-        tasks_from: rebuild_standby
+        name: pgha.cluster.common_site
+        tasks_from: follow
+      vars:
+        __common_site_rebuild: true
+      when: "'follows' in hostvars['localhost']['pgha_rebuild_order']"
 
 - name: Show the status
   ansible.builtin.import_playbook: _status.yml

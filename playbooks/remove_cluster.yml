@@ -48,7 +48,7 @@
   ansible.builtin.import_playbook: _confirm.yml
 
 - name: Leave the primary as a plain PostgreSQL
-  hosts: "{{ [__pgha_plan.primary] + __pgha_plan.standbys }}"
+  hosts: "{{ [__pgha_plan.primary] | select | list + __pgha_plan.standbys }}"
   any_errors_fatal: true
   gather_facts: false
   vars_files: [vars/cluster.yml]
@@ -122,3 +122,4 @@
           - "Keep {{ pgha_secrets_file }}: an encrypted repository cannot be read without it."
           - "To make it a cluster again, set pgha_primary: {{ __pgha_plan.primary }} and deploy."
       run_once: true
+      when: __pgha_plan.primary | length > 0

@@ -11,7 +11,7 @@
     # The deploy record does not cover the repository, so this play always runs.
     - name: Stop if there are none
       ansible.builtin.meta: end_play
-      when: not pgha_config.backup or ansible_check_mode
+      when: not pgha_config.backup or ansible_check_mode or __pgha_follows
 
     - name: Create the stanza
       ansible.builtin.import_tasks: tasks/stanza.yml

@@ -41,6 +41,8 @@ files:
   /etc/pgha/patroni: Patroni's certificate (`patroni`)
   /etc/pgha/agent: the client certificate of `pgha-agent` for etcd
   /etc/pgha/etcd/<cluster>/etcdctl.env: the environment for `etcdctl`, beside etcd's certificate
+  /etc/pgha/site.json: the settings of `pgha-site`; the credentials for a foreign source are in `/etc/pgha/site`
+  /var/lib/pgha-site: whether the node belongs to a standby cluster, and the `postgresql.conf` of its PostgreSQL then
   /var/lib/pgha-etcd-<cluster>: etcd's data
   /etc/pgha/zookeeper: ZooKeeper's configuration and certificate (`patroni`)
   /var/lib/pgha/patroni: the `postgresql.conf` that Patroni writes, and the file `verified` that lets it start (`patroni`)

@@ -27,6 +27,9 @@ pgha_secrets_file: >-
 # The parts of a deploy that have something to do, after _compare.yml.
 __pgha_due: "{{ pgha_due.phases | default([]) }}"
 
+# Whether this is a standby cluster, after _plan_data.yml.
+__pgha_follows: "{{ 'follow' in (hostvars['localhost'].pgha_data_plan.actions | default({})).values() }}"
+
 __pgha_uses_pgdg: "{{ pgha_config.package_source.packages_from | default('') == 'pgdg' }}"
 
 # The stack roles. See docs/stack-operations.md.
@@ -60,6 +63,7 @@ postgresql_extra_packages: "{{ pgha_config.packages }}"
 postgresql_failover_slots: "{{ pgha_config.capabilities.failover_slots }}"
 postgresql_managed: true
 postgresql_monitor_password: "{{ pgha_secrets.monitor_password }}"
+postgresql_peer_networks: "{{ pgha_config.peer.sources | default([]) }}"
 postgresql_pooler_user: "{{ 'pgha_proxy' if pgha_config.proxies.pgbouncer else '' }}"
 postgresql_replication_password: "{{ pgha_secrets.replication_password }}"
 postgresql_rewind_password: "{{ pgha_secrets.rewind_password }}"

@@ -20,12 +20,14 @@ from ansible.errors import AnsibleUndefinedVariable
 from jinja2 import Undefined, pass_context
 from jinja2.runtime import Context
 
-from ..module_utils.inventory import etcd_layout, monitoring_layout, proxy_layout
+from ..module_utils.inventory import etcd_layout, monitoring_layout, proxy_layout, site_layout
+from ..module_utils.inventory.certificates import authority
 from ..module_utils.inventory.layout_rules import layout_problems
 from ..module_utils.inventory.ports import ports
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
 from ..module_utils.inventory.topology import known_ids, numbered, servers_of
 from ..module_utils.postgres.packages import for_version
+from ..plugin_utils.controller_files import read_text
 from . import clients, inventory, stacks, timeouts
 from .variables import normalise_or_default
 
@@ -112,6 +114,11 @@ class Resolver:
         """Return where etcd runs; empty without it."""
         return etcd_layout.layout(self["etcd"], self["servers"], lease=self["capabilities"]["lease"])
 
+    def peer(self) -> dict[str, Any]:
+        """Return the other site; empty without one."""
+        found = site_layout.layout(self["standby_of"], self["standby_cluster"])
+        return {**found, "ca": authority(found["ca"], read_text)} if found.get("ca") else found
+
     def proxies(self) -> dict[str, Any]:
         """Return which proxies run where."""
         return clients.proxies(self["topology"], self._first_node())
@@ -153,9 +160,13 @@ class Resolver:
         return stacks.health_sources(self["topology"], self["client_networks"] + self["monitors"], self["poolers"])
 
     def service_ports(self) -> list[dict[str, Any]]:
-        """Return this host's firewall rules for monitoring and backups."""
+        """Return this host's firewall rules for monitoring, backups and the other site."""
         values = {name: self[name] for name in ("health_port", "monitoring", "backup")}
-        return monitoring_layout.firewall(self["topology"], self._host, values, self["health_sources"])
+        rules = monitoring_layout.firewall(self["topology"], self._host, values, self["health_sources"])
+        if (sources := self["peer"].get("sources")) and self._host in self["topology"]["database"]:
+            port = str(self._first_node().get("postgresql_port", 5432))
+            rules.append({"name": "peer", "protocol": "tcp", "ports": [port], "sources": sources})
+        return rules
 
     def package_source(self) -> dict[str, str]:
         """Return the nodes' source of packages, which the proxy hosts and the repository host share."""
@@ -198,7 +209,7 @@ class Resolver:
 DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
-    "package_source", "ports", "vips", "output_path", "expected", "etcd_layout",
+    "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

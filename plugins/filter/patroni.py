@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ..module_utils.model.config import Mode
@@ -36,6 +36,7 @@ def patroni_settings(
     tolerance: float,
     rejoin: str,
     postgresql: Mapping[str, Any],
+    slots: Sequence[str] = (),
 ) -> dict[str, Any]:
     """Return the dynamic configuration."""
     return settings.dynamic(
@@ -44,7 +45,7 @@ def patroni_settings(
         tolerance=float(tolerance),
         rewind=rejoin == "rewind",
         postgresql=postgresql,
-        clone_slots=topology["slots"].values(),
+        clone_slots=[*topology["slots"].values(), *slots],
     )
 
 

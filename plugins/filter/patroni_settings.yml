@@ -26,6 +26,11 @@ DOCUMENTATION:
       description: The failure tolerance in seconds.
       type: float
       required: true
+    slots:
+      description: Further replication slots that Patroni must not drop.
+      type: list
+      elements: str
+      default: []
     rejoin:
       description: The value of C(pgha_rejoin).
       type: str

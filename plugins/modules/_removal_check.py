@@ -37,7 +37,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 primary:
-  description: The node that stays.
+  description: The node that stays; empty in a standby cluster.
   returned: success
   type: str
 standbys:
@@ -72,6 +72,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         f"The VIPs and the proxies stop: clients have to connect to the address of {primary}.",
         "There is no more failover, WAL archiving or backup. No data directory and no backup is deleted.",
     ]
+    lines = lines if primary else [*lines[1:-2], "The cluster no longer follows its source. No data is deleted."]
     return {"changed": False, "primary": primary, "standbys": standbys, "lines": lines}
 
 

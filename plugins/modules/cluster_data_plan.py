@@ -47,6 +47,11 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
+  peer:
+    description: V(source) with C(pgha_standby_of), and V(standby) with C(pgha_standby_cluster).
+    type: str
+    default: ""
+    version_added: 0.3.0
   leaving:
     description: The node that is being removed. Any other member that the inventory omits is refused.
     type: str
@@ -68,7 +73,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: Node name to C(initialise), C(adopt), C(clone) or C(keep).
+  description: Node name to C(initialise), C(adopt), C(clone), C(follow) or C(keep).
   returned: success
   type: dict
   sample: {"n1": "initialise", "n2": "clone"}
@@ -99,6 +104,11 @@ first:
   description: The node that holds the first data of a new cluster; empty for an existing cluster.
   returned: success
   type: str
+empty:
+  description: Whether no node has data yet.
+  returned: success
+  type: bool
+  version_added: 0.3.0
 owner:
   description:
     - C(uid) and C(gid) for the user of the service if it does not exist yet, the same on every node.
@@ -122,7 +132,12 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     cluster = read_discovered(params["servers"], ClusterConfig(name=params["cluster"]))
     planned = plan(
-        stack_named(cluster.stack), cluster, params["primary"], params["leaving"], restored=params["restored"]
+        stack_named(cluster.stack),
+        cluster,
+        params["primary"],
+        params["leaving"],
+        restored=params["restored"],
+        peer=params.get("peer", ""),
     )
     return {
         "changed": False,
@@ -132,6 +147,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         "joining": list(planned.joining),
         "resources": list(cluster.manager.resources),
         "first": planned.first,
+        "empty": planned.empty,
         "owner": dict(planned.service_ids),
     }
 
@@ -141,6 +157,7 @@ ARGUMENTS: dict[str, Any] = {
     "primary": {"type": "str", "required": True},
     "cluster": {"type": "str", "default": ""},
     "leaving": {"type": "str", "default": ""},
+    "peer": {"type": "str", "default": ""},
     "restored": {"type": "bool", "default": False},
 }
 

@@ -47,6 +47,11 @@ targets:
   returned: success
   type: list
   elements: str
+follows:
+  description: They are rebuilt from the source of this standby cluster.
+  returned: on a standby cluster
+  type: bool
+  version_added: 0.3.0
 lines:
   description: What will happen, as text.
   returned: success
@@ -65,6 +70,7 @@ from ..module_utils.inventory.parsing import NO_RATE, clone_rate
 from ..module_utils.model.cluster import NodeState
 from ..module_utils.operations.reasons import NAME_TARGET
 from ..module_utils.operations.rebuild_standby import chosen, has_shared_disk, needed, rebuild_verdict
+from ..module_utils.operations.standby_cluster import to_rebuild
 from ..module_utils.stacks.registry import read_discovered
 
 
@@ -82,6 +88,10 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     if clone_rate(params["max_rate"]) is None:
         raise PghaError(f"pgha_clone_max_rate: {params['max_rate']} {NO_RATE}.")
     cluster, clone = read_discovered(params["servers"]), params["how"] != "cheapest"
+    if cluster.follows:
+        targets = to_rebuild(cluster, params["target"])
+        lines = [f"{name} follows the source again; data that only it has is kept aside." for name in targets]
+        return {"changed": False, "targets": targets, "follows": True, "lines": lines or ["Every node streams."]}
     if params["how"] == "backup" and not (cluster.capabilities.streaming and any(one.backup for one in cluster.nodes)):
         raise PghaError("pgha_rebuild=backup needs pgha_backup and streaming replication. Nothing was changed.")
     if has_shared_disk(cluster):

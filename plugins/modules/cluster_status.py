@@ -167,6 +167,14 @@ report:
         archive_lag_seconds:
           description: How long the oldest of them has waited.
           type: int
+    standby_cluster:
+      description:
+        - Null unless the cluster follows a source. Then C(source) is its name, and C(nodes) has the C(phase),
+          C(upstream), C(streaming), C(lag_bytes), C(lag_seconds) and C(apply_delay_seconds) of each node.
+        - Its C(state) is V(ok) or V(degraded), the lag of a node is that behind the source, and C(redundant) says
+          that more than one node streams.
+      type: dict
+      version_added: 0.3.0
     failures:
       description: Failed resource actions that Pacemaker still lists. They do not affect C(state).
       type: list

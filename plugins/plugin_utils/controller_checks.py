@@ -17,15 +17,26 @@ from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.status_query import QUOTING
-from ..module_utils.inventory.certificates import own_certificate
+from ..module_utils.inventory.certificates import authority, own_certificate
 from ..module_utils.inventory.config_files import SERIALISERS, check_config_files
 from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
 from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
+from ..module_utils.operations.standby_cluster import refuse_operation
+from ..module_utils.stacks.registry import read_discovered
 from .controller_files import read_text
 
 OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
+FOR_STANDBY_CLUSTERS = (
+    "_preflight_check", "_promotion_check", "_removal_check", "cluster_access_check", "cluster_data_plan",
+    "cluster_deploy_check", "cluster_rebuild_check", "cluster_status",
+)  # fmt: skip
+"""The checks that know a standby cluster. Every other operation is refused there."""
+
+
+def _has_peer(server: Mapping[str, Any]) -> bool:
+    return bool((server.get("vitals") or {}).get("site"))
 
 
 def _decide(module: ModuleType, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -44,6 +55,9 @@ class ControllerChecks:
         """Check only the command line first: a later mistake in the inventory must not block a failover."""
         self._refuse_invalid_options(self._extra_vars)
         refuse_unknown(self._extra_vars)
+        servers = arguments.get("servers") or ()
+        if module.__name__.rpartition(".")[2] not in FOR_STANDBY_CLUSTERS and any(map(_has_peer, servers)):
+            refuse_operation(read_discovered(servers), str(arguments.get("target") or ""))
         return _decide(module, arguments)
 
     def inventory(
@@ -64,6 +78,9 @@ class ControllerChecks:
         if values is None:
             values = self._cluster_values(variables) | self._node_values(nodes, per_node)
         result = _decide(module, {**arguments, "values": values})
+        for name in ("standby_of", "standby_cluster"):
+            if written := normalise(name, values.get(name)).get("ca"):
+                authority(written, read_text)
         return {**result, "warnings": result["warnings"] + warnings}
 
     def _refuse_invalid_options(self, extra_vars: Mapping[str, Any]) -> None:
@@ -96,7 +113,13 @@ class ControllerChecks:
                 values[name] = self._templar.template(written)
             except AnsibleUndefinedVariable:
                 # It may need a node's facts, and then fails on that node if it is wrong. These are read here too.
-                if not isinstance(written, str) or name in ("users", "databases", "backup"):
+                if not isinstance(written, str) or name in (
+                    "users",
+                    "databases",
+                    "backup",
+                    "standby_of",
+                    "standby_cluster",
+                ):
                     raise
         return values
 

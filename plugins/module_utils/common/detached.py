@@ -87,6 +87,11 @@ def wait_for_end(base: Path, seconds: float, token: str = "") -> bool:
         return _end(base, lock, time.monotonic() + seconds, token)
 
 
+def is_pending(base: Path) -> bool:
+    """Return whether a job runs, or has a result that no caller has collected."""
+    return _beside(base, "json").exists()
+
+
 def follow(base: Path, key: str, work: Work, seconds: float, token: str = "") -> dict[str, Any] | None:
     """Start the work or wait for it, at most this long; return its result, or None while it or an earlier job runs.
 

@@ -39,6 +39,7 @@ NODE_PACKAGES = (
     "pacemaker",
     "patroni",
     "postgres",
+    "site",
 )
 """The packages of module_utils that programs on a node import."""
 LAUNCHER = """\

@@ -122,3 +122,17 @@ def alternative_names(written: Any) -> list[str]:
         elif bare:
             raise PghaError(f"postgresql_tls_names: {text!r} is neither a host name nor an address")
     return names
+
+
+def authority(written: Any, read: Callable[[str], str]) -> str:
+    """Return the PEM text of the key ``ca`` of the other site."""
+    try:
+        text = _pem("ca", written, read)
+        _certificates("ca", text)
+    except PghaError:
+        raise PghaError(
+            "The key ca of pgha_standby_of or pgha_standby_cluster is neither a certificate in PEM format nor a "
+            "readable file with one on the controller.",
+            next_step="correct the inventory and run this again. No host was changed.",
+        ) from None
+    return text

@@ -18,7 +18,7 @@ from typing import Any
 
 from ..common import sizes, spellings, timeouts
 from ..fencing.device import FAST_OFF_SECONDS, MAX_OFF_SECONDS, SLOW_OFF_SECONDS
-from . import application_readers, backup_readers, proxy_readers, readers
+from . import application_readers, backup_readers, proxy_readers, readers, site_readers
 
 PREFIX = "pgha_"
 
@@ -82,6 +82,15 @@ class Variable:
             return (True, False)
         return tuple(self.choices) if self.type == "str" else ()
 
+
+_PEER_KEYS = {
+    "cluster": Key("str", "The `pgha_cluster_name` of the other cluster. Both use the same secrets file."),
+    "hosts": Key("list", "The address of each of its database nodes, and not a VIP."),
+    "port": Key("int", "The port of its PostgreSQL. By default, that of this cluster."),
+    "networks": Key("list", "Further networks that its nodes connect from, as with NAT or several interfaces."),
+    "ca": Key("str", "The authority of its certificates, as PEM text or a file on the controller."),
+    "apply_delay": Key("str", "For how long this cluster holds commits back while it follows, such as `1h`."),
+}
 
 _CLUSTER = {
     "stack": Variable(
@@ -337,6 +346,36 @@ _CLUSTER = {
             "peer_port": Key("int", "The port for the other members.", default=readers.ETCD_DEFAULTS["peer_port"]),
         },
         stacks=("vote", "patroni"),
+        uniform=True,
+    ),
+    "standby_of": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "Makes a new cluster a [standby cluster](../guides/standby-cluster.md) of another cluster of ours (`cluster`, "
+        "`hosts`), of any PostgreSQL (`hosts`, `user`, `password`) or of a repository (`stanza`, `pgbackrest`). "
+        "A promotion needs no change to it.",
+        site_readers.peer,
+        default={},
+        keys={
+            **_PEER_KEYS,
+            "user": Key("str", "A role of a foreign source, with REPLICATION and pg_read_all_settings."),
+            "password": Key("str", "Its password; keep it in a vault."),
+            "sslmode": Key("str", "`verify-full`, `verify-ca` or, without `ca`, `require`.", default="verify-ca"),
+            "stanza": Key("str", "The stanza of the source in its repository."),
+            "pgbackrest": Key("dict", "pgBackRest's options for that repository, such as `repo1-path`."),
+        },
+        stacks=("pacemaker", "keepalived", "vote", "patroni"),
+        uniform=True,
+    ),
+    "standby_cluster": Variable(
+        "dict",
+        Scope.CLUSTER,
+        "The [standby cluster](../guides/standby-cluster.md) that may copy this cluster and take over from it, and "
+        "that this cluster then follows.",
+        site_readers.peer,
+        default={},
+        keys=_PEER_KEYS,
+        stacks=("pacemaker", "keepalived", "vote", "patroni"),
         uniform=True,
     ),
     "patroni": Variable(
@@ -643,7 +682,7 @@ _RUN = {
         "`rolling_restart` refuses it.",
         readers.node,
         default="",
-        playbooks=("switchover", "failover", "rebuild_standby", "add_standby", "remove_standby"),
+        playbooks=("switchover", "failover", "rebuild_standby", "add_standby", "remove_standby", "promote_cluster"),
     ),
     "accept": Variable(
         "list",
@@ -659,11 +698,14 @@ _RUN = {
             "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
             "data_damaged": "A node with known damage becomes the primary.",
             "proxy_outage": "The only proxy host reboots.",
-            "data_loss": "In `async` mode, a drill may crash the primary, which can lose your own latest commits.",
-            "collation_mismatch": "An upgrade proceeds although text indexes were built with other collation rules.",
+            "data_loss": "The latest commits may be lost: in a drill in `async` mode, or when a standby "
+            "cluster is promoted without its source.",
+            "source_down": "The source of a standby cluster is down, and stays down during the promotion.",
+            "node_down": "An unreachable node of a standby cluster is powered off.",
+            "collation_mismatch": "An upgrade or a copy proceeds although text indexes have other collation rules.",
             "subscription_reset": "After an upgrade from before 17, subscriptions must copy their tables again.",
         },
-        playbooks=("deploy", "switchover", "rolling_restart", "drill", "upgrade"),
+        playbooks=("deploy", "switchover", "rolling_restart", "drill", "upgrade", "promote_cluster"),
     ),
     "accept_loss": Variable(
         "str",
@@ -849,7 +891,7 @@ _RUN = {
         "The name of the cluster, as confirmation. Without it, the playbook asks.",
         spellings.keyword,
         default="",
-        playbooks=("drill", "remove_cluster", "restore", "upgrade"),
+        playbooks=("drill", "promote_cluster", "remove_cluster", "restore", "upgrade"),
     ),
     "drill_faults": Variable(
         "list",
@@ -915,7 +957,7 @@ INTERNAL = frozenset(
         "data_plan", "drill", "due", "expected", "failover", "health_sources",
         "leaving", "leaving_slot", "module_environment", "play", "rebuild_order", "reload", "reloaded", "removal",
         "restart_order", "secrets", "servers", "since", "split_brain", "status", "switchover", "timeouts", "topology",
-        "verify", "backup_order", "restore_order", "upgrade_order",
+        "verify", "backup_order", "restore_order", "upgrade_order", "promotion",
     }
 )  # fmt: skip
 """The variables that the playbooks set themselves and pass between plays, without the prefix."""

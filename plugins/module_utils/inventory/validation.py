@@ -35,6 +35,7 @@ from .readers import as_in_inventory
 from .schema import VARIABLES
 from .service_rules import service
 from .setting_rules import settings
+from .site_layout import site_problems
 from .timeout_rules import timing, timing_warnings
 from .variables import with_defaults
 from .watchdog_rules import watchdog_problems
@@ -156,6 +157,7 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
             yield Problem("pgha_packages", f"{package!r} is not the name of a package, such as postgresql-17-cron")
     yield from watchdog_problems(inventory, stack)
     yield from etcd_problems(inventory, stack)
+    yield from site_problems(inventory, stack)
     yield from _ping_targets(inventory, stack)
     if clone_rate(values["clone_max_rate"]) is None:
         yield Problem("pgha_clone_max_rate", f"{values['clone_max_rate']!r} {NO_RATE}")

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from ..common.site_state import Phase
 from ..common.verdict import Value
 from .advice import Advice
 from .backups import BackupState
@@ -22,6 +23,7 @@ from .manager import ManagerState, Member
 from .replication import Replica, ReplicationState, Slot
 from .service import Condition, DataDirectory, Role, ServiceState
 from .settings import Settings
+from .site import SiteView
 from .vitals import Vitals
 from .wal import Copy
 
@@ -125,6 +127,11 @@ class NodeState:
         return self.service.role
 
     @property
+    def site(self) -> SiteView:
+        """Its relation to the other site."""
+        return self.vitals.site_view
+
+    @property
     def is_primary(self) -> bool:
         """Whether it accepts writes."""
         return self.role is Role.PRIMARY
@@ -192,6 +199,13 @@ class ClusterState:
     def primary(self) -> NodeState | None:
         """The first node that accepts writes."""
         return next(iter(self.primaries), None)
+
+    @property
+    def follows(self) -> bool:
+        """Whether it is a standby cluster: the cluster manager has the data of no node that has answered."""
+        unmanaged = any(node.site.phase.unmanaged for node in self.nodes)
+        managed = (node for node in self.nodes if node.reached and not node.site.phase.unmanaged)
+        return unmanaged and not any(node.member.verified or node.site.phase is Phase.PROMOTED for node in managed)
 
     @property
     def damaged(self) -> set[str]:

@@ -37,6 +37,7 @@ class Topic(enum.StrEnum):
     VIPS = "vips"
     BACKUPS = "backups"
     ACCESS = "access"
+    SITE = "site"
     DRIFT = "drift"
 
 
@@ -119,6 +120,11 @@ class Code(enum.Enum):
     CERTIFICATE_EXPIRING = (Topic.ACCESS, _WARNING, "A certificate expires within 30 days.")
     CERTIFICATE_EXPIRED = (Topic.ACCESS, _PROBLEM, "A certificate has expired.")
     PROXY_DOWN = (Topic.ACCESS, _PROBLEM, "A port of a proxy does not answer the primary.")
+    SOURCE_NOT_STREAMING = (Topic.SITE, _PROBLEM, "A node of a standby cluster gets no WAL from its source.")
+    STANDBY_CLUSTER_LAGGING = (Topic.SITE, _PROBLEM, "A standby cluster is 5 minutes behind, beyond its apply delay.")
+    STANDBY_CLUSTER_ABSENT = (Topic.SITE, _WARNING, "No node of the standby cluster streams from this primary.")
+    PEER_ACCEPTS_WRITES = (Topic.SITE, _CRITICAL, "The former source of a promoted cluster accepts writes too.")
+    PROMOTION_INCOMPLETE = (Topic.SITE, _PROBLEM, "promote_cluster.yml runs, was interrupted, or has missed a node.")
     HBA_BYPASSED = (Topic.ACCESS, _PROBLEM, "The clients of a proxy can bypass a rule of postgresql_hba.")
     HBA_BYPASS_ACCEPTED = (Topic.ACCESS, _WARNING, "The same, with pgha_accept_hba_bypass.")
 

@@ -17,6 +17,7 @@ from typing import Any
 from .backups import age
 from .codes import Code
 from .findings import Finding
+from .site import SiteView
 
 EXPIRY_SECONDS = 30 * 86400
 REPLAY_SECONDS = 300
@@ -42,6 +43,7 @@ class Vitals:
     :ivar inaccessible: files in the data that postgres cannot read or write.
     :ivar observer_stale: pgha-observer is installed, and publishes no state.
     :ivar packages: the versions of the packages of PostgreSQL and its extensions.
+    :ivar site: a :class:`.site.SiteView` as plain data; empty if the cluster has no peer.
     """
 
     certificates: dict[str, int] = field(default_factory=dict)
@@ -54,11 +56,17 @@ class Vitals:
     inaccessible: list[str] = field(default_factory=list)
     observer_stale: bool = False
     packages: dict[str, str] = field(default_factory=dict)
+    site: dict[str, Any] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:
         """Read plain data, which a newer release may have written."""
         return cls(**{key.name: data[key.name] for key in fields(cls) if key.name in data})
+
+    @property
+    def site_view(self) -> SiteView:
+        """The node's relation to the other site."""
+        return SiteView.of(self.site)
 
     @property
     def damaged(self) -> bool:
@@ -93,6 +101,7 @@ class Vitals:
             )
         if self.observer_stale:
             yield Finding(Code.OBSERVER_STALE, f"pgha-observer on {node} publishes no state, so it sends no alerts")
+        yield from self.site_view.problems(node)
 
     def space_problems(self, node: str) -> Iterator[Finding]:
         """Yield each file system that is nearly full."""

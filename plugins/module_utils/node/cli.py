@@ -65,7 +65,10 @@ def status_lines(state: Snapshot, *, streaming: bool) -> Iterator[str]:
     """Describe a state."""
     manager, service = state.manager, state.service
     redundancy = "redundant" if state.redundant else "NOT REDUNDANT"
-    yield f"{state.cluster} ({state.stack}): primary {manager.primary or 'NONE'}; {redundancy}"
+    site = state.vitals.site_view
+    summary = f"primary {manager.primary or 'NONE'}; {redundancy}"
+    summary = f"standby cluster of {site.source}; lag {site.describe_lag()}" if site.phase.unmanaged else summary
+    yield f"{state.cluster} ({state.stack}): {summary}"
     details = [f"timeline {service.timeline}"] * (service.timeline is not None)
     details += [f"LSN {service.lsn}"] * (service.lsn is not None)
     details += [f"{service.lag_bytes} bytes behind"] * service.streaming + ["synchronous"] * state.synchronous

@@ -67,7 +67,11 @@ class Kind(enum.Enum):
     CERTIFICATE_EXPIRING = ("warning", "A certificate expires within 30 days.")
     CERTIFICATE_EXPIRED = ("critical", "A certificate has expired.")
     PROXY_DOWN = ("critical", "A port of a proxy does not answer the primary.")
-    PROBLEM_ENDED = ("info", "One of the last six has ended.")
+    SOURCE_NOT_STREAMING = ("critical", "A node of a standby cluster gets no WAL from its source.")
+    STANDBY_CLUSTER_LAGGING = ("warning", "A node of a standby cluster is 5 minutes behind, beyond its apply delay.")
+    STANDBY_CLUSTER_ABSENT = ("warning", "No node of the standby cluster streams from this primary.")
+    PEER_ACCEPTS_WRITES = ("critical", "The former source of a promoted cluster accepts writes too.")
+    PROBLEM_ENDED = ("info", "One of the last ten has ended.")
 
 
 @dataclass(frozen=True)

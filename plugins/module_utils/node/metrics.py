@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator, Mapping
 
 from ..model.backups import BackupState
 from ..model.codes import Code
+from ..model.site import SiteView
 from .events import Kind
 from .rejoin import plan
 from .snapshot import PRIMARY, STANDBY, Snapshot
@@ -22,6 +23,10 @@ EVENTS = ("pgha_events_total", "The events that this node has recorded, by kind.
 
 def _backup(read: Callable[[BackupState], float | None]) -> Callable[[Snapshot], float | None]:
     return lambda state: read(state.backup) if state.backup else None
+
+
+def _site(read: Callable[[SiteView], float | None]) -> Callable[[Snapshot], float | None]:
+    return lambda state: read(site) if (site := state.vitals.site_view).phase.unmanaged else None
 
 
 def _free(name: str) -> Callable[[Snapshot], float | None]:
@@ -93,6 +98,23 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
     "pgha_proxies_down": (
         "The ports of proxies that do not answer this primary.",
         lambda state: list(state.vitals.proxies.values()).count(False) if state.vitals.proxies else None,
+    ),
+    "pgha_source_streaming": (
+        "Only in a standby cluster: 1 if this node gets the WAL of its source.",
+        _site(lambda site: site.streaming),
+    ),
+    "pgha_source_lag_bytes": (
+        "The WAL of the source that this node has not replayed.",
+        _site(lambda site: site.lag_bytes),
+    ),
+    "pgha_source_lag_seconds": (
+        "How far this node's replay is behind the source.",
+        _site(lambda site: site.lag_seconds),
+    ),
+    "pgha_source_apply_delay_seconds": ("The intended part of that.", _site(lambda site: site.apply_delay_seconds)),
+    "pgha_standby_cluster_nodes": (
+        "The nodes of the standby cluster that stream from this primary.",
+        lambda state: state.vitals.site_view.followers,
     ),
     "pgha_data_free_bytes": ("The free space for the data directory.", _free("data")),
     "pgha_wal_free_bytes": ("The free space for WAL.", _free("wal")),

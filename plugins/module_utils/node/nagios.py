@@ -29,7 +29,7 @@ def findings(state: Snapshot, *, streaming: bool) -> Iterator[tuple[int, str]]:
         return
     if not manager.quorum:
         yield CRITICAL, f"{state.name} has no quorum"
-    elif not manager.primary:
+    elif not manager.primary and not state.vitals.site_view.phase.unmanaged:
         yield (WARNING, "a switchover is in progress") if manager.switchover else (CRITICAL, "there is no primary")
     yield from ((CRITICAL, f"fencing of {node} failed") for node, one in manager.fencing.items() if one == "failed")
     yield from ((WARNING, f"etcd on {name} is down or without quorum") for name, up in manager.etcd.items() if not up)
@@ -64,7 +64,9 @@ def check(state: Snapshot | None, warning: int, critical: int, *, streaming: boo
         found.append((CRITICAL if lag >= critical else WARNING, f"the replication lag is {lag} bytes"))
     worst = max((level for level, _text in found), default=OK)
     text = "; ".join(text for level, text in found if level == worst)
-    text = text or f"{state.name} is {state.role or 'passive'}, and the cluster is redundant"
+    site = state.vitals.site_view
+    well = f"follows {site.source}" if site.phase.unmanaged else "the cluster is redundant"
+    text = text or f"{state.name} is {state.role or 'passive'}, and {well}"
     values = [
         f"lag={'U' if lag is None else f'{lag}B'};{warning};{critical};0;",
         f"redundant={int(state.redundant)};;;0;1",

@@ -17,14 +17,15 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
-from typing import Protocol
+from typing import Any, Protocol
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, run
 from ..common.sd_notify import keep_alive
 from ..model.backups import BackupState
-from . import alerts, backup_watch, events, failover_slots, promotion_slots, vitals
+from ..model.site import SiteView
+from . import alerts, backup_watch, events, failover_slots, promotion_slots, site_view, vitals
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .detector import Detector, Memory
 from .events import Event
@@ -113,6 +114,7 @@ class Observer:
         self._backup: BackupState | None = None
         self._stalled_since: float | None = None
         self._watch = vitals.Watch(config, clock)
+        self._site: dict[str, Any] = {}
 
     def _complain(self, what: str, error: Exception | None) -> None:
         """Log an error once, until it changes or ends."""
@@ -139,7 +141,13 @@ class Observer:
         poll, before = self._of_manager, self._view
         poll.asked = self._clock()
         try:
-            self._view, self._situation = self._manager.read(resuming=self._ledger.read().unfinished)
+            self._site = site_view.read()
+            if SiteView.of(self._site).phase.unmanaged:
+                # The cluster manager is idle, so a missing primary is no event and nothing has to rejoin.
+                self._view, self._situation = ManagerView(running=True, quorum=True, role=STANDBY), plan.Situation()
+                self._detector.memory.primary, self._detector.memory.redundant = "", None
+            else:
+                self._view, self._situation = self._manager.read(resuming=self._ledger.read().unfinished)
             poll.answered = poll.asked
             self._complain("cluster manager", None)
         except (PghaError, OSError) as error:
@@ -160,7 +168,8 @@ class Observer:
         service_due = unsettled or now - self._of_service.asked >= POLL_SECONDS
         if service_due:
             self._poll_service()
-        interval = POLL_SECONDS if unsettled or not view.running else self._manager.idle_seconds
+        idle = SiteView.of(self._site).phase.unmanaged
+        interval = POLL_SECONDS if unsettled or idle or not view.running else self._manager.idle_seconds
         if unsettled and self._seen.state in (PRIMARY, STANDBY) and self._seen.state != view.role:
             interval = 0.0
         manager_due = manager_hinted or now - self._of_manager.asked >= interval
@@ -179,7 +188,7 @@ class Observer:
             redundant=is_redundant(self._view, self._seen, streaming=config.streaming),
             events=self._detector.memory.counts,
             backup=self._backup,
-            vitals=self._watch.vitals,
+            vitals=replace(self._watch.vitals, site=self._site),
             unmanaged=self._detector.memory.paused and not self._view.quorum and self._seen.state in (PRIMARY, STANDBY),
             valid_until=self._clock() + POLL_SECONDS + config.tolerance,
         )
@@ -206,7 +215,7 @@ class Observer:
         cluster, promoted = self._config.cluster, primary and not self._was_primary
         self._was_primary = primary
         try:
-            self._backup = backup_watch.state_of(cluster)
+            self._backup = None if SiteView.of(self._site).phase.unmanaged else backup_watch.state_of(cluster)
             if self._backup and self._backup.checked and promoted:
                 argv = ["systemctl", "start", "--no-block", f"pgha-backup-{cluster}-check.service"]
                 self._runner(argv, timeout=self._config.tolerance)

@@ -33,7 +33,10 @@ JOURNAL = Path("/var/lib/pgha-removal")
 UNITS = Path("/etc/systemd/system")
 AGENT = Path("/usr/bin/pgha-agent")
 STOP_SECONDS = 3600.0
-MANAGERS = ("pgha-observer", "pgha-rejoin", "pgha-catch-up", "pgha-recall", "patroni", "pacemaker", "pgha-agent")
+MANAGERS = (
+    "pgha-observer", "pgha-site", "pgha-standby", "pgha-rejoin", "pgha-catch-up", "pgha-recall", "patroni", "pacemaker",
+    "pgha-agent",
+)  # fmt: skip
 """Whatever may start PostgreSQL."""
 ON_NODES = (
     "pgha-health", "pgha-watch", "pgha-guard", "corosync-qdevice", "corosync", "sbd", "pgha-boot-delay",
@@ -42,10 +45,10 @@ ON_NODES = (
 PROXIES = ("pgha-pgpool", "pgha-pgbouncer", "pgha-haproxy")
 MANAGER_STATE = (
     "/var/lib/pgha-agent", "/var/lib/pacemaker/cib", "/var/lib/pgha/patroni", "/var/lib/pgha-node",
-    "/var/lib/pgha-guard", "/etc/pgha/node.json",
+    "/var/lib/pgha-guard", "/etc/pgha/node.json", "/var/lib/pgha-site",
 )  # fmt: skip
 """Set aside, so that a later deploy finds an existing database and no cluster."""
-CREDENTIALS_AND_HOLDS = ("/etc/pgha/fencing", "/etc/apt/apt.conf.d/52pgha")
+CREDENTIALS_AND_HOLDS = ("/etc/pgha/fencing", "/etc/pgha/site", "/etc/apt/apt.conf.d/52pgha")
 _STANDBY = (State.STANDBY, State.STANDBY_STOPPED)
 
 

@@ -35,6 +35,7 @@ FILES = """
 /etc/corosync/corosync.conf /etc/keepalived/keepalived.conf /etc/drbd.d/*.res /etc/pgbackrest/conf.d/pgha-*.conf
 /etc/pgha-haproxy/haproxy.cfg /etc/pgha-pgbouncer/pgbouncer.ini /etc/pgha-pgbouncer/hba.conf
 /etc/pgha-pgpool/pgpool.conf /etc/pgha-pgpool/pool_hba.conf /var/lib/pgha-agent/record.json /var/lib/pgha-node/*
+/etc/pgha/site.json /var/lib/pgha-site/state.json /var/lib/pgha-site/*.conf /run/pgha-site/view.json
 """
 COMMANDS = (
     "date --utc", "uname -a", "df -h", "free -m", "ip address", "dpkg-query --show", "systemctl list-units --all",

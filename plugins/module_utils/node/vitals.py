@@ -28,6 +28,7 @@ from ..model.codes import Code
 from ..model.vitals import Vitals
 from ..postgres import damage
 from ..postgres.clone import links
+from . import site_view
 from .config import PATH, NodeConfig
 from .events import Event, Kind
 
@@ -103,12 +104,13 @@ def of_server(config: NodeConfig, ask: Ask | None) -> Vitals:
     :param ask: None if PostgreSQL does not run.
     """
     verified = damage.recorded(Path(config.data_directory).resolve()) if config.data_directory else damage.Record()
+    known = Vitals(damage=verified.damage, site=site_view.read())
     if ask is None:
-        return Vitals(damage=verified.damage)
+        return known
     ((standby, paused, failures, last_failure, behind),) = ask(SERVER)
     lags = {name: behind[name.lower()] for name in config.peers if name.lower() in (behind or ()) and not standby}
     unexplained = failures if (last_failure or 0) > verified.sound_at else 0
-    return Vitals(replay_paused=paused, replay_seconds=lags, checksum_failures=unexplained, damage=verified.damage)
+    return replace(known, replay_paused=paused, replay_seconds=lags, checksum_failures=unexplained)
 
 
 def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
@@ -167,10 +169,10 @@ class Watch:
         if not self._fresh:
             return
         vitals, name, self._fresh = self.vitals, self._config.name, False
-        installing = is_deploying(self._config)
+        expected = {Code.PROXY_DOWN.code, Code.SOURCE_NOT_STREAMING.code} if is_deploying(self._config) else set()
         problems = [*vitals.problems(name), *vitals.space_problems(name)]
         codes = {problem.code.code for problem in problems}
-        for code in sorted((codes & self._before) - set(reported) - ({Code.PROXY_DOWN.code} if installing else set())):
+        for code in sorted((codes & self._before) - set(reported) - expected):
             reported.append(code)
             yield Event(Kind[code.upper()], name, "; ".join(one.message for one in problems if one.code.code == code))
         for code in sorted(set(reported) - codes - self._before):

@@ -19,6 +19,7 @@ from dataclasses import fields, replace
 from pathlib import Path
 
 from ..agent.monitor.postgres_ping import forks
+from ..common import site_state
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import metadata, requests
@@ -113,6 +114,7 @@ class Resource:
     def start(self) -> Exit:
         """Start PostgreSQL as a standby."""
         self._store.demoted.unlink(missing_ok=True)
+        site_state.refuse_start()
         if self._processes.postmaster() is not None:
             # After a DC election Pacemaker repeats a start.
             return Exit.SUCCESS if self.monitor(probe=False) is Exit.SUCCESS else Exit.ERROR
@@ -239,6 +241,11 @@ def _act(action: str, environment: Mapping[str, str]) -> Exit:
     settings = Settings.load(Path(environment.get("OCF_RESKEY_settings") or PATH))
     if action == "validate-all":
         return Exit.SUCCESS
+    if action == "promote":
+        site_state.refuse_start()
+    if action != "start" and site_state.read().phase.unmanaged:
+        # A standby cluster's PostgreSQL is not Pacemaker's to stop.
+        return Exit.NOT_RUNNING if action == "monitor" else Exit.SUCCESS
     resource = Resource(
         settings, Instance(**given), int(environment.get("OCF_RESKEY_CRM_meta_timeout", "120000")) / 1000
     )

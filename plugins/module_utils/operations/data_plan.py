@@ -37,6 +37,8 @@ class Action(enum.Enum):
     """Make its existing data the cluster's first data."""
     CLONE = "clone"
     """Copy the primary's data."""
+    FOLLOW = "follow"
+    """Keep it as a copy of the source of a standby cluster."""
     KEEP = "keep"
     """Nothing: the cluster has verified its data."""
 
@@ -128,7 +130,7 @@ def _refuse_foreign_data(nodes: Sequence[NodeData]) -> None:
         )
 
 
-def _refuse_obstacles(nodes: Sequence[NodeData]) -> None:
+def refuse_obstacles(nodes: Sequence[NodeData]) -> None:
     for node in nodes:
         if node.read_error and not node.verified:
             raise PghaError(
@@ -270,7 +272,7 @@ def data_plan(nodes: Sequence[NodeData], primary: str) -> list[Step]:
     :raises PghaError: for data of different clusters, unreadable or unexpected data, commits that would be lost, or
         another PostgreSQL instance on the port.
     """
-    _refuse_obstacles(nodes)
+    refuse_obstacles(nodes)
     _refuse_to_hide(nodes)
     _refuse_foreign_data(nodes)
     if verified := [node for node in nodes if node.verified]:

@@ -13,11 +13,13 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 
 from ..common.errors import PghaError
+from ..common.site_state import Phase
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
 from ..stacks.base import Stack
-from .data_plan import Action, NodeData, Step, data_plan, node_data
+from .data_plan import Action, NodeData, Step, data_plan, node_data, refuse_obstacles
 from .settings import refuse_lowered, refuse_too_few, refuse_without_logical
+from .standby_cluster import deploy_steps
 
 
 @dataclass(frozen=True)
@@ -26,12 +28,14 @@ class DeployPlan:
 
     :ivar first: the node that a new cluster starts from; empty for an existing cluster.
     :ivar service_ids: the ``uid`` and ``gid`` for the service's user, if they must be the same on all nodes.
+    :ivar empty: no node has data yet.
     """
 
     steps: tuple[Step, ...]
     first: str
     joining: tuple[str, ...]
     service_ids: Mapping[str, int]
+    empty: bool = False
 
 
 def joining(cluster: ClusterState) -> list[str]:
@@ -119,18 +123,26 @@ def refuse_bad_layout(node: NodeState, *, kept: bool) -> None:
         )
 
 
-def plan(stack: Stack, cluster: ClusterState, primary: str, leaving: str = "", *, restored: bool = False) -> DeployPlan:
+def plan(
+    stack: Stack, cluster: ClusterState, primary: str, leaving: str = "", *, restored: bool = False, peer: str = ""
+) -> DeployPlan:
     """Check every precondition, and decide what each data directory needs.
 
     :param primary: ``pgha_primary``.
     :param leaving: a node that is being removed.
     :param restored: the primary was just restored, so whatever an unverified node holds is replaced.
+    :param peer: ``source`` with ``pgha_standby_of``, and ``standby`` with ``pgha_standby_cluster``.
     :raises PghaError: for the first precondition that fails.
     """
     _refuse_unlisted(cluster, leaving)
     _refuse_other_versions(cluster)
     stack.check_deploy(cluster)
     data = [node_data(cluster, node) for node in cluster.nodes]
+    if following := deploy_steps(cluster, has_peer=bool(peer), starts_as_standby=peer == "source" and not restored):
+        refuse_obstacles(data)
+        for node in cluster.nodes:
+            refuse_bad_layout(node, kept=node.site.phase.unmanaged)
+        return DeployPlan(tuple(following), "", tuple(joining(cluster)), {}, all(one.empty for one in data))
     if restored:
         data = [one if one.verified else NodeData(one.name, None, verified=False) for one in data]
     steps = data_plan(data, primary)
@@ -147,7 +159,9 @@ def plan(stack: Stack, cluster: ClusterState, primary: str, leaving: str = "", *
         refuse_without_logical(first)
     refuse_too_few(cluster, kept)
     ids = stack.service_ids(cluster, primary)
-    return DeployPlan(tuple(steps), first.name if first else "", tuple(joining(cluster)), ids)
+    return DeployPlan(
+        tuple(steps), first.name if first else "", tuple(joining(cluster)), ids, Action.INITIALISE in actions.values()
+    )
 
 
 def reasons_for_full_run(
@@ -158,9 +172,10 @@ def reasons_for_full_run(
     :param actions: the value of each node's :class:`Action`.
     :param changes: what has changed on each host since the last deploy; None if it has not reported.
     """
-    if any(actions.get(node.name) != Action.KEEP.value for node in cluster.nodes):
+    settled = {node.name for node in cluster.nodes if node.site.phase in (Phase.FOLLOWING, Phase.SUPERSEDED)}
+    if any(actions.get(node.name) != Action.KEEP.value and node.name not in settled for node in cluster.nodes):
         yield "not every node has its data yet"
-    elif len(cluster.primaries) != 1:
+    elif len(cluster.primaries) != 1 and not cluster.follows:
         # The deploy waits for a primary, or explains why there is none.
         yield "there is no primary, or more than one"
     for node in cluster.nodes:

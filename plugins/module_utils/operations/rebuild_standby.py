@@ -56,7 +56,10 @@ def chosen(cluster: ClusterState, target: str) -> list[str]:
     return [
         node.name
         for node in cluster.nodes
-        if node.reached and not (node.is_primary or node.is_working_standby or node.replaying or _never_deployed(node))
+        if node.site.phase.unmanaged
+        or (
+            node.reached and not (node.is_primary or node.is_working_standby or node.replaying or _never_deployed(node))
+        )
     ]
 
 

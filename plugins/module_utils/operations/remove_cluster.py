@@ -27,7 +27,7 @@ def _interrupted(cluster: ClusterState, begun: Collection[str]) -> NodeState | N
 
 
 def survivor(cluster: ClusterState, begun: Collection[str], lost: str) -> str:
-    """Return the node that becomes a plain PostgreSQL.
+    """Return the node that becomes a plain PostgreSQL; none does in a standby cluster.
 
     :param begun: the nodes with the journal of a removal.
     :param lost: an unreachable node that the operator has given up.
@@ -43,6 +43,8 @@ def survivor(cluster: ClusterState, begun: Collection[str], lost: str) -> str:
             f"The removal is refused: {away[0]} is unreachable. If it returns, it may fence the primary.",
             next_step=f"bring it back; or, if it will never be started again, add -e pgha_lost={away[0]}. {UNCHANGED}",
         )
+    if cluster.follows:
+        return ""
     node = cluster.primary if len(cluster.primaries) == 1 else _interrupted(cluster, begun)
     if node is None:
         raise PghaError(

@@ -44,7 +44,7 @@ CATALOG = """
 SELECT coalesce((SELECT sum(pg_database_size(oid)) FROM pg_database
                  WHERE has_database_privilege(oid, 'CONNECT')), 0)::bigint AS size_bytes,
        ARRAY(SELECT pg_tablespace_location(oid) FROM pg_tablespace
-             WHERE pg_tablespace_location(oid) LIKE '/%') AS tablespaces
+             WHERE starts_with(pg_tablespace_location(oid), '/')) AS tablespaces
 """
 
 

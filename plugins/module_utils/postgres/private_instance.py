@@ -87,6 +87,11 @@ def stop(process: subprocess.Popen[bytes], data: Path, how: signal.Signals) -> N
 
 def errors(log: Path) -> str:
     """Return the last errors in a log, or else its end."""
-    lines = log.read_text(encoding="utf-8", errors="replace").splitlines()
+    return errors_in(log.read_text(encoding="utf-8", errors="replace"))
+
+
+def errors_in(text: str) -> str:
+    """Return the last errors in the text of a log, or else its end."""
+    lines = text.splitlines()
     found = [line for line in lines if re.search("(ERROR|FATAL|PANIC):|last completed transaction", line)]
     return "\n".join((found or lines)[-6:])

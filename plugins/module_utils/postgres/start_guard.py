@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+from ..common import site_state
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import pgdata
@@ -61,7 +62,7 @@ class Gap:
 class StartGuard:
     """The start guard of one PostgreSQL instance.
 
-    :ivar bound: the running server reads the guarded files. Patroni starts it with a ``postgresql.conf`` of its own.
+    :ivar bound: the running server reads the guarded files. Patroni and pgha-site have a ``postgresql.conf`` each.
     """
 
     config_directory: Path
@@ -73,7 +74,8 @@ class StartGuard:
 
     def gaps(self) -> Iterator[Gap]:
         """Yield the defects, ordered so that fixing them never makes a reload fail."""
-        if self.bound and pgdata.postmaster_pid(self.data_directory) is not None and not self.permit.exists():
+        bound = self.bound and not site_state.read().phase.unmanaged
+        if bound and pgdata.postmaster_pid(self.data_directory) is not None and not self.permit.exists():
             yield Gap("PostgreSQL runs without its start permit, and cannot reload its configuration", self._bind)
         guard, needs = self.config_directory / NAME, f"include_dir {_quoted(self.permit)}"
         if not _has_line(guard, needs):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ..model.cluster import ClusterState, FenceCheck, NodeState
 from ..model.findings import actions, problems, warnings
-from . import backups
+from . import backups, site
 from .fencing import check_of
 from .report import Status
 from .text import disk_lines
@@ -44,9 +44,9 @@ def _node(cluster: ClusterState, node: NodeState) -> dict[str, object]:
         "role": node.role.value,
         "timeline": node.data.timeline,
         "lsn": node.data.lsn,
-        "lag_bytes": replica.lag_bytes,
+        "lag_bytes": node.site.lag_bytes if cluster.follows else replica.lag_bytes,
         "replay_lag_bytes": node.replication.replay_lag_bytes,
-        "lag_seconds": replica.lag_seconds,
+        "lag_seconds": node.site.lag_seconds if cluster.follows else replica.lag_seconds,
         "sync_state": replica.sync_state,
         "fencing": check_of(cluster, node.name).verdict.value,
     }
@@ -71,6 +71,7 @@ def as_json(status: Status) -> dict[str, object]:
         "fencing": {node.name: _fence_check(check_of(cluster, node.name)) for node in cluster.nodes},
         "servers": [_node(cluster, node) for node in cluster.nodes],
         "backup": backups.as_json(cluster),
+        "standby_cluster": site.as_json(cluster),
         "failures": list(cluster.manager.failures),
         "restart_pending": {
             node.name: list(node.settings.restart_pending) for node in cluster.nodes if node.settings.restart_pending

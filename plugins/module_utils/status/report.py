@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code, Topic
 from ..model.findings import Finding, actions, problems
-from . import backups, data, fencing, manager, nodes, quorum, recovery_advice, replication, settings, vips, vitals
+from . import backups, data, fencing, manager, nodes, quorum, recovery_advice, replication, settings, site, vips, vitals
 from . import primary as primaries
 
 
@@ -48,6 +48,7 @@ class Status:
 
 
 def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
+    yield from site.findings(cluster)
     yield from primaries.findings(cluster, primary)
     yield from fencing.lost_nodes(cluster, primary)
     yield from nodes.findings(cluster)
@@ -79,8 +80,18 @@ def _health(cluster: ClusterState, primary: NodeState | None, findings: Sequence
     return Health.DEGRADED if problems(findings) else Health.OK
 
 
+def _of_standby_cluster(cluster: ClusterState) -> Status:
+    """It is redundant if it would still follow its source after the loss of a node."""
+    findings = [*site.findings(cluster), *data.findings(cluster), *vitals.findings(cluster)]
+    findings += fencing.findings(cluster) if cluster.manager.running else ()
+    health = Health.DEGRADED if problems(findings) else Health.OK
+    return Status(cluster, health, None, len(site.streaming(cluster)) > 1, tuple(dict.fromkeys(findings)))
+
+
 def assess(cluster: ClusterState) -> Status:
     """Return the status of a cluster."""
+    if cluster.follows:
+        return _of_standby_cluster(cluster)
     primary = primaries.primary_of(cluster)
     findings = recovery_advice.revise(cluster, list(_findings(cluster, primary)), has_primary=primary is not None)
     if _health(cluster, primary, findings) is Health.DOWN and not actions(findings):

@@ -14,7 +14,8 @@ from ..common.verdict import Value
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
 from ..model.findings import actions, problems, warnings
-from . import backups
+from ..model.replication import Replica
+from . import backups, site
 from .fencing import check_of
 from .report import Health, Status
 from .units import size
@@ -35,7 +36,9 @@ def headline(status: Status) -> str:
     """Return the verdict in one line."""
     cluster, primary = status.cluster, status.primary
     summary, redundancy = SUMMARIES[status.health], "redundant" if status.redundant else "NOT REDUNDANT"
-    if primary and status.health is Health.DOWN:
+    if cluster.follows:
+        summary = f"standby cluster of {site.source_of(cluster)}, which accepts no writes"
+    elif primary and status.health is Health.DOWN:
         summary = f"{primary.name} is primary, but clients cannot reach it"
     # What could not be queried is not reported as lost, because an operator who believes that may do harm.
     if primary and not primary.reached:
@@ -52,6 +55,9 @@ def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
     """Return the cells of a node, in the order of :data:`COLUMNS`."""
     replica, fencing = cluster.replica(node.name), check_of(cluster, node.name).verdict
     behind = (replica.lag_bytes or 0) + node.replication.replay_lag_bytes
+    if cluster.follows:
+        behind = node.site.lag_bytes or 0
+        replica = Replica(node.name, None, node.site.phase, node.site.lag_bytes, node.site.lag_seconds)
     return (
         node.name,
         node.member.membership.value + ("" if node.reached else ", unreachable"),
@@ -77,6 +83,12 @@ def disk_lines(cluster: ClusterState) -> list[str]:
 
 def details(cluster: ClusterState) -> Iterator[str]:
     """Describe the VIPs, the disks and the quorum."""
+    if cluster.follows:
+        for node in (node for node in cluster.nodes if node.site.streaming):
+            delay = f", with an apply delay of {node.site.apply_delay_seconds} s" * bool(node.site.apply_delay_seconds)
+            yield f"{node.name} gets its WAL from {node.site.upstream or 'the repository'}{delay}"
+        yield "there are no VIPs and no backups until the cluster is promoted"
+        return
     nowhere = "NOT ASSIGNED" if all(node.reached for node in cluster.nodes) else "on no reachable node"
     for vip in vips_of(cluster):
         yield f"{vip.kind} VIP {vip.address}: {' and '.join(vip.holders) or nowhere}"
@@ -93,6 +105,9 @@ def _commands(status: Status) -> Iterator[str]:
     """Return the playbooks that are useful in this state."""
     cluster, play = status.cluster, status.cluster.config.play
     yield play("status")
+    if cluster.follows:
+        yield f"{play('promote_cluster')} --check"
+        return
     if not cluster.capabilities.lease:
         yield play("fence_check")
     if status.health is Health.OK:

@@ -12,8 +12,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ..model.cluster import ClusterState, NodeState
-from ..model.codes import Code
+from ..model.codes import Code, Topic
 from ..model.findings import Finding
+from . import site
 
 
 def repair(cluster: ClusterState, name: str) -> str:
@@ -29,6 +30,8 @@ def repair(cluster: ClusterState, name: str) -> str:
 
 
 def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
+    if code.topic is Topic.SITE:
+        return site.action(cluster, node, code)
     rotate = f"{cluster.config.play('rotate_secrets')} -e pgha_rotate=certificates"
     renew = f"replace it in pgha_tls and deploy; or else {rotate}"
     return {

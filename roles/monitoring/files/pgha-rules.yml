@@ -6,7 +6,7 @@ groups:
     interval: 10s
     rules:
       - alert: PghaNoPrimary
-        expr: sum by (cluster) (pgha_is_primary) == 0
+        expr: sum by (cluster) (pgha_is_primary) == 0 unless count by (cluster) (pgha_source_streaming)
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -204,6 +204,30 @@ groups:
         annotations:
           summary: "A member of the etcd of {{ $labels.cluster }} is down: the loss of another host would block failover."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+
+      - alert: PghaSourceNotStreaming
+        expr: pgha_source_streaming == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of the standby cluster {{ $labels.cluster }} gets no WAL from its source."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/site_lost.md
+
+      - alert: PghaStandbyClusterLagging
+        expr: pgha_source_lag_seconds > pgha_source_apply_delay_seconds + 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind its source."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/site_lost.md
+
+      - alert: PghaStandbyClusterAbsent
+        expr: pgha_standby_cluster_nodes == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "No node of its standby cluster streams from {{ $labels.cluster }}."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/site_lost.md
 
       - alert: PghaExporterDown
         expr: up{job=~"pgha-.+"} == 0 unless on (cluster, node) up{job="pgha"} == 0

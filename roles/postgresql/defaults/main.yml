@@ -15,6 +15,7 @@ postgresql_hba: []
 postgresql_socket_users: []
 postgresql_client_networks: []
 postgresql_server_addresses: []
+postgresql_peer_networks: []
 postgresql_replication_user: pgha_replication
 postgresql_rewind_user: pgha_rewind
 postgresql_monitor_user: pgha_monitor

@@ -208,6 +208,12 @@ argument_specs:
         type: str
         default: ""
         description: Archive with this command, which must also serve O(postgresql_archive_directory). The playbooks set it for C(pgha_backup).
+      postgresql_peer_networks:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.3.0
+        description: The networks of a standby cluster, from which the replication user may also connect to every database.
       postgresql_replication_queries:
         type: bool
         default: false

@@ -103,7 +103,9 @@
 
 - name: Wait for the primary
   ansible.builtin.include_tasks: wait_for_primary.yml
-  when: not ansible_check_mode and (__stack_pacemaker_cib is changed or stack_pacemaker_discovered.crm.promoted | length != 1)
+  when:
+    - not ansible_check_mode and pgha_data_plan.actions[inventory_hostname] != 'follow'
+    - __stack_pacemaker_cib is changed or stack_pacemaker_discovered.crm.promoted | length != 1
 
 - name: Create the cluster's database roles on the primary
   ansible.builtin.include_role:

@@ -26,12 +26,12 @@
 
 - name: Run Patroni on the nodes that have their data
   ansible.builtin.include_tasks: join.yml
-  when: __stack_patroni_action != 'clone'
+  when: __stack_patroni_action not in ['clone', 'follow']
 
 - name: Wait until Patroni has written the settings that it controls
   pgha.cluster.patroni_wait:
     until: configured
-  when: __stack_patroni_action != 'clone' and not ansible_check_mode
+  when: __stack_patroni_action not in ['clone', 'follow'] and not ansible_check_mode
 
 - name: Reload pending settings
   ansible.builtin.import_tasks: ../../common/tasks/reload_pending.yml

@@ -16,6 +16,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from ...common import site_state
 from ...common.errors import PghaError
 from ...common.runner import Runner
 from ...postgres.switchover import SqlSession
@@ -150,6 +151,9 @@ class PostgresMonitor:
 
     def _running(self, postmaster: Postmaster) -> LocalState:
         self._stopped = None
+        if self._session is None and site_state.read().phase.unmanaged:
+            # The data of a foreign source has no role for the agent, and each attempt would be logged.
+            return LocalState(Postgres.STARTING, problem="this node belongs to a standby cluster")
         try:
             values = self._ask()
         except PghaError as silent:

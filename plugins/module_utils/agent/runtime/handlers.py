@@ -12,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, Protocol
 
+from ...common import site_state
 from ...common.errors import PghaError
 from ..actions.scheduler import ActionResult, Scheduler
 from ..config import Config
@@ -192,6 +193,7 @@ class Handlers:
         return {"paused": on}
 
     def _request(self, requested: str, request: dict[str, Any]) -> Answer:
+        site_state.refuse_start()
         role = self._engine.record.role
         if self._pause.on:
             raise PghaError("pgha-agent is paused.", next_step="pgha-agent resume")
@@ -214,6 +216,8 @@ class Handlers:
 
     def _command(self, name: str) -> Verb:
         def execute(_request: dict[str, Any]) -> Answer:
+            if name != "leave":
+                site_state.refuse_start()
             self._engine.command(name, self._clock())
             self._event_log.log("commanded", f"executed the command {name}", command=name)
             self.changed += 1

@@ -37,6 +37,10 @@ CASES = [
     ({ARCHIVE: "0+1"}, {}, "PghaArchivingFailing"),
     ({EXPORTER: 0}, {}, "PghaExporterDown"),
     ({"pgha_backup_failed": 1, "pgha_backup_damaged": 1}, {}, "PghaBackupFailed PghaBackupDamaged"),
+    ({"pgha_is_primary": 0, "pgha_source_streaming": 1}, {"pgha_source_streaming": 0}, "PghaSourceNotStreaming"),
+    ({"pgha_source_lag_seconds": 400, "pgha_source_apply_delay_seconds": 0}, {}, "PghaStandbyClusterLagging"),
+    ({"pgha_source_lag_seconds": 3700, "pgha_source_apply_delay_seconds": 3600}, {}, ""),
+    ({"pgha_standby_cluster_nodes": 0}, {}, "PghaStandbyClusterAbsent"),
     ({"pgha_etcd_members_down": 1}, {}, "PghaEtcdMemberDown"),
     ({"pgha_proxies_down": 2}, {"pgha_data_damaged": 1}, "PghaProxyDown PghaDataDamaged"),
     (

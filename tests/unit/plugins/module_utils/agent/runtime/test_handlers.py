@@ -26,6 +26,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.transport 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import EventLog
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.handlers import REQUEST_SECONDS, Handlers
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag
+from ansible_collections.pgha.cluster.plugins.module_utils.common import site_state
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.tests.support.agents import FakeNode, settings
 
@@ -209,3 +210,11 @@ def test_a_second_pause_logs_no_event(tmp_path: Path) -> None:
     bench.ask("pause")
     assert len(bench.lines) == 1
     assert bench.handlers.changed == 1
+
+
+@pytest.mark.parametrize("verb", ["init", "join", "failover"])
+def test_nothing_starts_a_node_of_a_standby_cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, verb: str) -> None:
+    monkeypatch.setattr(site_state, "DIRECTORY", tmp_path)
+    site_state.write(site_state.SiteState(site_state.Phase.FOLLOWING))
+    with pytest.raises(PghaError, match="standby cluster"):
+        Bench(tmp_path, Role.OUT).ask(verb)

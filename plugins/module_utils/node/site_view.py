@@ -1,0 +1,38 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads what pgha-site has published on this node.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from dataclasses import asdict
+from pathlib import Path
+from typing import Any
+
+from ..common import site_state
+from ..common.site_state import Phase
+from ..model.site import SiteView
+
+PATH = Path("/run/pgha-site/view.json")
+STALE_SECONDS = 30.0
+
+
+def read(path: Path = PATH, directory: Path | None = None) -> dict[str, Any]:
+    """Return a :class:`SiteView` as plain data; empty without a peer. The phase is the stored one, so never stale."""
+    phase = site_state.read(directory).phase
+    try:
+        data = json.loads(path.read_text(encoding="utf-8"))
+    except (OSError, ValueError):
+        data = {}
+    fresh = "at" in data and time.monotonic() - data["at"] <= STALE_SECONDS
+    if fresh and data["phase"] == phase:
+        return asdict(SiteView.of(data))
+    if phase is Phase.MANAGED:
+        return {}
+    problem = "" if fresh else "pgha-site publishes no state"
+    return asdict(SiteView(phase, data.get("source", "the source"), problem=problem))

@@ -1,0 +1,139 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the operations do with a standby cluster, and the plan of ``promote_cluster.yml``.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from ..common.errors import PghaError
+from ..common.site_state import Phase
+from ..model.cluster import ClusterState, NodeState
+from .data_plan import Action, Step
+from .reasons import SEE_STATUS, no_such_node
+
+UNCHANGED = "Nothing was changed."
+_BEGUN = (Phase.FINISHING, Phase.PROMOTED)
+
+
+def refuse_operation(cluster: ClusterState, target: str = "") -> None:
+    """Refuse an operation that needs the cluster manager, or would make it start a second primary."""
+    if cluster.follows:
+        raise PghaError(
+            "This is a standby cluster, whose cluster manager is not in charge.",
+            next_step=f"run this on its source, or see docs/guides/standby-cluster.md. {UNCHANGED}",
+        )
+    if any(node.name.lower() == target.lower() and node.site.phase.forbids_start for node in cluster.nodes):
+        raise PghaError(f"{target} has been released by the cluster manager.", next_step=f"{SEE_STATUS}. {UNCHANGED}")
+
+
+def deploy_steps(cluster: ClusterState, *, has_peer: bool, starts_as_standby: bool) -> list[Step] | None:
+    """Return the steps for a standby cluster; None for any other. What the nodes have stored outranks the inventory."""
+    for node in cluster.nodes:
+        phase = node.site.phase
+        if phase in (*_BEGUN, Phase.PROMOTING, Phase.RELEASING) or (phase.unmanaged and not cluster.follows):
+            raise PghaError(
+                f"A promotion is not complete: {node.name} is {phase}.", next_step=f"{SEE_STATUS}. {UNCHANGED}"
+            )
+    if cluster.follows and not has_peer:
+        raise PghaError(
+            "This is a standby cluster, but the inventory names no peer.",
+            next_step=f"name it again; only promote_cluster.yml promotes a standby cluster. {UNCHANGED}",
+        )
+    if not cluster.follows and (not starts_as_standby or any(node.member.verified for node in cluster.nodes)):
+        return None
+    if running := [node.name for node in cluster.nodes if node.service.running and not node.site.phase.unmanaged]:
+        raise PghaError(
+            f"PostgreSQL runs on {running[0]}, which is to become a copy of the source.",
+            next_step=f"stop it and move its data aside, or remove pgha_standby_of. {UNCHANGED}",
+        )
+    reasons = {Phase.FOLLOWING: "it follows the source", Phase.SUPERSEDED: "it waits for rebuild_standby.yml"}
+    return [Step(node.name, Action.FOLLOW, reasons.get(node.site.phase, "it is copied")) for node in cluster.nodes]
+
+
+def to_rebuild(cluster: ClusterState, target: str) -> list[str]:
+    """Return the nodes of a standby cluster to rebuild: the named one, or else those that get no WAL."""
+    nodes = [node for node in cluster.nodes if node.reached and node.site.phase.unmanaged]
+    chosen = [node.name for node in nodes if (node.name.lower() == target if target else not node.site.streaming)]
+    if target and not chosen:
+        raise PghaError(f"{target} is not a reachable node with a copy of the source.", next_step=SEE_STATUS)
+    return chosen
+
+
+@dataclass(frozen=True)
+class PromotionPlan:
+    """What is left to do.
+
+    :ivar node: the one that is or becomes the primary.
+    :ivar halt: the cluster manager must first forget its earlier terms.
+    :ivar promote: that node does not accept writes yet.
+    :ivar standbys: the nodes that have yet to join it.
+    :ivar complete: an earlier run has done everything.
+    """
+
+    node: str
+    halt: bool = False
+    promote: bool = False
+    standbys: tuple[str, ...] = ()
+    complete: bool = False
+
+
+def _candidate(cluster: ClusterState, target: str, preferred: str, *, disaster: bool) -> NodeState:
+    usable = [node for node in cluster.nodes if node.site.phase in (Phase.FOLLOWING, Phase.PROMOTING)]
+    usable = [node for node in usable if node.is_standby and node.site.received]
+    named = next((node for node in cluster.nodes if node.name.lower() == target), None)
+    if target and named is None:
+        raise PghaError(no_such_node(cluster, target).message)
+    if not usable or (named and named not in usable):
+        raise PghaError(f"{target or 'No node'} is {'not ' * bool(target)}a running standby.", next_step=SEE_STATUS)
+
+    def newness(node: NodeState) -> tuple[int, int]:
+        return node.site.timeline, node.site.received
+
+    def suitability(node: NodeState) -> tuple[bool, ...]:
+        begun, sound = node.site.phase is Phase.PROMOTING, node.name not in cluster.damaged
+        return begun, node.site.streaming, sound, bool(node.member.priority), node.name.lower() == preferred
+
+    if not disaster and any(node.site.streaming for node in usable):
+        return named or max(usable, key=suitability)
+    newest = max(usable, key=lambda node: (newness(node), suitability(node)))
+    if named and newness(named) < newness(newest):
+        raise PghaError(f"{newest.name} has more WAL than {named.name}.", next_step=f"omit pgha_target. {UNCHANGED}")
+    return named or newest
+
+
+def _refuse_unready(cluster: ClusterState, accept: Collection[str]) -> None:
+    if (away := [node.name for node in cluster.nodes if not node.reached]) and "node_down" not in accept:
+        raise PghaError(
+            f"{away[0]} is unreachable. It may have more WAL, or an earlier run may have promoted it.",
+            next_step=f"bring it back; or, if it is powered off, add node_down to pgha_accept. {UNCHANGED}",
+        )
+    if cluster.capabilities.corosync and (cluster.manager.maintenance or not cluster.manager.quorum):
+        raise PghaError("Pacemaker has no quorum, or is in maintenance mode.", next_step=f"fix that. {UNCHANGED}")
+
+
+def promotion_plan(cluster: ClusterState, target: str, preferred: str, accept: Collection[str]) -> PromotionPlan:
+    """Decide where to begin or continue.
+
+    :param preferred: ``pgha_primary``.
+    :raises PghaError: a precondition fails.
+    """
+    begun = [node for node in cluster.nodes if node.site.phase in _BEGUN]
+    if len(cluster.primaries) == 1 and (primary := cluster.primary) and not cluster.follows:
+        left = [node for node in cluster.others(primary.name) if node.reached and not node.member.verified]
+        standbys = tuple(node.name for node in left if begun)
+        return PromotionPlan(primary.name, standbys=standbys, complete=not begun)
+    if len(begun) == 1 and not any(node.member.verified for node in cluster.others(begun[0].name)):
+        return PromotionPlan(begun[0].name, promote=True)
+    if not cluster.follows or begun:
+        raise PghaError("This is not a standby cluster.", next_step=f"{SEE_STATUS}. {UNCHANGED}")
+    _refuse_unready(cluster, accept)
+    node = _candidate(cluster, target, preferred, disaster="source_down" in accept)
+    if node.name in cluster.damaged and "data_damaged" not in accept:
+        raise PghaError(f"{node.name} has damaged data.", next_step=f"add data_damaged to pgha_accept. {UNCHANGED}")
+    return PromotionPlan(node.name, halt=True, promote=True)

@@ -1,0 +1,144 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings of pgha-site on one node, and its files.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass, field, fields
+from pathlib import Path
+from typing import Any
+
+from ..common import site_state
+from ..common.errors import PghaError
+from ..common.site_state import SiteState
+from ..model.site import site_slot
+from ..postgres.gateway import SUPERUSER
+
+PATH = Path("/etc/pgha/site.json")
+CLUSTER, POSTGRESQL, REPOSITORY = "cluster", "postgresql", "repository"
+
+
+@dataclass(frozen=True)
+class Peer:
+    """The other site.
+
+    :ivar kind: a cluster of ours, any PostgreSQL, or a pgBackRest repository.
+    :ivar name: that of the cluster or the stanza, or else the first host.
+    :ivar catalog_user: a role with the privileges for pg_rewind; only a cluster of ours has one.
+    :ivar pgbackrest_config: the file with the options of the repository.
+    """
+
+    kind: str
+    name: str
+    hosts: list[str] = field(default_factory=list)
+    port: int = 5432
+    user: str = ""
+    catalog_user: str = ""
+    sslmode: str = "verify-ca"
+    sslrootcert: str = ""
+    passfile: str = ""
+    pgbackrest_config: str = ""
+
+    def login(self, host: str) -> dict[str, Any]:
+        """Return libpq's parameters for one of its hosts."""
+        given = {name: getattr(self, name) for name in ("port", "user", "sslmode", "sslrootcert", "passfile")}
+        return {"host": host, **{name: value for name, value in given.items() if value}}
+
+
+@dataclass(frozen=True)
+class SiteConfig:
+    """The content of ``site.json``. It holds no secret.
+
+    :ivar nodes: all nodes of this cluster.
+    :ivar manager: ``agent``, ``pacemaker`` or ``patroni``.
+    :ivar unit: the unit under which pgha-agent runs PostgreSQL.
+    :ivar rewinds: a node that is ahead of the source's new primary rewinds itself.
+    :ivar owner: the operating system user of PostgreSQL; empty for the current one.
+    """
+
+    cluster: str
+    name: str
+    nodes: list[str]
+    peer: Peer
+    data_directory: str
+    bin_directory: str
+    config_directory: str
+    manager: str = "agent"
+    unit: str = ""
+    port: int = 5432
+    socket_directory: str = "/var/run/postgresql"
+    wal_directory: str = ""
+    tablespaces: list[str] = field(default_factory=list)
+    log_file: str = ""
+    apply_delay_seconds: int = 0
+    rewinds: bool = True
+    max_rate: int = 0
+    owner: str = SUPERUSER
+    state_directory: str = str(site_state.DIRECTORY)
+
+    @property
+    def data(self) -> Path:
+        """The data directory. Links are resolved, or a swap would move the link."""
+        return Path(self.data_directory).resolve()
+
+    @property
+    def binaries(self) -> Path:
+        """The directory of PostgreSQL's programs."""
+        return Path(self.bin_directory)
+
+    @property
+    def number(self) -> int:
+        """The position of this node in its cluster, from 1."""
+        return self.nodes.index(self.name) + 1
+
+    @property
+    def slot(self) -> str:
+        """This node's replication slot on the source."""
+        return site_slot(self.cluster, self.number)
+
+    @property
+    def local(self) -> dict[str, Any]:
+        """libpq's parameters for this node's PostgreSQL."""
+        return {"host": self.socket_directory, "port": self.port, "user": SUPERUSER}
+
+    def file(self, name: str) -> Path:
+        """Return the path of a state file."""
+        return Path(self.state_directory, name)
+
+    def state(self) -> SiteState:
+        """Read the state file."""
+        return site_state.read(Path(self.state_directory))
+
+    def store(self, state: SiteState) -> None:
+        """Write the state file, under :meth:`locked`."""
+        site_state.write(state, Path(self.state_directory))
+
+    @contextlib.contextmanager
+    def locked(self) -> Iterator[SiteState]:
+        """Yield the state. Meanwhile no other process changes it, or starts or stops the standby."""
+        with self.file("lock").open("a", encoding="utf-8") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            yield self.state()
+
+
+def _known(kind: type, data: dict[str, Any]) -> dict[str, Any]:
+    return {one.name: data[one.name] for one in fields(kind) if one.name in data}
+
+
+def load(path: Path = PATH) -> SiteConfig:
+    """Read the settings. Unknown keys are ignored, because a newer release may have written them."""
+    try:
+        data = json.loads(path.read_text(encoding="utf-8"))
+        return SiteConfig(**{**_known(SiteConfig, data), "peer": Peer(**_known(Peer, data["peer"]))})
+    except (OSError, ValueError, TypeError, KeyError) as error:
+        raise PghaError(
+            f"{path} cannot be read: {error}.", next_step="set pgha_standby_of, and run the deploy playbook"
+        ) from error

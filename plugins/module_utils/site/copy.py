@@ -1,0 +1,209 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gives a node of a standby cluster its data, by a clone, a rewind or a restore, and lets it follow the source.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, TypeVar
+
+from ..common.errors import PghaError
+from ..common.identity import acting_as
+from ..common.site_state import Phase, SiteState
+from ..common.users import as_owner
+from ..common.wait import wait_until
+from ..postgres import auto_conf, pgdata, standby
+from ..postgres.model import State
+from ..postgres.shutdown import text_of
+from . import compatibility, traits
+from .config import CLUSTER, REPOSITORY, SiteConfig
+from .protocol import Answer, incomplete, primary_of
+from .repository import Repository
+from .standby import LONG_SECONDS, Standby
+from .survey import Survey
+
+STALLED_SECONDS = 120.0
+NOT_COPIED = "correct this, and run the playbook again. Nothing was copied."
+Result = TypeVar("Result")
+
+
+def _owned(config: SiteConfig, step: Callable[..., Result], *arguments: Any) -> Result:
+    """Run a function of the configuration as the owner of PostgreSQL."""
+    return as_owner(step, config, *arguments) if config.owner else step(config, *arguments)
+
+
+def _source(config: SiteConfig) -> Answer:
+    """Return the source's primary, if following it cannot harm it."""
+    peer, survey = config.peer, Survey(config.peer)
+    answers = survey.answers()
+    survey.close()
+    primary = primary_of(answers)
+    if primary is None:
+        states = [f"{one.host}: {one.error or ('a primary' if one.primary else 'a standby')}" for one in answers]
+        allow = (
+            f"deploy {peer.name} with pgha_standby_cluster" if peer.kind == CLUSTER else "check its pg_hba.conf"
+        ) + f", and see docs/guides/standby-cluster.md; {NOT_COPIED}"
+        raise PghaError("Not exactly one host of the source is a primary.", said="\n".join(states), next_step=allow)
+    if not primary.bounded:
+        raise PghaError(
+            f"max_slot_wal_keep_size is unlimited on {primary.host}, so an absent standby would fill its disk.",
+            next_step=f"there: ALTER SYSTEM SET max_slot_wal_keep_size = '8GB'; SELECT pg_reload_conf(); {NOT_COPIED}",
+        )
+    if primary.would_wait_for(config.slot):
+        raise PghaError(
+            f"synchronous_standby_names on {primary.host} is {primary.synchronous_names}, so this node would count "
+            "as a synchronous standby.",
+            next_step=f"list the source's own standbys there by name; {NOT_COPIED}",
+        )
+    if peer.kind == CLUSTER and not any(one.error for one in answers) and (why := incomplete(answers, peer.name)):
+        raise PghaError(f"The source is not the cluster that the inventory describes: {why}.", next_step=NOT_COPIED)
+    return primary
+
+
+def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bool) -> tuple[list[str], bool]:
+    """Return the warnings about a server's data, and whether all of its databases were read."""
+    source = traits.of_data(login)
+    source = replace(source, size_bytes=0, configured=()) if copied else source
+    own = traits.of_node(config, source)
+    if found := list(compatibility.problems(source, own, accept_collations=accept)):
+        raise PghaError(
+            f"This node cannot run the data of {config.peer.name}:\n" + "\n".join(f"  - {one}" for one in found),
+            next_step="correct this, and run the playbook again" if copied else NOT_COPIED,
+        )
+    return list(compatibility.warnings(source, own)), not source.unread
+
+
+def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str:
+    peer = config.peer
+    os.environ["PGPASSFILE"] = peer.passfile
+    given = {name: option.get("default") for name, option in standby.ARGUMENTS.items()} | peer.login(host)
+    given |= {
+        "data_directory": config.data_directory,
+        "bin_directory": config.bin_directory,
+        "wal_directory": config.wal_directory or None,
+        "config_file": str(config.file("postgresql.conf")),
+        "catalog_user": peer.catalog_user or peer.user,
+        "slot": config.slot,
+        "max_rate": config.max_rate,
+        "connection_elsewhere": True,
+        "rewind": bool(peer.catalog_user),
+        "force": force,
+        "clone": clone,
+    }
+    done = standby.work(given, check_mode=False, log=lambda _line: None)
+    kept = done.get("diverged_wal") or done.get("moved_aside")
+    return f"{done['decision']}: {done['reason']}" + f"; what it had is kept in {kept}" * bool(kept)
+
+
+def _from_repository(config: SiteConfig) -> str:
+    return Repository(config).copy_backup()
+
+
+def _shut_down_cleanly(config: SiteConfig, server: Standby) -> None:
+    """pg_rewind does not take a standby that has lost its power, and only a start as a standby repairs that."""
+    control = pgdata.control(config.data, config.binaries)
+    usable = not (config.data / "backup_label").exists() and not pgdata.half_rewound(config.data)
+    if control and control.state is State.STANDBY and usable:
+        server.start()
+        wait_until(
+            lambda: not server.runs() or server.local() is not None,
+            time.monotonic() + STALLED_SECONDS * 30,
+            "the standby is consistent",
+            0.2,
+        )
+        server.stop()
+
+
+def _wait_until_it_follows(config: SiteConfig, server: Standby) -> None:
+    """Wait for as long as PostgreSQL replays. pgha-site starts it, and gives it its upstream."""
+    seen, since = "", time.monotonic()
+
+    def follows() -> bool:
+        nonlocal seen, since
+        local = server.local()
+        if local and (local.streaming or config.peer.kind == REPOSITORY or config.apply_delay_seconds):
+            return True
+        now = str(local.replayed) if local else _replaying(config.data) or seen
+        if now != seen:
+            seen, since = now, time.monotonic()
+        if time.monotonic() - since > STALLED_SECONDS:
+            raise PghaError(
+                "This node has its data, but gets no WAL from the source.",
+                said=server.log(),
+                next_step="run the status playbook; see also `journalctl -u pgha-site`",
+            )
+        return False
+
+    wait_until(follows, time.monotonic() + 7 * LONG_SECONDS, "this node follows the source", 0.5)
+
+
+def _replaying(data: Path) -> str:
+    """Return the title of the startup process, which shows its progress before connections are accepted."""
+    titles = (text_of(Path(f"/proc/{pid}/cmdline")) for pid in pgdata.processes(data))
+    return next((title for title in titles if "startup recovering" in title), "")
+
+
+def copy(
+    config: SiteConfig, server: Standby, *, force: bool = False, clone: bool = True, accept_collations: bool = False
+) -> dict[str, Any]:
+    """Check the source, get its data by the cheapest way, and wait until the node follows.
+
+    :param force: copy everything.
+    :param clone: that is allowed.
+    """
+    peer, fresh = config.peer, not pgdata.has_data(config.data)
+    if not fresh and config.state().term and not config.state().phase.forbids_start:
+        raise PghaError(
+            "This node's cluster was promoted, and its data is not replaced.", next_step="run the status playbook"
+        )
+    host, warnings, complete = "", list[str](), not fresh
+    if peer.kind != REPOSITORY:
+        host = _source(config).host
+        if fresh:
+            warnings, complete = _owned(config, _compare, peer.login(host), accept_collations, False)
+    with config.locked() as before:
+        if before.phase in (Phase.RELEASING, Phase.PROMOTING, Phase.FINISHING, Phase.PROMOTED):
+            raise PghaError(f"A promotion is in progress ({before.phase}).", next_step="run promote_cluster.yml again")
+        server.stop()
+        if pgdata.in_use(config.data):
+            raise PghaError(f"Another PostgreSQL runs in {config.data}.", next_step=f"stop it; {NOT_COPIED}")
+        config.store(state := SiteState(Phase.COPYING, before.term))
+        server.configure(state, "")
+    try:
+        if peer.kind == CLUSTER and not force:
+            _shut_down_cleanly(config, server)
+        done = _owned(config, _from_server, host, force, clone) if host else _owned(config, _from_repository)
+    except standby.CloneNotAllowedError:
+        with config.locked():
+            config.store(replace(state, phase=Phase.COPYING if pgdata.half_rewound(config.data) else before.phase))
+        raise
+    with config.locked():
+        if peer.kind != CLUSTER:
+            # It may set the source's archive_command, or whatever else only works there.
+            with acting_as(config.owner):
+                auto_conf.replace(config.data, "")
+        config.store(replace(state, phase=Phase.FOLLOWING))
+    _wait_until_it_follows(config, server)
+    if not complete:
+        warnings += _owned(config, _compare, config.local, accept_collations, True)[0]
+    return {"changed": True, "lines": [done], "warnings": list(dict.fromkeys(warnings))}
+
+
+def manage(config: SiteConfig, server: Standby) -> bool:
+    """Stop the plain standby, so that it can be rebuilt as one of this cluster's primary; return whether it was one."""
+    with config.locked() as state:
+        if state.phase is Phase.FINISHING:
+            raise PghaError("This node is being promoted.", next_step="run promote_cluster.yml again")
+        if state.phase is Phase.MANAGED:
+            return False
+        server.stop()
+        config.store(SiteState(Phase.MANAGED, state.term))
+    return True

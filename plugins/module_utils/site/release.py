@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Takes a node out of its primary cluster, so that it stays out after a reboot. Each step can be repeated.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import time
+
+from ..common.errors import PghaError
+from ..common.site_state import Phase, SiteState
+from ..common.wait import wait_until
+from ..model.site import SITE_PREFIX
+from ..postgres import pgdata, wal_extent
+from ..postgres.gateway import CHECKPOINT_SECONDS
+from ..postgres.shutdown import Shutdown
+from .config import SiteConfig
+from .managers import STOP_SECONDS, Manager, shut_down
+from .standby import Standby
+
+ARCHIVER_SECONDS = 2.0
+"""The new primary cluster takes a full backup, so clients need not wait for this archive."""
+SENDERS = "SELECT pid FROM pg_stat_replication WHERE starts_with(application_name, %s)"
+
+
+def release(config: SiteConfig, state: SiteState, standby: Standby, manager: Manager) -> SiteState:
+    """Have PostgreSQL stopped for good, and return the next state. The phase ``releasing`` is already stored."""
+    spared = []
+    if not state.superseded and standby.runs():
+        with contextlib.suppress(PghaError):
+            # While clients still work, so that the shutdown has little to write.
+            standby.link.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
+            spared = [pid for (pid,) in standby.link.ask(SENDERS, SITE_PREFIX)]
+    standby.link.close()
+    shutdown = Shutdown(config.data, spared, archiver_seconds=ARCHIVER_SECONDS)
+    try:
+        manager.let_go()
+    finally:
+        if state.superseded:
+            shut_down(config)
+
+    def stopped() -> bool:
+        shutdown.step()
+        return not pgdata.in_use(config.data)
+
+    wait_until(stopped, time.monotonic() + STOP_SECONDS, "the cluster manager has stopped PostgreSQL", 0.02)
+    manager.stopped()
+    if state.superseded:
+        return SiteState(Phase.SUPERSEDED, state.term)
+    control = pgdata.control(config.data, config.binaries)
+    extent = wal_extent.read(config.data, config.binaries, control, search=False) if control else None
+    if extent is None:
+        raise PghaError("The end of this node's WAL cannot be read, so the peer could not prove that it has all.")
+    return SiteState(Phase.FOLLOWING, state.term, extent.history.timeline, extent.end.value)

@@ -1,0 +1,100 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A pgBackRest repository as the source. Only commands that read are run.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from typing import Any, TextIO
+
+from ..backup.catalog import Catalog
+from ..backup.config import BackupConfig
+from ..backup.pgbackrest import Archive, PgBackRest
+from ..backup.restore_plan import plan
+from ..backup.staging import move_wal, staged, wal_directory_of
+from ..backup.target import Target
+from ..common.errors import PghaError
+from ..common.runner import Completed, run
+from ..postgres import pgdata
+from ..postgres.clone import locked, seal, utc_stamp
+from ..postgres.model import Lsn
+from ..postgres.pgdata_swap import drop_older, mark_standby, put_in_place
+from ..postgres.wal_files import start_of
+from .config import SiteConfig
+
+
+class Repository(PgBackRest):
+    """The source's stanza. Its options are in a file of their own, which this cluster's backups do not read."""
+
+    def __init__(self, config: SiteConfig) -> None:
+        super().__init__(config.peer.name, self._as_owner)
+        self._config = config
+
+    def _as_owner(self, argv: Sequence[str], *, timeout: float, **_more: Any) -> Completed:
+        """Root may be denied a mounted repository, and must leave no file that postgres cannot write."""
+        switch = ["runuser", "-u", self._config.owner, "--"] * bool(self._config.owner and os.geteuid() == 0)
+        return run([*switch, *argv], timeout=timeout)
+
+    def argv(self, command: str, *words: str) -> list[str]:
+        """Return a command line."""
+        return [*super().argv(command, *words), f"--config={self._config.peer.pgbackrest_config}"]
+
+    def current(self) -> Catalog:
+        """Return the backups, which must be of this node's major version."""
+        catalog, version = self.catalog(), pgdata.major_version(self._config.binaries)
+        if not catalog.backups:
+            raise PghaError(f"The repository has no backup of the stanza {self.stanza}.")
+        if (theirs := catalog.archive_id.partition("-")[0]) != str(version):
+            raise PghaError(
+                f"The stanza {self.stanza} is of PostgreSQL {theirs}, and this node has {version}.",
+                next_step=f'set postgresql_version: "{theirs}". Nothing was copied.',
+            )
+        return catalog
+
+    def end(self, replayed: int) -> int:
+        """Return the start of the last archived segment, which a standby is past once it has replayed all."""
+        catalog = self.current()
+        segments = Archive(self, catalog).segments(Lsn(replayed))
+        return start_of(max(segments), catalog.backups[-1].segment_bytes).value if segments else 0
+
+    def _restore(self, origin: Mapping[str, str], log: TextIO) -> str:
+        config = self._config
+        places = config.data_directory, config.bin_directory, config.config_directory, config.wal_directory
+        own = BackupConfig(self.stanza, *places, tablespaces=config.tablespaces)
+        planned = plan(own, self, Target())
+        backup = planned.backups[0]
+        if backup.damaged:
+            raise PghaError(f"{backup.label} has pages with bad checksums.", next_step="take a sound backup")
+
+        def progress(text: str) -> None:
+            log.truncate(0)
+            log.write(f"{text}\n")
+            log.flush()
+
+        with staged(own, self, backup, progress) as scratch:
+            scratch.restore(backup, planned.timeline)
+            move_wal(scratch)
+            mark_standby(scratch.place)
+            (scratch.place / "recovery.signal").unlink(missing_ok=True)
+        os.sync()
+        seal(config.data, origin, wal_directory_of(own))
+        return backup.label
+
+    def copy_backup(self) -> str:
+        """Put the latest backup in place of the data directory, which is moved aside (S4); return what was done."""
+        data, catalog = self._config.data, self.current()
+        with locked(data) as log:
+            target = pgdata.target(data, self._config.binaries)
+            if target.control and target.control.system_identifier != catalog.system_identifier:
+                raise PghaError(
+                    f"{data} holds another database than the stanza {self.stanza}.", next_step="move it aside"
+                )
+            origin = {"stamp": utc_stamp(), "source": self.stanza, "system_identifier": catalog.system_identifier}
+            label = "the backup of an interrupted run" if target.unfinished else self._restore(origin, log)
+            drop_older(data, 1, [put_in_place(data)])
+        return f"restored {label}"

@@ -1,0 +1,239 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plain standby of a node in a standby cluster: its configuration, its unit, and the end of its recovery.
+
+It runs with a ``postgresql.conf`` of its own, which has the cluster's settings but neither the start guard nor what a
+cluster manager has written.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+import signal
+import time
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ..common.errors import PghaError
+from ..common.files import write_atomically
+from ..common.identity import acting_as
+from ..common.runner import Runner, run
+from ..common.site_state import Phase, SiteState
+from ..common.wait import wait_until
+from ..model.replication import slot_name
+from ..model.site import SITE_PREFIX, site_slot
+from ..patroni.settings import slot_of
+from ..postgres import auto_conf, pgdata, private_instance
+from ..postgres.clone import conninfo
+from ..postgres.model import Lsn, Position
+from ..postgres.pgdata_swap import mark_standby
+from ..postgres.rewind import ALL_WAL
+from ..postgres.shutdown import send_signal
+from ..postgres.switchover import SLOT
+from .config import CLUSTER, REPOSITORY, SiteConfig
+from .protocol import Announcement, term_comment, term_of
+from .survey import Link
+
+UNIT = "pgha-standby.service"
+LONG_SECONDS = 86400.0
+TIMEOUT = "15s"
+"""For both ends of the stream. The cluster's own value suits a LAN."""
+STATE = """
+SELECT NOT pg_is_in_recovery(), coalesce(pg_last_wal_replay_lsn() - '0/0', 0)::bigint,
+       coalesce(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0', 0)::bigint,
+       coalesce((SELECT status = 'streaming' FROM pg_stat_wal_receiver), false),
+       greatest((SELECT received_tli FROM pg_stat_wal_receiver),
+                (SELECT min_recovery_end_timeline FROM pg_control_recovery()),
+                (SELECT timeline_id FROM pg_control_checkpoint())),
+       extract(epoch FROM now() - pg_last_xact_replay_timestamp())::float8,
+       (SELECT system_identifier::text FROM pg_control_system()),
+       (SELECT shobj_description(oid, 'pg_authid') FROM pg_roles WHERE rolname = %s),
+       current_setting('pgha.site', true)
+"""
+DROP_SLOTS = """
+SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+WHERE NOT active AND slot_type = 'physical' AND (slot_name = ANY (%s::text[]) OR starts_with(slot_name, %s))
+"""
+
+
+@dataclass(frozen=True)
+class Local:
+    """The state of this node's PostgreSQL.
+
+    :ivar commit_age: the seconds since the last replayed commit, across both clocks.
+    """
+
+    primary: bool
+    replayed: int
+    received: int
+    streaming: bool
+    timeline: int
+    commit_age: float | None
+    system_identifier: str
+    term: int
+    announced: str
+
+
+def _is_overridden(name: str) -> bool:
+    return auto_conf.is_connection(name) or name in ("restore_command", "recovery_min_apply_delay")
+
+
+class Standby:
+    """This node's PostgreSQL while no cluster manager is in charge."""
+
+    def __init__(self, config: SiteConfig, runner: Runner = run) -> None:
+        self._config, self._run = config, runner
+        self.link = Link({**config.local, "owner": config.owner})
+        self.conf = config.file("postgresql.conf")
+
+    def runs(self) -> bool:
+        """Return whether there is a postmaster."""
+        return pgdata.postmaster_pid(self._config.data) is not None
+
+    def local(self) -> Local | None:
+        """Query it; None if it does not accept connections."""
+        if not self.runs() or pgdata.postmaster_status(self._config.data) not in ("ready", "standby"):
+            return None
+        try:
+            *values, comment, announced = self.link.ask(STATE, self._config.peer.user)[0]
+        except PghaError:
+            return None
+        values += [term_of(comment), announced or ""]
+        return Local(*values)
+
+    def announcement(self, state: SiteState) -> Announcement:
+        """Return what it tells the peer."""
+        config = self._config
+        end = Position(state.timeline, Lsn(state.end)) if state.end else None
+        return Announcement(config.cluster, config.number, len(config.nodes), state.phase, end)
+
+    def _settings(self, state: SiteState) -> dict[str, str]:
+        config, peer = self._config, self._config.peer
+        ident = Path(config.config_directory, "pg_ident.conf")
+        settings = {
+            "include_dir": f"{config.config_directory}/conf.d",
+            "data_directory": config.data_directory,
+            "ident_file": str(ident if ident.exists() else config.data / "pg_ident.conf"),
+            "pgha.site": str(self.announcement(state)),
+            "recovery_min_apply_delay": f"{config.apply_delay_seconds * (state.phase is Phase.FOLLOWING)}s",
+            "synchronous_standby_names": "",
+            # A report on this site must not bloat the source.
+            "hot_standby_feedback": "off",
+            "wal_receiver_timeout": TIMEOUT,
+        }
+        if (pgdata.data_version(config.data) or 0) >= 17:
+            settings["sync_replication_slots"] = "off"
+        if state.phase is Phase.COPYING:
+            settings["wal_keep_size"] = str(ALL_WAL)
+        elif peer.kind == REPOSITORY:
+            get = ["pgbackrest", f"--config={peer.pgbackrest_config}", f"--stanza={peer.name}", "archive-get"]
+            settings["restore_command"] = shlex.join(get).replace("%", "%%") + ' %f "%p"'
+            settings["wal_retrieve_retry_interval"] = "5s"
+        return settings
+
+    def configure(self, state: SiteState, upstream: str | None = None, *, slot: bool = True) -> None:
+        """Write its configuration, and have it reloaded if that has changed.
+
+        :param upstream: the host to stream from; empty for none, and None for the same as before.
+        """
+        config, own = self._config, self._config.file("upstream.conf")
+        texts = {self.conf: auto_conf.assigned("", {**self._settings(state), "include_if_exists": str(own)})}
+        if upstream is not None:
+            more: dict[str, Any] = {"application_name": config.slot, "connect_timeout": 5}
+            more["options"] = f"-c wal_sender_timeout={TIMEOUT}"
+            wanted = {
+                "primary_conninfo": conninfo(config.peer.login(upstream) | more) if upstream else "",
+                "primary_slot_name": config.slot if upstream and slot else "",
+            }
+            texts[own] = auto_conf.assigned("", wanted)
+        stale = [path for path, text in texts.items() if not path.exists() or path.read_text(encoding="utf-8") != text]
+        for path in stale:
+            write_atomically(path, texts[path], 0o644)
+        if stale and (pid := pgdata.postmaster_pid(config.data)):
+            send_signal(pid, signal.SIGHUP)
+
+    def _systemctl(self, verb: str) -> None:
+        argv = ["systemctl", verb, UNIT]
+        if (done := self._run(argv, timeout=LONG_SECONDS)).rc != 0:
+            raise PghaError(f"{UNIT} did not {verb}.", ran=argv, said=done.stderr)
+
+    def start(self) -> None:
+        """Start it, always as a standby (S2)."""
+        data = self._config.data
+        if pgdata.in_use(data):
+            return
+        if pgdata.half_rewound(data) or not pgdata.has_data(data):
+            raise PghaError(f"{data} holds no usable data.", next_step="run rebuild_standby.yml")
+        with acting_as(self._config.owner):
+            mark_standby(data)
+            auto_conf.replace(data, auto_conf.without(auto_conf.read(data), _is_overridden))
+            for name in ("recovery.signal", "postmaster.pid"):
+                (data / name).unlink(missing_ok=True)
+        self._systemctl("start")
+        with contextlib.suppress(PghaError):
+            wait_until(self.runs, time.monotonic() + 3, "PostgreSQL has started", 0.02)
+
+    def stop(self) -> None:
+        """Shut it down cleanly."""
+        self.link.close()
+        self._systemctl("stop")
+
+    def log(self) -> str:
+        """Return the last errors in its server log."""
+        with contextlib.suppress(OSError), Path(self._config.log_file).open("rb") as opened:
+            opened.seek(max(opened.seek(0, 2) - 8192, 0))
+            return private_instance.errors_in(opened.read().decode(errors="replace"))
+        return ""
+
+    def drop_slots(self) -> None:
+        """Drop the slots from its time in a primary cluster, which would retain WAL up to their limit."""
+        names = [name(node) for node in self._config.nodes for name in (slot_name, slot_of)]
+        self.link.ask(DROP_SLOTS, names, SITE_PREFIX)
+
+    def drop_peer_slots(self) -> bool:
+        """Drop the slots of a former peer, unless it still uses them; return whether there were any."""
+        return bool(self.link.ask(DROP_SLOTS, [], SITE_PREFIX))
+
+    def reserve_slots(self) -> None:
+        """Retain the WAL that the other nodes and the peer will need after a promotion."""
+        config, peer = self._config, self._config.peer
+        names = [slot_name(node) for node in config.nodes if node != config.name]
+        names += [site_slot(peer.name, number + 1) for number in range(len(peer.hosts)) if peer.kind == CLUSTER]
+        for name in names:
+            self.link.ask(SLOT, name, name)
+
+    def end_recovery(self, state: SiteState) -> None:
+        """Begin a new timeline, record the term in the data, and shut down, all without a client. Repeatable."""
+        config, data = self._config, self._config.data
+        with acting_as(config.owner):
+            if (data / "standby.signal").exists():
+                write_atomically(data / "recovery.signal", "", 0o600)
+                (data / "standby.signal").unlink()
+        settings = {
+            "config_file": self.conf,
+            "restore_command": "/bin/false",
+            "recovery_target_timeline": state.timeline,
+            "recovery_min_apply_delay": 0,
+            "default_transaction_read_only": "off",
+            "exit_on_error": "on",
+        }
+        argv = ["runuser", "-u", config.owner, "--"] * bool(config.owner)
+        argv += ["env", "--chdir=/", str(config.binaries / "postgres"), "--single", "-D", str(data)]
+        argv += [*(word for name, value in settings.items() for word in ("-c", f"{name}={value}")), "postgres"]
+        role = config.peer.user.replace('"', '""')
+        comment = f"COMMENT ON ROLE \"{role}\" IS '{term_comment(state.term)}'\n" * (config.peer.kind == CLUSTER)
+        # After a crash just behind the rollback of a new unlogged table, only PostgreSQL's second recovery succeeds.
+        for _attempt in range(2):
+            if (done := self._run(argv, timeout=LONG_SECONDS, stdin=comment)).rc == 0:
+                return
+        raise PghaError(
+            "Recovery could not be ended.",
+            ran=argv,
+            said=private_instance.errors_in(done.stderr),
+            next_step="fix the reported error, and run promote_cluster.yml again",
+        )

@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The findings and the display of a standby cluster, and of a promotion that is not complete.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..common.site_state import Phase
+from ..model.cluster import ClusterState, NodeState
+from ..model.codes import Code
+from ..model.findings import Finding
+
+_PROMOTING = (Phase.PROMOTING, Phase.FINISHING, Phase.PROMOTED)
+
+
+def streaming(cluster: ClusterState) -> list[NodeState]:
+    """Return the nodes that get the source's WAL."""
+    return [node for node in cluster.nodes if node.site.streaming]
+
+
+def source_of(cluster: ClusterState) -> str:
+    """Return the name of the peer."""
+    return next((node.site.source for node in cluster.nodes if node.site.source), "")
+
+
+def findings(cluster: ClusterState) -> Iterator[Finding]:
+    """Report an incomplete promotion of this cluster or its peer, and the missing nodes of a standby cluster."""
+    play = cluster.config.play
+    for node in cluster.nodes:
+        if node.site.phase in _PROMOTING:
+            message = f"the promotion of {node.name} is in progress, or was interrupted"
+            yield Finding(Code.PROMOTION_INCOMPLETE, message, f"if it has ended: {play('promote_cluster')}")
+        elif node.site.phase.forbids_start and (node.site.phase is Phase.RELEASING or not cluster.follows):
+            back = f"to keep this cluster the primary one: {play('rebuild_standby', node.name)}"
+            action = f"{back}; or, to hand over: run promote_cluster.yml on {source_of(cluster)}"
+            yield Finding(Code.PROMOTION_INCOMPLETE, f"{node.name} has been released by the cluster manager", action)
+        elif cluster.follows and not node.reached:
+            yield Finding(Code.NODE_UNREACHABLE, f"{node.name} is unreachable", f"start {node.name}")
+        elif cluster.follows and not node.site.phase.unmanaged:
+            yield Finding(Code.NODE_WITHOUT_DATA, f"{node.name} has no copy of the source yet", play("deploy"))
+        elif cluster.follows and not node.manager_running and not cluster.capabilities.lease:
+            message = f"the cluster manager is not running on {node.name}, and a promotion needs it"
+            yield Finding(Code.MANAGER_NOT_RUNNING, message, f"{play('deploy')} -e pgha_thorough=true")
+
+
+def action(cluster: ClusterState, node: NodeState, code: Code) -> str:
+    """Return what to do about a problem of a node's :class:`..model.site.SiteView`."""
+    rebuild, source = cluster.config.play("rebuild_standby", node.name), node.site.source
+    if code is Code.SOURCE_NOT_STREAMING and node.site.phase is not Phase.FOLLOWING:
+        return rebuild
+    return {
+        Code.SOURCE_NOT_STREAMING: f"if {source} is lost: docs/runbooks/site_lost.md; or, if it is up: {rebuild}",
+        Code.STANDBY_CLUSTER_LAGGING: f"check the bandwidth to {source}, and the load on {node.name}",
+        Code.PEER_ACCEPTS_WRITES: f"stop PostgreSQL on {node.site.rival}: docs/runbooks/site_lost.md",
+    }.get(code, "")
+
+
+def as_json(cluster: ClusterState) -> dict[str, object] | None:
+    """Return the part of the JSON report."""
+    if not cluster.follows:
+        return None
+    names = ("upstream", "streaming", "lag_bytes", "lag_seconds", "apply_delay_seconds")
+    nodes = {
+        node.name: {"phase": node.site.phase.value, **{name: getattr(node.site, name) for name in names}}
+        for node in cluster.nodes
+        if node.site.phase.unmanaged
+    }
+    return {"source": source_of(cluster), "nodes": nodes}

@@ -1,0 +1,154 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copy, promote or take back a node of a standby cluster."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _site
+short_description: Copy, promote or take back a node of a standby cluster
+version_added: 0.3.0
+author:
+  - pgha.cluster contributors (@pgha)
+description:
+  - Long work runs detached and survives a lost connection. Repeat the call until RV(finished) is true.
+extends_documentation_fragment:
+  - pgha.cluster.attributes
+  - pgha.cluster.attributes.private
+attributes:
+  diff_mode:
+    support: none
+options:
+  state:
+    description:
+      - V(following) copies the source unless the node has a copy, and V(rebuilt) also rewinds or replaces one.
+      - V(assessed) checks that the node can be promoted, and V(promoted) promotes it.
+      - V(managed) leaves it to the cluster manager, and V(alone) drops the replication slots of a former peer.
+    type: str
+    required: true
+    choices: [following, rebuilt, assessed, promoted, managed, alone]
+  force:
+    description: Copy all data.
+    type: bool
+    default: false
+  accept:
+    description: The accepted risks.
+    type: list
+    elements: str
+    default: []
+  token:
+    description: A value of this run alone.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Check that the node can be promoted
+  pgha.cluster._site:
+    state: assessed
+"""
+
+RETURN = r"""
+finished:
+  description: False while the work goes on.
+  returned: success
+  type: bool
+progress:
+  description: How far it is.
+  returned: while the work goes on
+  type: str
+lines:
+  description: The plan, or what was done.
+  returned: when the work is finished
+  type: list
+  elements: str
+"""
+
+import contextlib
+import json
+import time
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.common import detached
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.progress import ProgressFile, last_line
+from ..module_utils.common.site_state import Phase
+from ..module_utils.postgres import pgdata
+from ..module_utils.site import config as site_config
+from ..module_utils.site.config import SiteConfig
+from ..module_utils.site.copy import copy, manage
+from ..module_utils.site.managers import manager_of
+from ..module_utils.site.promotion import Promotion, assess
+from ..module_utils.site.standby import Standby
+from ..module_utils.site.survey import Survey
+
+WAIT_SECONDS = 5.0
+ABSENT_SECONDS = 30.0
+"""A playbook that has not asked for the result for this long was interrupted."""
+
+
+def _promotion(config: SiteConfig) -> Promotion:
+    def attended() -> bool:
+        return time.time() - config.file("attended").stat().st_mtime < ABSENT_SECONDS
+
+    progress = ProgressFile(config.file("progress"))
+    return Promotion(config, Standby(config), manager_of(config), Survey(config.peer), progress, attended)
+
+
+def _long_work(params: dict[str, Any], config: SiteConfig) -> dict[str, Any]:
+    promotes = params["state"] == "promoted"
+
+    def job() -> dict[str, Any]:
+        if promotes:
+            return {"changed": True, "lines": _promotion(config).run(params["accept"])}
+        accept = "collation_mismatch" in params["accept"]
+        return copy(config, Standby(config), force=params["force"], accept_collations=accept)
+
+    if promotes:
+        config.file("attended").touch()
+    key = json.dumps([params[name] for name in ("state", "force", "accept")])
+    if (found := detached.follow(config.file("job"), key, job, WAIT_SECONDS, params["token"])) is not None:
+        return {**found, "finished": True}
+    progress = config.file("progress") if promotes else pgdata.beside(config.data, "progress")
+    return {"changed": True, "finished": False, "progress": last_line(progress)}
+
+
+def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str, Any]:
+    """Bring the node into a state."""
+    state, phase, unchanged = params["state"], config.state().phase, {"changed": False, "finished": True, "lines": []}
+    if state == "assessed":
+        promotion = _promotion(config)
+        with contextlib.closing(promotion.survey) as survey:
+            return {**unchanged, "lines": assess(config, survey.answers(), promotion.local(), params["accept"])}
+    if state == "managed":
+        return {**unchanged, "changed": phase is not Phase.MANAGED if check else manage(config, Standby(config))}
+    if state == "alone":
+        standby = Standby(config)
+        return {**unchanged, "changed": not check and standby.runs() and standby.drop_peer_slots()}
+    has_copy = phase in (Phase.FOLLOWING, Phase.SUPERSEDED) and pgdata.has_data(config.data)
+    if state == "following" and has_copy and not detached.is_pending(config.file("job")):
+        return unchanged
+    return {**unchanged, "changed": True} if check else _long_work(params, config)
+
+
+def main() -> None:
+    """Entry point."""
+    states = ["following", "rebuilt", "assessed", "promoted", "managed", "alone"]
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "required": True, "choices": states},
+            "force": {"type": "bool", "default": False},
+            "accept": {"type": "list", "elements": "str", "default": []},
+            "token": {"type": "str", "default": "", "no_log": False},
+        },
+        supports_check_mode=True,
+    )
+    finish(module, lambda: work(module.params, site_config.load(), check=module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

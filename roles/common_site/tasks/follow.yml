@@ -1,0 +1,26 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# With `__common_site_rebuild`, a copy that the node already has is rewound or replaced if it cannot stream.
+- name: Copy the source's data
+  pgha.cluster._site:
+    state: "{{ 'rebuilt' if __common_site_rebuild | default(false) else 'following' }}"
+    force: "{{ pgha_config.rebuild != 'cheapest' }}"
+    accept: "{{ pgha_config.accept }}"
+    token: "{{ now(utc=true).isoformat() }}"
+  register: __common_site_copy
+  # A failure has no such key.
+  until: __common_site_copy.finished | default(true)
+  retries: 1000000
+  delay: 0
+
+- name: Show how the copy was made
+  ansible.builtin.debug:
+    msg: "{{ __common_site_copy.lines }}"
+  when: __common_site_copy.lines | length > 0
+
+# The copy may have a postgresql.conf of the source.
+- name: Allow only the cluster manager to start the copy as a primary
+  pgha.cluster.postgres_start_guard:
+    config_directory: "{{ postgresql_config_directory }}"
+    data_directory: "{{ postgresql_data_directory }}"
+    bound: false
