@@ -205,6 +205,10 @@ bench-playbooks: venv ## Measure deploys, a restore and the start of a switchove
 bench-busy: venv programs ## Measure outage and time to redundancy under the application's load, beside Patroni (STACK= RELEASE=)
 	PGHA_STACK='$(STACK)' PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.busy
 
+.PHONY: bench-sites
+bench-sites: venv programs ## Measure the write outage of a move between two sites by database size, beside a switchover (STACK= RELEASE=)
+	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.sites
+
 .PHONY: bench-compare
 bench-compare: venv ## Measure the same faults on every stack, Patroni included, for hours; resumes (STACKS="vote patroni")
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.compare $(STACKS)

@@ -65,6 +65,8 @@
   run: [journey-vote, vote, clients/test_routed.py]
 - paths: ["*patroni*", roles/zookeeper/*]
   run: [journey-patroni, "patroni*"]
+- paths: ["*/site/*", "*/site.py", "*/site_*", "*_site*", "*/standby_cluster.py", "*promot*.yml", "*/_promotion_check.py"]
+  run: ["journey-sites*", journey-migration]
 - paths: ["*etcd*", "*/arbitration.py", "*/claims.py", inventories/*_cloud/*]
   run: [journey-cloud, journey-etcd_faults, journey-patroni_etcd]
 - paths: ["*drbd*", plugins/module_utils/storage/*, plugins/modules/cluster_split_brain_*, "*/cluster_verify_*"]

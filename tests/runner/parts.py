@@ -29,7 +29,8 @@ ROTATION = (
     "whole_life",
     "cloud",
 )
-JOURNEYS = (*EVERY_RUN, *ROTATION, "etcd_faults", "patroni_etcd")
+TWO_SITES = ("sites", "sites_pacemaker", "sites_patroni", "sites_repository", "migration")
+JOURNEYS = (*EVERY_RUN, *ROTATION, "etcd_faults", "patroni_etcd", *TWO_SITES)
 """Those that are not in rotation run in `make test-all`, and when a change affects them."""
 
 

@@ -54,10 +54,11 @@ class Application:
     """The application on one cluster.
 
     :ivar faults: the measurements of its steps.
+    :ivar hosts: where its clients look for the primary, if not only in its cluster.
     """
 
     def __init__(self, cluster: ExampleCluster) -> None:
-        self.cluster = cluster
+        self.cluster, self.hosts = cluster, ""
         self.faults = FaultLog(cluster.work / "faults.json")
         self._load = contextlib.ExitStack()
 
@@ -87,7 +88,7 @@ class Application:
         cluster = self.cluster
         return {
             **os.environ,
-            "PGHOST": cluster.write or ",".join(server.address for server in cluster.servers()),
+            "PGHOST": self.hosts or cluster.write or ",".join(server.address for server in cluster.servers()),
             "PGPORT": "5432",
             "PGTARGETSESSIONATTRS": "read-write",
             "PGCONNECT_TIMEOUT": "2",
@@ -109,7 +110,6 @@ class Application:
 
     def start(self) -> None:
         """Create its data on the deployed cluster, and start its load."""
-        cluster = self.cluster
         for server in self._holders():
             server.must(f"install -d -o postgres -g postgres -m 700 {self.tablespace}")
         self.ask(
@@ -119,7 +119,11 @@ class Application:
         )
         self._client("pgbench", "--initialize", "--init-steps=dtGvp", f"--scale={SCALE}")
         self._client("psql", "-Xq", "--set=ON_ERROR_STOP=1", f"--file={load.SCRIPTS / 'schema.sql'}")
-        self._load.enter_context(load.running(self._environment(), cluster.work / "load.log"))
+        self.resume()
+
+    def resume(self) -> None:
+        """Start its load."""
+        self._load.enter_context(load.running(self._environment(), self.cluster.work / "load.log"))
 
     def stop(self) -> None:
         """Stop its load."""

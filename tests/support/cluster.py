@@ -207,7 +207,9 @@ class Cluster:
     def node_state(self, server: Server) -> NodeState:
         """Query the state of a node."""
         query = f"SELECT pg_is_in_recovery(); {STANDBYS}"
-        command = self.stack.state_command(f"{PSQL} -c {shlex.quote(query)}", self.other(server).name)
+        command = self.stack.state_command(
+            f"{PSQL} -c {shlex.quote(query)}", self.other(server).name if self.database[1:] else ""
+        )
         answer = server.ssh(f"ip -o -4 address show; echo; {command}", timeout=15)
         addresses, *text = answer.stdout.split("\n\n", 1)
         role, *standbys = "".join(text).splitlines() or [""]
