@@ -45,6 +45,13 @@
       ansible.builtin.include_tasks: tasks/rebuild.yml
       when: "'follows' not in hostvars['localhost']['pgha_rebuild_order']"
 
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+      when: "'follows' in hostvars['localhost']['pgha_rebuild_order']"
+
     - name: Rebuild the node of a standby cluster from its source
       ansible.builtin.include_role:
         name: pgha.cluster.common_site

@@ -76,7 +76,8 @@ def status_lines(state: Snapshot, *, streaming: bool) -> Iterator[str]:
     for one in service.replicas:
         yield f"{one['name']}: {one['state']}, {one['sync_state']}, {one['lag_bytes']} bytes behind"
     members = ", ".join(f"{name} {membership}" for name, membership in sorted(manager.members.items()))
-    yield f"members: {members or 'unknown'}; quorum: {'yes' if manager.quorum else 'NO'}"
+    if not site.phase.unmanaged:
+        yield f"members: {members or 'unknown'}; quorum: {'yes' if manager.quorum else 'NO'}"
     yield from (f"problem: {text}" for _level, text in nagios.findings(state, streaming=streaming))
 
 

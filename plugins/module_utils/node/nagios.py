@@ -23,13 +23,13 @@ def findings(state: Snapshot, *, streaming: bool) -> Iterator[tuple[int, str]]:
 
     :param streaming: the service runs on every node, and not only on the one that has the disk.
     """
-    manager, service = state.manager, state.service
+    manager, service, follows = state.manager, state.service, state.vitals.site_view.phase.unmanaged
     if not manager.running:
         yield CRITICAL, f"the cluster manager does not answer on {state.name}"
         return
     if not manager.quorum:
         yield CRITICAL, f"{state.name} has no quorum"
-    elif not manager.primary and not state.vitals.site_view.phase.unmanaged:
+    elif not manager.primary and not follows:
         yield (WARNING, "a switchover is in progress") if manager.switchover else (CRITICAL, "there is no primary")
     yield from ((CRITICAL, f"fencing of {node} failed") for node, one in manager.fencing.items() if one == "failed")
     yield from ((WARNING, f"etcd on {name} is down or without quorum") for name, up in manager.etcd.items() if not up)
@@ -38,8 +38,9 @@ def findings(state: Snapshot, *, streaming: bool) -> Iterator[tuple[int, str]]:
     elif state.rejoin.state in (plan.PENDING, plan.RUNNING, plan.FAILED):
         yield WARNING, f"the rejoin of {state.name} is {state.rejoin.state}: {state.rejoin.reason}"
     elif not state.role and (streaming or manager.role or service.state != STOPPED):
-        text = f"the service on {state.name} is {service.state}, and the cluster manager has it as "
-        yield WARNING if manager.paused or manager.switchover else CRITICAL, text + (manager.role or "stopped")
+        text = f"the service on {state.name} is {service.state}"
+        text += f", and the cluster manager has it as {manager.role or 'stopped'}" * (not follows)
+        yield WARNING if manager.paused or manager.switchover else CRITICAL, text
     if state.backup and state.role == PRIMARY:
         yield from ((WARNING, one.message) for one in state.backup.problems())
     if state.backup:

@@ -18,6 +18,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ..common import site_state
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.identity import acting_as
@@ -63,6 +64,9 @@ def apply(instance: Mapping[str, Any], options: str, *, only_longer: bool, check
     """Apply the options to a running standby; return whether its connection changed."""
     data = Path(instance["data_directory"])
     if not data.exists() or pgdata.postmaster_pid(data) is None or pgdata.replays(data):
+        return False
+    if site_state.read().phase.unmanaged:
+        # Its stream from the other site has timeouts of its own.
         return False
     owner = instance["owner"]
     login = {"host": instance["socket_directory"], "port": instance["port"]} | ({"user": owner} if owner else {})
