@@ -104,8 +104,13 @@ def tablespaces_in(manifest: str) -> dict[str, int]:
     sizes = collections.Counter[str]()
     for oid, size in re.findall(r'^pg_tblspc/(\d+)/.*=\{.*"size":(\d+)', manifest, re.MULTILINE):
         sizes[oid] += int(size)
+    return {path: sizes[oid] for oid, path in tablespace_links(manifest).items()}
+
+
+def tablespace_links(manifest: str) -> dict[str, str]:
+    """Return the directory of each tablespace in a backup's manifest, by its OID."""
     targets = re.findall(r"^pg_tblspc/(\d+)=(\{.*\})$", manifest, re.MULTILINE)
-    return {target["path"]: sizes[oid] for oid, text in targets if "path" in (target := json.loads(text))}
+    return {oid: target["path"] for oid, text in targets if "path" in (target := json.loads(text))}
 
 
 def is_on(history: History, segment: str, segment_bytes: int) -> bool:

@@ -148,9 +148,13 @@ class PgBackRest:
         """Return the backups of a major version; by default of the current one."""
         return parse_info(self.must("info", "--output=json"), version)
 
+    def manifest(self, backup: BackupSet) -> str:
+        """Return the list of a backup's files."""
+        return self.must("repo-get", f"backup/{self.stanza}/{backup.label}/backup.manifest")
+
     def tablespaces(self, backup: BackupSet) -> dict[str, int]:
         """Return the tablespace directories of a backup, each with its size."""
-        return tablespaces_in(self.must("repo-get", f"backup/{self.stanza}/{backup.label}/backup.manifest"))
+        return tablespaces_in(self.manifest(backup))
 
     def damage(self, backup: BackupSet) -> tuple[str, list[str]]:
         """Return the node on which a backup has found bad pages, if that is recorded, and the files."""

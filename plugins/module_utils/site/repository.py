@@ -10,12 +10,14 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any, TextIO
 
-from ..backup.catalog import Catalog
+from ..backup.catalog import BackupSet, Catalog, tablespace_links
 from ..backup.config import BackupConfig
 from ..backup.pgbackrest import Archive, PgBackRest
 from ..backup.restore_plan import plan
+from ..backup.scratch import Scratch
 from ..backup.staging import move_wal, staged, wal_directory_of
 from ..backup.target import Target
 from ..common.errors import PghaError
@@ -23,7 +25,7 @@ from ..common.runner import Completed, run
 from ..postgres import pgdata
 from ..postgres.clone import locked, seal, utc_stamp
 from ..postgres.model import Lsn
-from ..postgres.pgdata_swap import drop_older, mark_standby, put_in_place
+from ..postgres.pgdata_swap import drop_older, put_in_place, relink
 from ..postgres.wal_files import start_of
 from .config import SiteConfig
 
@@ -62,6 +64,17 @@ class Repository(PgBackRest):
         segments = Archive(self, catalog).segments(Lsn(replayed))
         return start_of(max(segments), catalog.backups[-1].segment_bytes).value if segments else 0
 
+    def _restore_files(self, scratch: Scratch, backup: BackupSet, timeline: int) -> None:
+        """Nothing is replayed here, so this needs no mount namespace, in which ssh would distrust its own files."""
+        own, links = [scratch.place, *scratch.private.values()], tablespace_links(self.manifest(backup))
+        for directory in own:
+            directory.mkdir(mode=0o700, exist_ok=True)
+        words = ["restore", f"--set={backup.label}", f"--pg1-path={scratch.place}", f"--target-timeline={timeline}"]
+        words += [f"--tablespace-map={oid}={scratch.private[Path(path).resolve()]}" for oid, path in links.items()]
+        self.copy([*words, "--type=standby"], f"restoring {backup.label}", scratch.progress, watched=own)
+        for oid, path in links.items():
+            relink(scratch.place / "pg_tblspc" / oid, Path(path))
+
     def _restore(self, origin: Mapping[str, str], log: TextIO) -> str:
         config = self._config
         places = config.data_directory, config.bin_directory, config.config_directory, config.wal_directory
@@ -77,10 +90,8 @@ class Repository(PgBackRest):
             log.flush()
 
         with staged(own, self, backup, progress) as scratch:
-            scratch.restore(backup, planned.timeline)
+            self._restore_files(scratch, backup, planned.timeline)
             move_wal(scratch)
-            mark_standby(scratch.place)
-            (scratch.place / "recovery.signal").unlink(missing_ok=True)
         os.sync()
         seal(config.data, origin, wal_directory_of(own))
         return backup.label

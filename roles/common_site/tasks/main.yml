@@ -3,7 +3,7 @@
 - name: Install pgBackRest, to read the source's repository
   ansible.builtin.import_tasks: ../../common/tasks/install_packages.yml
   vars:
-    __common_packages: [pgbackrest, bubblewrap]
+    __common_packages: [pgbackrest]
   when: __common_site_peer.kind == 'repository'
 
 - name: Install pgha-site

@@ -7,11 +7,18 @@
 - name: Start the restored primary
   when: pgha_restored
   block:
+    - name: Check whether Patroni already has this data
+      ansible.builtin.stat:
+        path: /var/lib/pgha/patroni/verified
+        get_checksum: false
+      register: __stack_patroni_admitted
+
     # Patroni would prefer it to the configuration for a new cluster, and it is as old as the backup.
     - name: Remove the restored copy of the dynamic configuration
       ansible.builtin.file:
         path: "{{ postgresql_data_directory }}/patroni.dynamic.json"
         state: absent
+      when: not __stack_patroni_admitted.stat.exists
 
     - name: Run Patroni
       ansible.builtin.include_tasks: join.yml
