@@ -12,6 +12,10 @@
       ansible.builtin.meta: end_play
       when: (not pgha_config.databases and not pgha_config.users) or __pgha_follows
 
+    - name: Skip a node that a promotion has not reached
+      ansible.builtin.meta: end_host
+      when: inventory_hostname not in hostvars['localhost'].pgha_promotion.reached | default([inventory_hostname])
+
     - name: Find the primary
       ansible.builtin.import_tasks: tasks/find_primary.yml
 

@@ -80,7 +80,7 @@ from ..module_utils.common.site_state import Phase
 from ..module_utils.postgres import pgdata
 from ..module_utils.site import config as site_config
 from ..module_utils.site.config import SiteConfig
-from ..module_utils.site.copy import copy, manage
+from ..module_utils.site.copy import check_copy, copy, manage
 from ..module_utils.site.managers import manager_of
 from ..module_utils.site.promotion import Promotion, assess
 from ..module_utils.site.standby import Standby
@@ -99,13 +99,16 @@ def _promotion(config: SiteConfig) -> Promotion:
     return Promotion(config, Standby(config), manager_of(config), Survey(config.peer), progress, attended)
 
 
-def _long_work(params: dict[str, Any], config: SiteConfig) -> dict[str, Any]:
+def _long_work(params: dict[str, Any], config: SiteConfig, *, keeps_copy: bool) -> dict[str, Any]:
     promotes = params["state"] == "promoted"
 
     def job() -> dict[str, Any]:
         if promotes:
             return {"changed": True, "lines": _promotion(config).run(params["accept"])}
         accept = "collation_mismatch" in params["accept"]
+        if keeps_copy:
+            warnings = check_copy(config, Standby(config), accept_collations=accept)
+            return {"changed": False, "lines": [], "warnings": warnings}
         return copy(config, Standby(config), force=params["force"], accept_collations=accept)
 
     if promotes:
@@ -130,9 +133,10 @@ def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str
         standby = Standby(config)
         return {**unchanged, "changed": not check and standby.runs() and standby.drop_peer_slots()}
     has_copy = phase in (Phase.FOLLOWING, Phase.SUPERSEDED) and pgdata.has_data(config.data)
-    if state == "following" and has_copy and not detached.is_pending(config.file("job")):
+    keeps_copy = state == "following" and has_copy
+    if keeps_copy and not (config.state().unchecked or detached.is_pending(config.file("job"))):
         return unchanged
-    return {**unchanged, "changed": True} if check else _long_work(params, config)
+    return {**unchanged, "changed": not keeps_copy} if check else _long_work(params, config, keeps_copy=keeps_copy)
 
 
 def main() -> None:

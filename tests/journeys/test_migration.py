@@ -47,6 +47,11 @@ def _alter_system(sites, source, assignment):
     sites.primary.must_sql(source, f"ALTER SYSTEM SET {assignment}; SELECT pg_reload_conf();")
 
 
+def test_the_preflight_and_check_mode_pass_on_empty_servers(sites, source):
+    sites.standby.playbooks.must("preflight")
+    sites.standby.playbooks.must("deploy", "--check")
+
+
 def test_a_source_whose_disk_a_slot_could_fill_is_refused(sites, source):
     assert "max_slot_wal_keep_size is unlimited" in sites.standby.playbooks.run("deploy").output
     assert sites.primary.must_sql(source, "SELECT count(*) FROM pg_replication_slots") == "0"

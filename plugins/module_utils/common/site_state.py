@@ -60,6 +60,7 @@ class SiteState:
     :ivar term: that of the last promotion of a cluster that this node's data has seen.
     :ivar timeline: with ``end``, where the WAL ended when the node was released, or when its promotion was proven.
     :ivar superseded: the release is not a handover.
+    :ivar unchecked: the copy has yet to be compared with what this node offers.
     """
 
     phase: Phase = Phase.MANAGED
@@ -67,6 +68,7 @@ class SiteState:
     timeline: int = 0
     end: int = 0
     superseded: bool = False
+    unchecked: bool = False
 
 
 def read(directory: Path | None = None) -> SiteState:

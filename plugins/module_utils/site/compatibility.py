@@ -56,6 +56,11 @@ class Traits:
         return found[1] if found else self.version.partition(", ")[2]
 
     @property
+    def stanza(self) -> str:
+        """The stanza that its ``archive_command`` names; empty if it names none."""
+        return "".join(re.findall(r"--stanza[= ]+['\"]?([\w.-]+)", self.settings.get("archive_command", ""))[:1])
+
+    @property
     def preloaded(self) -> set[str]:
         """The names of the preloaded libraries."""
         return set(re.findall(r"(\w+)(?:\.so)?\W*(?:,|$)", self.settings.get("shared_preload_libraries", "")))

@@ -15,6 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, TypeVar
 
+from ..backup.config import is_configured
 from ..common.errors import PghaError
 from ..common.identity import acting_as
 from ..common.site_state import Phase, SiteState
@@ -73,7 +74,10 @@ def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bo
     source = traits.of_data(login)
     source = replace(source, size_bytes=0, configured=()) if copied else source
     own = traits.of_node(config, source)
-    if found := list(compatibility.problems(source, own, accept_collations=accept)):
+    found = list(compatibility.problems(source, own, accept_collations=accept))
+    if is_configured(config.cluster) and source.stanza == config.cluster:
+        found.append(f"it archives into the stanza {source.stanza}, as this cluster would: change pgha_cluster_name")
+    if found:
         raise PghaError(
             f"This node cannot run the data of {config.peer.name}:\n" + "\n".join(f"  - {one}" for one in found),
             next_step="correct this, and run the playbook again" if copied else NOT_COPIED,
@@ -164,7 +168,7 @@ def copy(
         raise PghaError(
             "This node's cluster was promoted, and its data is not replaced.", next_step="run the status playbook"
         )
-    host, warnings, complete = "", list[str](), not fresh
+    host, warnings, complete = "", list[str](), not (fresh or config.state().unchecked)
     if peer.kind != REPOSITORY:
         host = _source(config).host
         if fresh:
@@ -175,7 +179,7 @@ def copy(
         server.stop()
         if pgdata.in_use(config.data):
             raise PghaError(f"Another PostgreSQL runs in {config.data}.", next_step=f"stop it; {NOT_COPIED}")
-        config.store(state := SiteState(Phase.COPYING, before.term))
+        config.store(state := SiteState(Phase.COPYING, before.term, unchecked=not complete))
         server.configure(state, "")
     try:
         if peer.kind == CLUSTER and not force:
@@ -191,10 +195,19 @@ def copy(
             with acting_as(config.owner):
                 auto_conf.replace(config.data, "")
         config.store(replace(state, phase=Phase.FOLLOWING))
-    _wait_until_it_follows(config, server)
-    if not complete:
-        warnings += _owned(config, _compare, config.local, accept_collations, True)[0]
+    warnings += check_copy(config, server, accept_collations=accept_collations)
     return {"changed": True, "lines": [done], "warnings": list(dict.fromkeys(warnings))}
+
+
+def check_copy(config: SiteConfig, server: Standby, *, accept_collations: bool) -> list[str]:
+    """Wait until the node follows, and check what could not be before the copy; return the warnings."""
+    _wait_until_it_follows(config, server)
+    if not config.state().unchecked:
+        return []
+    warnings = _owned(config, _compare, config.local, accept_collations, True)[0]
+    with config.locked() as state:
+        config.store(replace(state, unchecked=False))
+    return warnings
 
 
 def manage(config: SiteConfig, server: Standby) -> bool:

@@ -151,7 +151,8 @@ class Site:
         self._standby.configure(state, upstream.host, slot=upstream.primary and upstream.bounded)
         if local and local.streaming:
             self._diverged, self._last["divergence"] = False, time.monotonic()
-        elif local and primary and state.phase is Phase.FOLLOWING and self._due("divergence"):
+            return upstream.position, ""
+        if local and primary and state.phase is Phase.FOLLOWING and self._due("divergence"):
             self._check_divergence(primary, local)
         return upstream.position, DIVERGED if self._diverged else "".join(self._standby.log().splitlines()[-1:])
 

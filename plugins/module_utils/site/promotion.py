@@ -78,6 +78,11 @@ def assess(config: SiteConfig, answers: Sequence[Answer], local: Local, accept: 
     :raises PghaError: a precondition fails.
     """
     peer, flags = config.peer, f"-e pgha_accept={','.join(DISASTER)}"
+    if config.state().unchecked:
+        raise PghaError(
+            f"The deploy has not confirmed that {config.name} can run this data.",
+            next_step="run the deploy playbook, which names what is missing. Nothing was changed.",
+        )
     writable = next((one for one in answers if one.primary), None)
     if set(DISASTER) <= set(accept):
         if writable:

@@ -77,6 +77,19 @@ def test_wal_that_has_not_arrived_blocks_the_promotion(monkeypatch):
         assert b.phase is Phase.FOLLOWING
 
 
+def test_a_released_source_can_be_promoted_again(monkeypatch):
+    with local_sites() as (a, b), a.service(), b.service():
+        must_follow(a, b)
+        with monkeypatch.context() as patch:
+            patch.setattr(promotion.protocol, "lacking", lambda *_arguments: "it has failed")
+            with pytest.raises(PghaError, match="it has failed"):
+                b.promotion().run([])
+        wait_until(lambda: (local := b.standby.local()) and "following" in local.announced, 30, "b is released again")
+        a.promotion().run([])
+        a.server.sql(INSERT)
+        b.must_have(10)
+
+
 def test_a_source_that_crashes_during_its_release_sends_the_rest_as_a_standby(monkeypatch):
     with local_sites() as (a, b):
 
@@ -170,7 +183,21 @@ def test_a_database_that_the_role_cannot_read_is_checked_on_the_copy():
         a.server.sql("CREATE DATABASE closed", "REVOKE CONNECT ON DATABASE closed FROM PUBLIC")
         a.server.must("psql", "-d", "closed", "-c", "UPDATE pg_extension SET extname = 'exotic'")
         assert traits.of_data(b.config.peer.login(str(a.server.directory))).unread == ("closed",)
-        with pytest.raises(PghaError, match="lacks the extension exotic"):
+        for attempt in (b.copy, lambda: copy.check_copy(b.config, b.standby, accept_collations=False)):
+            with pytest.raises(PghaError, match="lacks the extension exotic"):
+                attempt()
+        a.server.stop()
+        with pytest.raises(PghaError, match="has not confirmed"):
+            b.promotion().run(promotion.DISASTER)
+
+
+def test_a_source_that_archives_into_this_clusters_stanza_is_refused(monkeypatch):
+    with local_sites(**FOREIGN) as (a, b):
+        monkeypatch.setattr(copy, "is_configured", lambda _cluster: True)
+        a.server.sql("GRANT pg_read_all_settings TO replicator")
+        a.server.stop()
+        a.server.start("archive_command = 'pgbackrest --stanza=b archive-push %p'")
+        with pytest.raises(PghaError, match="archives into the stanza b"):
             b.copy()
 
 
