@@ -92,7 +92,7 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __pgha_taken_over.lines }}"
-      when: __pgha_taken_over is changed
+      when: pgha_restored and __pgha_promotion.promote
 
     - name: Complete the start of the primary
       ansible.builtin.include_role:

@@ -166,7 +166,7 @@ class Cluster:
     def instances(self) -> dict[str, tuple[str, str]]:
         """Return each node's role and the start time of its postmaster, which a restart or failover changes."""
         started = "SELECT pg_postmaster_start_time()"
-        return {one.name: (self.node_state(one).role, self.sql(one, started)) for one in self.servers()}
+        return {one.name: (self.node_state(one).role, self.must_sql(one, started)) for one in self.servers()}
 
     def primary(self) -> Server:
         """Return the primary; there must be exactly one."""

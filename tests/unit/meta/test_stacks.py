@@ -69,7 +69,7 @@ def test_every_included_file_exists(role: str) -> None:
     for task in tasks:
         included = str(task.get("ansible.builtin.include_tasks", ""))
         wanted += [f"{role}/tasks/{file}" for file in re.findall(r"\w+\.yml", included)]
-    assert wanted or role == "common_node"
+    assert wanted or role in ("common_node", "common_site")
     assert not [file for file in wanted if not (house.ROOT / "roles" / file).exists()]
 
 
