@@ -34,6 +34,18 @@ FOREIGN = {"kind": config.POSTGRESQL, "catalog_user": ""}
 INSERT = "INSERT INTO t SELECT generate_series(1, 10)"
 
 
+@pytest.fixture
+def ours():
+    with local_sites() as sites:
+        yield sites
+
+
+@pytest.fixture
+def foreign():
+    with local_sites(**FOREIGN) as sites:
+        yield sites
+
+
 def must_follow(a, b):
     wait_until(lambda: a.view.get("followers") is not None, 30, "the source announces itself")
     b.copy()
@@ -65,8 +77,9 @@ def test_there_and_back_with_an_apply_delay_and_a_failure_after_the_proof(monkey
             assert a.config.state().term > b.config.state().term > 0
 
 
-def test_wal_that_has_not_arrived_blocks_the_promotion(monkeypatch):
-    with local_sites() as (a, b), a.service(), b.service():
+def test_wal_that_has_not_arrived_blocks_the_promotion(ours, monkeypatch):
+    a, b = ours
+    with a.service(), b.service():
         must_follow(a, b)
         elsewhere = Answer("a1", announcement=Announcement("a", 1, 1, "following", Position(2, Lsn(1))))
         monkeypatch.setattr(promotion.Promotion, "_take_over", lambda _run: [elsewhere])
@@ -77,8 +90,9 @@ def test_wal_that_has_not_arrived_blocks_the_promotion(monkeypatch):
         assert b.phase is Phase.FOLLOWING
 
 
-def test_a_released_source_can_be_promoted_again(monkeypatch):
-    with local_sites() as (a, b), a.service(), b.service():
+def test_a_released_source_can_be_promoted_again(ours, monkeypatch):
+    a, b = ours
+    with a.service(), b.service():
         must_follow(a, b)
         with monkeypatch.context() as patch:
             patch.setattr(promotion.protocol, "lacking", lambda *_arguments: "it has failed")
@@ -132,8 +146,9 @@ def test_a_lost_source_is_stopped_when_it_returns_and_rewound():
 
 
 @pytest.mark.parametrize("archives", [False, True])
-def test_a_foreign_source_must_have_shut_down_cleanly(monkeypatch, archives):
-    with local_sites(**FOREIGN) as (a, b), b.service():
+def test_a_foreign_source_must_have_shut_down_cleanly(foreign, monkeypatch, archives):
+    a, b = foreign
+    with b.service():
         monkeypatch.setattr(promotion, "_refuses", lambda _host, _port: not a.standby.runs())
         a.server.sql("ALTER SYSTEM SET archive_command = 'true'")
         b.copy()
@@ -153,8 +168,9 @@ def test_a_foreign_source_must_have_shut_down_cleanly(monkeypatch, archives):
         assert b.server.sql("SELECT count(*), pg_is_in_recovery() FROM t") == "10|f"
 
 
-def test_a_promotion_that_no_playbook_waits_for_is_abandoned():
-    with local_sites() as (a, b), a.service(), b.service():
+def test_a_promotion_that_no_playbook_waits_for_is_abandoned(ours):
+    a, b = ours
+    with a.service(), b.service():
         must_follow(a, b)
         with pytest.raises(PghaError, match="Not promoted"):
             replace(b.promotion(), attended=lambda: False).run([])
@@ -178,8 +194,9 @@ def test_a_source_is_refused_before_anything_is_copied(statement, why):
         assert not b.server.data.exists() and a.server.sql("SELECT count(*) FROM pg_replication_slots") == "0"
 
 
-def test_a_database_that_the_role_cannot_read_is_checked_on_the_copy():
-    with local_sites(**FOREIGN) as (a, b), b.service():
+def test_a_database_that_the_role_cannot_read_is_checked_on_the_copy(foreign):
+    a, b = foreign
+    with b.service():
         a.server.sql("CREATE DATABASE closed", "REVOKE CONNECT ON DATABASE closed FROM PUBLIC")
         a.server.must("psql", "-d", "closed", "-c", "UPDATE pg_extension SET extname = 'exotic'")
         assert traits.of_data(b.config.peer.login(str(a.server.directory))).unread == ("closed",)
@@ -201,8 +218,9 @@ def test_a_source_that_archives_into_this_clusters_stanza_is_refused(monkeypatch
             b.copy()
 
 
-def test_a_slot_is_given_up_when_nothing_limits_it_and_a_manual_promotion_is_stopped():
-    with local_sites(**FOREIGN) as (a, b), b.service():
+def test_a_slot_is_given_up_when_nothing_limits_it_and_a_manual_promotion_is_stopped(foreign):
+    a, b = foreign
+    with b.service():
         b.copy()
         a.server.sql("ALTER SYSTEM SET max_slot_wal_keep_size = -1", "SELECT pg_reload_conf()", INSERT)
         wait_until(lambda: a.server.sql("SELECT count(*) FROM pg_replication_slots") == "0", 60, "it is dropped")
