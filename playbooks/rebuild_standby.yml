@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Makes a node a standby of the current primary again: the old primary after a failover, or any standby after a long outage.
 # Without pgha_target it rebuilds every node that needs it, one at a time. Diverged data is kept next to the data directory.
+# On a standby cluster, it rebuilds the nodes from the source.
 #
 #   ansible-playbook -i <inventory> playbooks/rebuild_standby.yml [-e pgha_target=n1] [-e pgha_rebuild=clone]
 - name: Read the inventory
