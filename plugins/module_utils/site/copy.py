@@ -48,7 +48,7 @@ def _source(config: SiteConfig) -> Answer:
     survey.close()
     primary = primary_of(answers)
     if primary is None:
-        states = [f"{one.host}: {one.error or ('a primary' if one.primary else 'a standby')}" for one in answers]
+        states = [one.summary for one in answers]
         allow = (
             f"deploy {peer.name} with pgha_standby_cluster" if peer.kind == CLUSTER else "check its pg_hba.conf"
         ) + f", and see docs/guides/standby-cluster.md; {NOT_COPIED}"

@@ -134,7 +134,7 @@ class Site:
         if primary is None and state.phase is Phase.PROMOTING and local and end > local.received:
             upstream = next(one for one in answers if one.host == host)
         if upstream is None:
-            states = (f"{one.host}: {one.error or ('a primary' if one.primary else 'a standby')}" for one in answers)
+            states = (one.summary for one in answers)
             return None, f"the source has not exactly one primary with this data ({'; '.join(states)})"
         if upstream.primary and upstream.would_wait_for(config.slot):
             self._standby.configure(state, "")

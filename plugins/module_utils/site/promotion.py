@@ -38,6 +38,11 @@ OPERATOR_SECONDS = 3600.0
 AGAIN = "fix the cause, and run promote_cluster.yml again"
 
 
+def _accepts_loss(accept: Collection[str]) -> bool:
+    """Whether the user has given both flags, without which no promotion may lose a commit."""
+    return set(DISASTER) <= set(accept)
+
+
 def _planned_blocker(config: SiteConfig, answers: Sequence[Answer], local: Local) -> str:
     peer, primary = config.peer, protocol.primary_of(answers, local.system_identifier)
     if peer.kind == REPOSITORY:
@@ -84,7 +89,7 @@ def assess(config: SiteConfig, answers: Sequence[Answer], local: Local, accept: 
             next_step="run the deploy playbook, which names what is missing. Nothing was changed.",
         )
     writable = next((one for one in answers if one.primary), None)
-    if set(DISASTER) <= set(accept):
+    if _accepts_loss(accept):
         if writable:
             raise PghaError(
                 f"The source is not down: {writable.host} accepts writes.",
@@ -210,7 +215,7 @@ class Promotion:
 
     def _prove(self, accept: Collection[str]) -> SiteState:
         """Return the state ``finishing``, which is stored, with the standby stopped."""
-        config, disaster = self.config, set(DISASTER) <= set(accept)
+        config, disaster = self.config, _accepts_loss(accept)
         with config.locked() as state:
             config.store(state := replace(state, phase=Phase.PROMOTING))
             self.standby.configure(state)
@@ -249,7 +254,7 @@ class Promotion:
                 with config.locked() as left:
                     if left.phase is Phase.PROMOTING:
                         config.store(replace(left, phase=Phase.FOLLOWING))
-            lines += [received.last_commit(config)] if set(DISASTER) <= set(accept) else []
+            lines += [received.last_commit(config)] if _accepts_loss(accept) else []
         if state.phase is Phase.FINISHING:
             self.progress("ending recovery")
             self.standby.end_recovery(state)

@@ -90,6 +90,11 @@ class Answer:
     logical_slots: tuple[str, ...] = ()
 
     @property
+    def summary(self) -> str:
+        """Its host and its role, or why it did not answer, for a message."""
+        return f"{self.host}: {self.error or ('a primary' if self.primary else 'a standby')}"
+
+    @property
     def state(self) -> str:
         """The state that it announces; empty if it does not."""
         return self.announcement.state if self.announcement else ""
