@@ -14,3 +14,6 @@ bugfixes:
   - >-
     upgrade - from before PostgreSQL 17, subscriptions lose their list of tables and discard changes once they are enabled. The upgrade is
     now refused without ``pgha_accept=subscription_reset``, and names the steps that restore them.
+  - >-
+    upgrade - on ``vote`` and ``keepalived``, systemd could stop the server that ``pg_upgrade`` had just started on a busy node, so the
+    upgrade failed and was rolled back.

@@ -11,6 +11,13 @@ EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,), COMPANY_NAME
 OLD_PACKAGES = (
     "cd /etc/apt && sed -n '1s/trixie/bookworm/w sources.list.d/previous.list' sources.list && apt-get -qq update"
 )
+SLOW_STOP = """
+[Service]
+ExecStop=
+ExecStop=-/usr/bin/timeout 3 sh -c 'until [ -s /var/lib/postgresql/15/main/postmaster.pid ]; do sleep 0.02; done'
+ExecStop=/usr/bin/pg_ctlcluster --skip-systemctl-redirect -m fast 15-main stop
+"""
+"""systemd runs the stop command after PostgreSQL has exited. On a busy node it may find pg_upgrade's server."""
 
 
 def test_deploy(cluster, application):
@@ -31,6 +38,8 @@ def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, app
 
 
 def test_upgrade(cluster, application):
+    drop_in = "/etc/systemd/system/postgresql@15-main.service.d/slow.conf"
+    assert cluster.primary().ssh(f"cat > {drop_in} && systemctl daemon-reload", stdin=SLOW_STOP).rc == 0
     with application.step("upgrade") as run:
         output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
         run.primary_is(run.primary)

@@ -154,16 +154,21 @@ def flush(places: Places) -> None:
     checkpoint(places.login)
 
 
-def link(upgrade: Upgrade, standbys: list[str]) -> tuple[str, list[str]]:
-    """Stop the primary and upgrade its data; return the checkpoint that the standbys must have, and the warnings."""
-    if catalogs.ask(upgrade.old, "SELECT pg_is_in_recovery()")[0][0]:
+def stop_primary(old: Places, standbys: list[str]) -> str:
+    """Stop the primary; return the option that :func:`link` needs."""
+    if catalogs.ask(old, "SELECT pg_is_in_recovery()")[0][0]:
         raise PghaError("This node is no longer the primary.")
-    room = _lock_room(upgrade.old)
-    stop(upgrade.old, standbys)
+    room = _lock_room(old)
+    stop(old, standbys)
+    return room
+
+
+def link(upgrade: Upgrade, lock_room: str) -> tuple[str, list[str]]:
+    """Upgrade the stopped primary; return the checkpoint that the standbys must have, and the warnings."""
     control = control_of(upgrade.old)
     if control.state is not State.PRIMARY_STOPPED:
         raise PghaError(f"PostgreSQL did not shut down cleanly: it is {control.state.value}.")
-    return str(control.checkpoint_lsn), _pg_upgrade(upgrade, for_dump=room)
+    return str(control.checkpoint_lsn), _pg_upgrade(upgrade, for_dump=lock_room)
 
 
 def undo(upgrade: Upgrade) -> None:

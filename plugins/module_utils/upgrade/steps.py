@@ -88,7 +88,12 @@ class Node:
 
     def link(self) -> dict[str, Any]:
         """Stop and upgrade the primary; return its last ``checkpoint``, and ``warnings``."""
-        checkpoint, warnings = as_owner(link.link, self.upgrade, self.standbys)
+        lock_room = as_owner(link.stop_primary, self.upgrade.old, self.standbys)
+        if self.agent:
+            # systemd runs the unit's stop command after the postmaster has exited. It would stop pg_upgrade's server.
+            argv = ["systemctl", "stop", f"postgresql@{self.upgrade.old.instance}.service"]
+            output_of(argv, "PostgreSQL's unit did not stop.", timeout=START_SECONDS)
+        checkpoint, warnings = as_owner(link.link, self.upgrade, lock_room)
         if self.standbys:
             as_owner(standby.pack, self.upgrade, self.bundle)
         return {"checkpoint": checkpoint, "warnings": warnings}

@@ -45,7 +45,7 @@ def test_more_tables_than_locks_are_upgraded_and_partitioned_ones_analysed(monke
         with pytest.raises(AssertionError, match="out of shared memory"):
             server.must("pg_dump", "--schema-only")
         as_owner(link._initdb, upgrade)
-        assert as_owner(link.link, upgrade, [])[1] == []
+        assert as_owner(link.link, upgrade, as_owner(link.stop_primary, upgrade.old, []))[1] == []
         # After a rollback, higher limits would stop the standbys.
         as_owner(link.undo, Upgrade(upgrade.old, Places(**{**vars(upgrade.new), "data_directory": "/nonexistent/x"})))
         assert pgdata.control(server.data, server.bin).as_result()["settings"]["max_locks_per_transaction"] == 10
