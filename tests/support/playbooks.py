@@ -12,6 +12,7 @@ import re
 import subprocess
 import sys
 import tempfile
+import textwrap
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -59,6 +60,12 @@ class PlaybookResult:
     def errors(self) -> str:
         """Ansible's error lines."""
         return "\n".join(line for line in self.output.splitlines() if line.startswith(("[ERROR]", "fatal:", "failed:")))
+
+    @property
+    def first_failure(self) -> str:
+        """The result of the first failed task, in few lines."""
+        found = re.search(r"(?m)^(?:fatal|failed): .*(?:\n(?: .*)?)*", self.output)
+        return textwrap.fill(" ".join(found[0].split()), 600, max_lines=4) if found else ""
 
     @property
     def changes(self) -> list[str]:
@@ -125,7 +132,8 @@ class Playbooks:
         """Run a playbook that must succeed."""
         result = self.run(playbook, *options, **variables)
         # Errors first, because the summary shows only the beginning of a long message.
-        assert result.rc == 0, f"{playbook} failed with {result.rc}:\n{result.errors}\n{result.output[-6000:]}"
+        details = "\n".join((result.first_failure, result.errors, result.output[-6000:]))
+        assert result.rc == 0, f"{playbook} failed with {result.rc}:\n{details}"
         return result
 
     def interrupted(self, playbook: str, task: str, **variables: Any) -> bool:
