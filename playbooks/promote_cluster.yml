@@ -71,11 +71,22 @@
         tasks_from: halt
       when: __pgha_promotion.halt
 
+    - name: Catch up with the source while it still runs
+      pgha.cluster._site:
+        state: promoted
+        accept: "{{ pgha_config.accept }}"
+        token: "{{ now(utc=true).isoformat() }}"
+      register: __pgha_caught_up
+      until: __pgha_caught_up.finished | default(true) or __pgha_caught_up.awaits_operator
+      retries: 1000000
+      delay: 0
+      when: pgha_restored and __pgha_promotion.promote and pgha_config.peer.kind == 'postgresql' and 'source_down' not in pgha_config.accept
+
     - name: Ask for the source to be stopped
       ansible.builtin.debug:
         msg:
           - "Stop PostgreSQL on {{ pgha_config.peer.hosts | join(', ') }} now, with a fast shutdown, and keep it from starting."
-      when: pgha_restored and __pgha_promotion.halt and pgha_config.peer.kind == 'postgresql' and 'source_down' not in pgha_config.accept
+      when: __pgha_caught_up.awaits_operator | default(false)
 
     - name: Take over from the source
       pgha.cluster._site:

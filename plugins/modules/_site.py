@@ -59,6 +59,10 @@ progress:
   description: How far it is.
   returned: while the work goes on
   type: str
+awaits_operator:
+  description: The promotion has caught up, and waits for a foreign source to be stopped.
+  returned: while the work goes on
+  type: bool
 lines:
   description: The plan, or what was done.
   returned: when the work is finished
@@ -82,7 +86,7 @@ from ..module_utils.site import config as site_config
 from ..module_utils.site.config import SiteConfig
 from ..module_utils.site.copy import check_copy, copy, manage
 from ..module_utils.site.managers import manager_of
-from ..module_utils.site.promotion import Promotion, assess
+from ..module_utils.site.promotion import STOP_THE_SOURCE, Promotion, assess
 from ..module_utils.site.standby import Standby
 from ..module_utils.site.survey import Survey
 
@@ -116,8 +120,8 @@ def _long_work(params: dict[str, Any], config: SiteConfig, *, keeps_copy: bool) 
     key = json.dumps([params[name] for name in ("state", "force", "accept")])
     if (found := detached.follow(config.file("job"), key, job, WAIT_SECONDS, params["token"])) is not None:
         return {**found, "finished": True}
-    progress = config.file("progress") if promotes else pgdata.beside(config.data, "progress")
-    return {"changed": True, "finished": False, "progress": last_line(progress)}
+    progress = last_line(config.file("progress") if promotes else pgdata.beside(config.data, "progress"))
+    return {"changed": True, "finished": False, "progress": progress, "awaits_operator": STOP_THE_SOURCE in progress}
 
 
 def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str, Any]:

@@ -13,11 +13,9 @@ from ansible_collections.pgha.cluster.tests.support import plain_source, steps
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.sites import (
-    Sites,
     entry_of,
     must_be_standby_cluster,
     must_follow,
-    second_site,
     site_of,
 )
 
@@ -27,14 +25,8 @@ ARCHIVE = "/var/lib/postgresql/old-archive"
 
 
 @pytest.fixture(scope="module")
-def sites(cluster, application):
-    with second_site(cluster, SECOND) as second:
-        application.hosts = f"{cluster.servers()[0].address},{entry_of(second)}"
-        yield Sites(application, second)
-
-
-@pytest.fixture(scope="module")
 def source(sites):
+    sites.application.hosts = f"{sites.primary.servers()[0].address},{entry_of(sites.standby)}"
     server = plain_source.install(sites.application, (sites.primary.prefix, sites.standby.prefix), "locales")
     plain_source.declare_application(sites.standby, sites.application)
     certificate = server.must("cat /etc/ssl/certs/ssl-cert-snakeoil.pem")
@@ -112,17 +104,17 @@ def test_an_abandoned_promotion_does_not_happen_later(sites, source):
 def test_move(sites, source):
     standby = sites.standby
     argv = standby.playbooks.argv("promote_cluster", pgha_confirm=standby.cluster_name)
-    with sites.traffic("migration") as traffic, (standby.work / "promotion.log").open("w+") as log:
+    output = standby.work / "promotion.log"
+    with sites.traffic("migration") as traffic, output.open("w") as log:
         began = time.monotonic()
         with subprocess.Popen(
             argv, env=standby.playbooks.environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log
         ) as run:
-            asked = "grep -q 'stop the source now' /var/lib/pgha-site/progress"
-            for server in standby.servers():
-                server.must("rm -f /var/lib/pgha-site/progress")
-            wait_until(lambda: any(server.ssh(asked).rc == 0 for server in standby.servers()), 300, "it asks")
+            wait_until(lambda: "now, with a fast shutdown" in output.read_text(), 300, "it asks")
+            waits = "grep -q 'stop the source now' /var/lib/pgha-site/progress"
+            assert any(server.ssh(waits).rc == 0 for server in standby.servers()), "it asks before it has caught up"
             source.must("systemctl stop postgresql@15-main")
-        assert run.returncode == 0, (standby.work / "promotion.log").read_text()[-4000:]
+        assert run.returncode == 0, output.read_text()[-4000:]
         sites.swap()
         traffic.wait_writes(time.monotonic(), steps.OUTAGE_SECONDS, "clients commit on the new cluster")
         print(f"migration: write outage {traffic.outages(began)[0]:.1f} s")

@@ -35,6 +35,7 @@ POLL_SECONDS = 0.1
 STALLED_SECONDS = 60.0
 RELEASE_SECONDS = 900.0
 OPERATOR_SECONDS = 3600.0
+STOP_THE_SOURCE = "stop the source now"
 AGAIN = "fix the cause, and run promote_cluster.yml again"
 
 
@@ -195,7 +196,7 @@ class Promotion:
 
     def _await_operator(self) -> None:
         def running() -> str:
-            return "stop the source now" * bool(_not_stopped(self.config, self.survey.answers()))
+            return STOP_THE_SOURCE * bool(_not_stopped(self.config, self.survey.answers()))
 
         self._wait(running, OPERATOR_SECONDS)
         self._wait(lambda: "the stream has not ended" * self.local().streaming, STALLED_SECONDS)
@@ -216,6 +217,8 @@ class Promotion:
     def _prove(self, accept: Collection[str]) -> SiteState:
         """Return the state ``finishing``, which is stored, with the standby stopped."""
         config, disaster = self.config, _accepts_loss(accept)
+        # The last line of an abandoned run asks the operator to stop the source.
+        self.progress("checking the source")
         with config.locked() as state:
             config.store(state := replace(state, phase=Phase.PROMOTING))
             self.standby.configure(state)
