@@ -38,7 +38,10 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
     "pgha_is_standby": ("1 if the node answers /replica.", lambda state: state.role == STANDBY),
     "pgha_is_sync_standby": ("1 if the node answers /sync.", lambda state: state.synchronous),
     "pgha_service_running": ("1 if the node answers /health.", lambda state: state.service.state in (PRIMARY, STANDBY)),
-    "pgha_manager_running": ("1 if the cluster manager answers.", lambda state: state.manager.running),
+    "pgha_manager_running": (
+        "1 if the cluster manager answers; always 1 on a standby cluster.",
+        lambda state: state.manager.running,
+    ),
     "pgha_quorum": ("1 if the node has quorum.", lambda state: state.manager.quorum),
     "pgha_paused": ("1 if maintenance mode is on.", lambda state: state.manager.paused),
     "pgha_redundant": ("1 if a node could take over from the primary.", lambda state: state.redundant),
