@@ -11,6 +11,7 @@ from collections.abc import Iterator
 import pytest
 from ansible_collections.pgha.cluster.tests.support.application import Application, application_on
 from ansible_collections.pgha.cluster.tests.support.examples import Example, ExampleCluster, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.sites import Sites, second_site
 
 APPLICATIONS: list[Application] = []
 
@@ -40,6 +41,13 @@ def application(cluster: ExampleCluster) -> Iterator[Application]:
     with application_on(cluster) as application:
         APPLICATIONS.append(application)
         yield application
+
+
+@pytest.fixture(scope="module")
+def sites(request: pytest.FixtureRequest, application: Application) -> Iterator[Sites]:
+    """That cluster, and the empty servers of the journey's SECOND at another site."""
+    with second_site(application.cluster, request.module.SECOND) as second:
+        yield Sites(application, second)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

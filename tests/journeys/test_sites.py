@@ -8,17 +8,14 @@ from __future__ import annotations
 import contextlib
 import time
 
-import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
 from ansible_collections.pgha.cluster.tests.support import faults, health, steps
 from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.sites import (
     IDENTITY,
-    Sites,
     must_be_standby_cluster,
     must_follow,
-    second_site,
     site_of,
     stated_commit,
 )
@@ -26,12 +23,6 @@ from ansible_collections.pgha.cluster.tests.support.sites import (
 EXAMPLE = Example("vote", "jsitea", "10.173", additions=(BACKUPS,))
 SECOND = Example("vote", "jsiteb", "10.174", additions=(BACKUPS,))
 DIVERGED = "ls /var/lib/postgresql/*/main.pgha-diverged-*/"
-
-
-@pytest.fixture(scope="module")
-def sites(cluster, application):
-    with second_site(cluster, SECOND) as second:
-        yield Sites(application, second)
 
 
 def test_deploy(sites):
@@ -108,15 +99,7 @@ def test_there(sites):
 
 
 def test_the_old_site_stays_a_standby_cluster_across_a_power_cut(sites):
-    with sites.traffic("reboot") as traffic:
-        for server in sites.standby.servers():
-            server.power_cut()
-        for server in sites.standby.servers():
-            server.power_on()
-        must_follow(sites.standby, sites.primary)
-    traffic.check_guarantees(sites.primary.rows(traffic))
-    sites.standby.playbooks.must("deploy")
-    must_be_standby_cluster(sites.standby)
+    sites.must_stay_standby_cluster()
 
 
 def test_and_back(sites):

@@ -5,24 +5,15 @@
 
 from __future__ import annotations
 
-import pytest
 from ansible_collections.pgha.cluster.tests.support import steps
 from ansible_collections.pgha.cluster.tests.support.examples import Example
 from ansible_collections.pgha.cluster.tests.support.sites import (
-    Sites,
     must_be_standby_cluster,
     must_follow,
-    second_site,
 )
 
 EXAMPLE = Example("pacemaker", "jsitepaca", "10.175")
 SECOND = Example("pacemaker", "jsitepacb", "10.176")
-
-
-@pytest.fixture(scope="module")
-def sites(cluster, application):
-    with second_site(cluster, SECOND) as second:
-        yield Sites(application, second)
 
 
 def test_deploy(sites):
@@ -41,15 +32,7 @@ def test_there(sites):
 
 
 def test_the_old_site_stays_a_standby_cluster_across_a_power_cut_and_a_deploy(sites):
-    with sites.traffic("reboot") as traffic:
-        for server in sites.standby.servers():
-            server.power_cut()
-        for server in sites.standby.servers():
-            server.power_on()
-        must_follow(sites.standby, sites.primary)
-        sites.standby.playbooks.must("deploy", pgha_thorough=True)
-    traffic.check_guarantees(sites.primary.rows(traffic))
-    must_be_standby_cluster(sites.standby)
+    sites.must_stay_standby_cluster(pgha_thorough=True)
 
 
 def test_and_back(sites):

@@ -10,9 +10,7 @@ from ansible_collections.pgha.cluster.tests.support import faults, plain_source,
 from ansible_collections.pgha.cluster.tests.support.examples import PROXIES, Example
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 from ansible_collections.pgha.cluster.tests.support.sites import (
-    Sites,
     must_be_standby_cluster,
-    second_site,
     site_of,
     stated_commit,
 )
@@ -22,12 +20,6 @@ SECOND = Example("vote", "jsiterepob", "10.184", additions=(PROXIES,))
 AS_POSTGRES = "cd / && runuser -u postgres --"
 CONFIGURATION = r"[global]\nstart-fast=y\ncompress-type=lz4\n[old]\npg1-path=/var/lib/postgresql/15/main\n"
 FILES = "cd /var/lib/pgbackrest && find . -type f -exec sha1sum {} + | sort | sha1sum"
-
-
-@pytest.fixture(scope="module")
-def sites(cluster, application):
-    with second_site(cluster, SECOND) as second:
-        yield Sites(application, second)
 
 
 @pytest.fixture(scope="module")

@@ -107,6 +107,18 @@ class Sites:
             "promote_cluster", *options, pgha_confirm=self.standby.cluster_name, **variables
         )
 
+    def must_stay_standby_cluster(self, **variables: Any) -> None:
+        """Cut the power of the standby cluster's nodes under load, and deploy it with these variables."""
+        with self.traffic("reboot") as traffic:
+            for server in self.standby.servers():
+                server.power_cut()
+            for server in self.standby.servers():
+                server.power_on()
+            must_follow(self.standby, self.primary)
+            self.standby.playbooks.must("deploy", **variables)
+        traffic.check_guarantees(self.primary.rows(traffic))
+        must_be_standby_cluster(self.standby)
+
     def must_give_up(self) -> None:
         """Remove the standby cluster as the guide says. The source keeps no slot for it."""
         self.standby.playbooks.must("remove_cluster", pgha_confirm=self.standby.cluster_name)

@@ -61,7 +61,7 @@ class SiteConfig:
     :ivar manager: ``agent``, ``pacemaker`` or ``patroni``.
     :ivar unit: the unit under which pgha-agent runs PostgreSQL.
     :ivar rewinds: a node that is ahead of the source's new primary rewinds itself.
-    :ivar owner: the operating system user of PostgreSQL; empty for the current one.
+    :ivar owner: the operating system user of PostgreSQL.
     """
 
     cluster: str

@@ -10,10 +10,9 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from ..backup.config import is_configured
 from ..common.errors import PghaError
@@ -33,12 +32,6 @@ from .survey import Survey
 
 STALLED_SECONDS = 120.0
 NOT_COPIED = "correct this, and run the playbook again. Nothing was copied."
-Result = TypeVar("Result")
-
-
-def _owned(config: SiteConfig, step: Callable[..., Result], *arguments: Any) -> Result:
-    """Run a function of the configuration as the owner of PostgreSQL."""
-    return as_owner(step, config, *arguments) if config.owner else step(config, *arguments)
 
 
 def _source(config: SiteConfig) -> Answer:
@@ -172,7 +165,7 @@ def copy(
     if peer.kind != REPOSITORY:
         host = _source(config).host
         if fresh:
-            warnings, complete = _owned(config, _compare, peer.login(host), accept_collations, False)
+            warnings, complete = as_owner(_compare, config, peer.login(host), accept_collations, False)
     with config.locked() as before:
         if before.phase in (Phase.RELEASING, Phase.PROMOTING, Phase.FINISHING, Phase.PROMOTED):
             raise PghaError(f"A promotion is in progress ({before.phase}).", next_step="run promote_cluster.yml again")
@@ -184,7 +177,7 @@ def copy(
     try:
         if peer.kind == CLUSTER and not force:
             _shut_down_cleanly(config, server)
-        done = _owned(config, _from_server, host, force, clone) if host else _owned(config, _from_repository)
+        done = as_owner(_from_server, config, host, force, clone) if host else as_owner(_from_repository, config)
     except standby.CloneNotAllowedError:
         with config.locked():
             config.store(replace(state, phase=Phase.COPYING if pgdata.half_rewound(config.data) else before.phase))
@@ -204,7 +197,7 @@ def check_copy(config: SiteConfig, server: Standby, *, accept_collations: bool) 
     _wait_until_it_follows(config, server)
     if not config.state().unchecked:
         return []
-    warnings = _owned(config, _compare, config.local, accept_collations, True)[0]
+    warnings = as_owner(_compare, config, config.local, accept_collations, True)[0]
     with config.locked() as state:
         config.store(replace(state, unchecked=False))
     return warnings

@@ -39,7 +39,7 @@ class Repository(PgBackRest):
 
     def _as_owner(self, argv: Sequence[str], *, timeout: float, **_more: Any) -> Completed:
         """Root may be denied a mounted repository, and must leave no file that postgres cannot write."""
-        switch = ["runuser", "-u", self._config.owner, "--"] * bool(self._config.owner and os.geteuid() == 0)
+        switch = ["runuser", "-u", self._config.owner, "--"] * (os.geteuid() == 0)
         return run([*switch, *argv], timeout=timeout)
 
     def argv(self, command: str, *words: str) -> list[str]:

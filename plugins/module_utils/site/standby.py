@@ -222,7 +222,7 @@ class Standby:
             "default_transaction_read_only": "off",
             "exit_on_error": "on",
         }
-        argv = ["runuser", "-u", config.owner, "--"] * bool(config.owner)
+        argv = ["runuser", "-u", config.owner, "--"]
         argv += ["env", "--chdir=/", str(config.binaries / "postgres"), "--single", "-D", str(data)]
         argv += [*(word for name, value in settings.items() for word in ("-c", f"{name}={value}")), "postgres"]
         role = config.peer.user.replace('"', '""')
