@@ -45,6 +45,11 @@ class Places:
         return f"{self.version}-{self.cluster}"
 
     @property
+    def unit(self) -> str:
+        """Debian's systemd unit."""
+        return f"postgresql@{self.instance}.service"
+
+    @property
     def login(self) -> dict[str, object]:
         """The parameters of the superuser's connection."""
         return {"host": "/var/run/postgresql", "port": self.port, "user": "postgres"}

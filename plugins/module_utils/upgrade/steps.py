@@ -91,7 +91,7 @@ class Node:
         lock_room = as_owner(link.stop_primary, self.upgrade.old, self.standbys)
         if self.agent:
             # systemd runs the unit's stop command after the postmaster has exited. It would stop pg_upgrade's server.
-            argv = ["systemctl", "stop", f"postgresql@{self.upgrade.old.instance}.service"]
+            argv = ["systemctl", "stop", self.upgrade.old.unit]
             output_of(argv, "PostgreSQL's unit did not stop.", timeout=START_SECONDS)
         checkpoint, warnings = as_owner(link.link, self.upgrade, lock_room)
         if self.standbys:
@@ -109,7 +109,7 @@ class Node:
         pg_ctl = [places.program("pg_ctl"), "start", "-w", "-t", str(START_SECONDS), "-D", str(places.data), "-l", log]
         pg_ctl += ["-o", f"-c config_file='{places.config}/postgresql.conf'"]
         direct = ["sh", "-c", IN_PACEMAKER, "sh", "runuser", "-u", OWNER, "--", "env", "--chdir=/", *pg_ctl]
-        unit = ["systemctl", "restart", f"postgresql@{places.instance}.service"]
+        unit = ["systemctl", "restart", places.unit]
         argv = start_guard.permitted(unit if self.agent else direct)
         output_of(argv, "PostgreSQL did not start.", timeout=START_SECONDS + 30)
         if not pgdata.in_use(places.data):
@@ -134,7 +134,7 @@ class Node:
         as_owner(switch.switch_placeholder if self.role == PASSIVE else switch.switch_data, self.upgrade)
         # Before the deploy records the node's files, or the status would report it as drift.
         with contextlib.suppress(FileNotFoundError):
-            shutil.rmtree(UNITS / f"postgresql@{self.upgrade.old.instance}.service.d")
+            shutil.rmtree(UNITS / f"{self.upgrade.old.unit}.d")
         for path in REPOINTED:
             switch.repoint_file(self.upgrade, path)
         if not paused:
