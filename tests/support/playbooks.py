@@ -132,8 +132,9 @@ class Playbooks:
         """Run a playbook that must succeed."""
         result = self.run(playbook, *options, **variables)
         # Errors first, because the summary shows only the beginning of a long message.
-        details = "\n".join((result.first_failure, result.errors, result.output[-6000:]))
-        assert result.rc == 0, f"{playbook} failed with {result.rc}:\n{details}"
+        assert result.rc == 0, (
+            f"{playbook} failed with {result.rc}:\n{result.first_failure}\n{result.errors}\n{result.output[-6000:]}"
+        )
         return result
 
     def interrupted(self, playbook: str, task: str, **variables: Any) -> bool:
