@@ -17,3 +17,6 @@ bugfixes:
   - >-
     upgrade - on ``vote`` and ``keepalived``, systemd could stop the server that ``pg_upgrade`` had just started on a busy node, so the
     upgrade failed and was rolled back.
+  - >-
+    backups - creating or upgrading the stanza failed with ``unable to acquire lock`` if PostgreSQL tried to archive at that moment. It now
+    waits for the lock.

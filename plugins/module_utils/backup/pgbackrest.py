@@ -30,6 +30,10 @@ QUERY_SECONDS = 150.0
 """Several of pgBackRest's own I/O timeouts, whose message says more."""
 SETTLE_SECONDS = 20.0
 WATCH_SECONDS = 0.2
+LOCKED = 50
+"""The exit status of a command that did not get its lock, and so has done nothing. pgBackRest does not wait for one."""
+LOCK_SECONDS = 45.0
+"""The archiver takes its lock for each batch of WAL. That of a dead node ends on the repository host after 30 s."""
 NODE_ANNOTATION = "pgha-damaged-node"
 _WARNING = re.compile(r"(?m)^[-\d:. ]*(?:P\d+ +)?WARN: (.*)$")
 _PERCENT = re.compile(r" (\d+)(?:\.\d+)?%\)")
@@ -96,9 +100,10 @@ class PgBackRest:
         return ["pgbackrest", f"--stanza={self.stanza}", command, *words]
 
     def must(self, command: str, *words: str) -> str:
-        """Run a short command, and return its output."""
-        argv = self.argv(command, *words)
-        done = self._run(argv, timeout=QUERY_SECONDS)
+        """Run a short command as soon as it gets its lock, and return its output."""
+        argv, deadline = self.argv(command, *words), time.monotonic() + LOCK_SECONDS
+        while (done := self._run(argv, timeout=QUERY_SECONDS)).rc == LOCKED and time.monotonic() < deadline:
+            time.sleep(WATCH_SECONDS)
         self._note(done.stderr if command == "repo-get" else done.stderr + done.stdout)
         if done.rc != 0:
             raise _failure(argv, done.rc, done.stderr or done.stdout)

@@ -4,6 +4,7 @@
 """Backups, their verification and restores with the real pgBackRest and PostgreSQL."""
 
 import contextlib
+import fcntl
 import shutil
 from dataclasses import replace
 
@@ -22,6 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import 
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import NAME, Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
@@ -69,6 +71,30 @@ def with_standby(primary, config):
     more = f"pg2-path={standby.data}\npg2-port={standby.port}\npg2-socket-path={primary.directory}\narchive-timeout=3\n"
     path.write_text(path.read_text() + more)
     return standby, replace(config, standbys=True, nodes={"": "n2"})
+
+
+def upgrade_locked_stanza(place, refusals):
+    statuses = []
+    with contextlib.ExitStack() as archiver:
+        for name in ("main-archive.lock", "main-archive-1.lock"):  # The name depends on pgBackRest's version.
+            fcntl.flock(archiver.enter_context((place / name).open("a")), fcntl.LOCK_EX)
+
+        def runner(argv, timeout):
+            statuses.append((done := run(argv, timeout=timeout)).rc)
+            if len(statuses) == refusals:
+                archiver.close()
+            return done
+
+        PgBackRest("main", runner).must("stanza-upgrade")
+    return statuses
+
+
+def test_a_change_of_the_stanza_waits_for_the_lock_of_the_archiver(monkeypatch):
+    with archiving(monkeypatch) as (primary, _config):
+        assert as_owner(upgrade_locked_stanza, primary.directory, 2) == [50, 50, 0]
+        monkeypatch.setattr(pgbackrest, "LOCK_SECONDS", 0.5)
+        with pytest.raises(PghaError, match="stanza-upgrade failed"):
+            as_owner(upgrade_locked_stanza, primary.directory, None)
 
 
 def test_a_bad_page_is_reported_with_its_node_and_the_last_clean_backup_stays(monkeypatch):
