@@ -678,11 +678,19 @@ _RUN = {
     "target": Variable(
         "str",
         Scope.RUN,
-        "The node to promote, rebuild, add or remove. `switchover` and `rebuild_standby` can choose one themselves. "
-        "`rolling_restart` refuses it.",
+        "The node to promote, rebuild, add or remove, or to verify a backup on. `switchover`, `rebuild_standby`, "
+        "`promote_cluster` and `verify_backup` can choose one themselves. `rolling_restart` refuses it.",
         readers.node,
         default="",
-        playbooks=("switchover", "failover", "rebuild_standby", "add_standby", "remove_standby", "promote_cluster"),
+        playbooks=(
+            "switchover",
+            "failover",
+            "rebuild_standby",
+            "add_standby",
+            "remove_standby",
+            "promote_cluster",
+            "verify_backup",
+        ),
     ),
     "accept": Variable(
         "list",
