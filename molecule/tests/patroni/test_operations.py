@@ -157,7 +157,7 @@ def test_a_node_is_added_and_removed(clients, fault_log):
             assert ": OK: healthy" in three.must("add_standby", pgha_target="n3").output
             clients.playbooks, clients.database = three, (*DATABASE_SERVERS, "n3")
             run.must_stay(1)
-        assert "runs one of the three ZooKeeper" in three.run("remove_standby", pgha_target="n2").errors
+        assert "runs one of the three servers" in three.run("remove_standby", pgha_target="n2").errors
         three.must("remove_standby", pgha_target="n3")
         assert clients.lab["n3"].ssh("systemctl start patroni; pgrep -x 'postgres|patroni'").rc == 1
     finally:

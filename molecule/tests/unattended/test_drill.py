@@ -107,6 +107,6 @@ def test_a_drill_fails_when_an_asynchronous_standby_lags(clients: Cluster, tmp_p
         assert report["lost"] > 0, report
         assert "FAILED" in browser.shown(next(tmp_path.glob("drill-*.html")))["text"]
         # The drill has rebuilt the former primary, which did not rejoin by itself.
-        assert any("replication is asynchronous" in one["text"] for one in health.events(old, since))
+        assert any("in async mode" in one["text"] for one in health.events(old, since))
         assert "rejoin_started" not in health.kinds(old, since)
         clients.wait_healthy()
