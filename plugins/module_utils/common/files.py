@@ -17,7 +17,7 @@ import pwd
 import re
 import stat
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -156,6 +156,17 @@ def write_atomically(path: Path, content: bytes | str, mode: int, owner: tuple[i
         temporary.unlink(missing_ok=True)
         raise
     sync(path.parent)
+
+
+def edit(path: Path, change: Callable[[str], str]) -> None:
+    """Change the text of a file atomically, and keep its mode.
+
+    Root also keeps the owner and the group. Another user may not be in that group, and gives the file its own.
+    """
+    seen, text = path.stat(), path.read_text(encoding="utf-8", errors="surrogateescape")
+    if (changed := change(text)) != text:
+        owner = (seen.st_uid, seen.st_gid) if os.geteuid() == 0 else None
+        write_atomically(path, changed, stat.S_IMODE(seen.st_mode), owner)
 
 
 def sync(path: Path) -> None:

@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable
 from pathlib import Path
 
-from ..common.files import write_atomically
+from ..common.files import edit
 from . import auto_conf, start_guard
 
 _OUR_INCLUDE = re.compile(
@@ -24,10 +24,7 @@ _OUR_ARCHIVE = "pgha-pgbackrest-archive"
 
 def _edit(path: Path, change: Callable[[str], str]) -> None:
     if path.is_file() and not path.is_symlink():
-        text, seen = path.read_text(encoding="utf-8", errors="surrogateescape"), path.stat()
-        if (changed := change(text)) != text:
-            content = changed.encode(errors="surrogateescape")
-            write_atomically(path, content, seen.st_mode & 0o777, (seen.st_uid, seen.st_gid))
+        edit(path, change)
 
 
 def without_cluster(text: str) -> str:

@@ -13,7 +13,7 @@ import re
 import shutil
 from pathlib import Path
 
-from ..common.files import sync, write_atomically
+from ..common.files import edit, sync, write_atomically
 from ..postgres import auto_conf, pgdata, wal_directory
 from ..postgres.clone import links
 from .places import Upgrade
@@ -22,9 +22,7 @@ from .places import Upgrade
 def repoint_file(upgrade: Upgrade, path: Path) -> None:
     """Replace the old version's paths in a file, if it exists."""
     if path.is_file():
-        seen, text = path.stat(), path.read_text(encoding="utf-8", errors="surrogateescape")
-        if (changed := upgrade.repoint(text)) != text:
-            write_atomically(path, changed, seen.st_mode & 0o7777, (seen.st_uid, seen.st_gid))
+        edit(path, upgrade.repoint)
 
 
 def copy_configuration(upgrade: Upgrade) -> None:
