@@ -20,3 +20,4 @@ bugfixes:
   - >-
     backups - creating or upgrading the stanza failed with ``unable to acquire lock`` if PostgreSQL tried to archive at that moment. It now
     waits for the lock.
+  - status - after an interrupted major upgrade, it advises to run the upgrade again, and no longer to end maintenance mode.

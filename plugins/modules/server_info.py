@@ -142,6 +142,7 @@ server:
     - C(backup), with C(pgha_backup), is this node's view of the repository.
     - C(vitals), on a deployed node, has known damage and the state of WAL replay. With O(drift) also the expiry of
       certificates, the state of the proxies, and files that postgres cannot access.
+    - C(upgrading) is present while a major upgrade is not complete.
     - C(fencing), if requested, is the result of M(pgha.cluster.fence_check).
   returned: success
   type: dict
@@ -174,6 +175,7 @@ from ..module_utils.stacks import drift, fence_probe, managers
 from ..module_utils.stacks.systemd_service import PROPERTIES, service_of
 from ..module_utils.storage.drbd import state as drbd
 from ..module_utils.storage.shared_disk.gateway import SharedDisk
+from ..module_utils.upgrade.places import JOURNAL
 
 
 def addresses(runner: Runner) -> list[str]:
@@ -272,6 +274,8 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params.get("watchdog"):
         properties = cluster.properties if cluster else None
         found["watchdog"] = watchdog.verdict(name, watchdog.read(runner), properties).as_result()
+    if JOURNAL.exists():
+        found["upgrading"] = True
     return {"changed": False, "server": found | rejoin() | backup() | vitals(found["postgres"], params.get("drift"))}
 
 

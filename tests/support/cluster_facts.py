@@ -39,6 +39,7 @@ class Answer:
     addresses: tuple[str, ...]
     disk: Mapping[str, Any] = field(default_factory=dict)
     unheard: tuple[str, ...] = ()
+    upgrading: bool = False
 
 
 @dataclass(frozen=True)

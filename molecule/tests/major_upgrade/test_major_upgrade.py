@@ -83,6 +83,7 @@ def test_a_failure_or_an_interruption_before_the_first_start_rolls_back(clients:
     with fault_log.run(clients, "upgrade interrupted") as run:
         run.mark_fault()
         assert clients.playbooks.interrupted("upgrade", "Require the result", pgha_confirm=clients.name, **NEW)
+        assert "upgrade.yml" in clients.status()["next"][0]
         refused(clients, "The upgrade was rolled back")
         run.writes_return(60)
         run.primary_is(run.primary)

@@ -98,6 +98,7 @@ class NodeState:
     :ivar package_version: the PostgreSQL version and distribution release that a deploy would install.
     :ivar updates_available: newer PostgreSQL packages are available.
     :ivar backup: None if it is not set up for backups.
+    :ivar upgrading: a major upgrade has begun on it and is not complete.
     """
 
     name: str
@@ -120,6 +121,7 @@ class NodeState:
     updates_available: bool = False
     backup: BackupState | None = None
     vitals: Vitals = field(default_factory=Vitals)
+    upgrading: bool = False
 
     @property
     def role(self) -> Role:

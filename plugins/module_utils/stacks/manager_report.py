@@ -137,7 +137,7 @@ class ManagerReportStack(Stack):
                 "reached": bool(one),
                 **{key: one.get(key) or {} for key in ("postgres", "crm", "disk", "fencing")},
                 **{key: one.get(key) or [] for key in ("addresses", "unheard")},
-                **{key: one[key] for key in ("watchdog", "rejoin", "backup", "vitals") if key in one},
+                **{key: one[key] for key in ("watchdog", "rejoin", "backup", "vitals", "upgrading") if key in one},
             }
             for name, one in answers.items()
         ]

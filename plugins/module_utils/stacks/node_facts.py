@@ -197,4 +197,5 @@ def read_node(server: Facts, member: Member) -> NodeState:
         updates_available=bool(server.get("updates")),
         backup=BackupState.of(server["backup"]) if server.get("backup") else None,
         vitals=Vitals.of(server.get("vitals") or {}),
+        upgrading=bool(server.get("upgrading")),
     )

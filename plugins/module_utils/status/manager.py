@@ -15,6 +15,15 @@ from ..model.codes import Code, Topic
 from ..model.findings import Finding
 
 
+def upgrade(cluster: ClusterState) -> list[Finding]:
+    """Report the pause of a major upgrade. Resumed by hand, the cluster manager would run the wrong version."""
+    if not (cluster.manager.maintenance and any(node.upgrading for node in cluster.nodes)):
+        return []
+    message = "a major upgrade is in progress or was interrupted: the cluster is in maintenance mode"
+    action = f"if it has ended, run it again before any other step: {cluster.config.play('upgrade')}"
+    return [Finding(Code.MAINTENANCE_MODE, message, action)]
+
+
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report maintenance mode, and what the adapter has found."""
     if until := cluster.manager.maintenance_until:
@@ -23,7 +32,7 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             f"a switchover is in progress or was interrupted: the cluster is in maintenance mode until {until}",
             "check again after that",
         )
-    elif cluster.manager.maintenance:
+    elif cluster.manager.maintenance and not upgrade(cluster):
         message = "the cluster is in maintenance mode: monitoring and automatic failover are off"
         yield Finding(Code.MAINTENANCE_MODE, message, cluster.advice.resume)
     yield from cluster.stack_findings_on(Topic.MANAGER)

@@ -48,6 +48,7 @@ class Status:
 
 
 def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
+    yield from manager.upgrade(cluster)
     yield from site.findings(cluster)
     yield from primaries.findings(cluster, primary)
     yield from fencing.lost_nodes(cluster, primary)

@@ -14,6 +14,8 @@ from pathlib import Path
 
 from ..postgres.pgdata import beside
 
+JOURNAL = Path("/var/lib/pgha-upgrade.json")
+
 
 @dataclass(frozen=True)
 class Places:

@@ -23,9 +23,8 @@ from ..common.runner import output_of
 from ..common.users import OWNER, as_owner
 from ..postgres import pgdata, start_guard
 from . import catalogs, link, standby, switch
-from .places import Places, Upgrade
+from .places import JOURNAL, Places, Upgrade
 
-JOURNAL = Path("/var/lib/pgha-upgrade.json")
 BEGUN, SWITCHED = "begun", "switched"
 PRIMARY, STANDBY, PASSIVE = "primary", "standby", "passive"
 START_SECONDS = 900

@@ -183,6 +183,15 @@ def test_the_state_is_unknown_if_no_node_is_reachable() -> None:
     assert mentions(report, "status.yml by itself")
 
 
+def test_an_interrupted_upgrade_is_to_be_run_again_and_not_resumed() -> None:
+    view = crm(properties={"stonith-enabled": "true", "maintenance-mode": "true"})
+    paused = status([primary("n1", crm=view), standby("n2", view)], EXPECTED)
+    report = status([primary("n1", crm=view), replace(standby("n2", view), upgrading=True)], EXPECTED)
+    assert "upgrade.yml" in report["next"][0]
+    assert paused["next"][0] not in report["next"]
+    assert [one["code"] for one in report["findings"]] == ["maintenance_mode"]
+
+
 @pytest.mark.parametrize(
     ("view", "words"),
     [
