@@ -93,7 +93,7 @@ from ..module_utils.common.users import as_owner
 from ..module_utils.node import config, snapshot
 from ..module_utils.node.manager import manager_of
 from ..module_utils.upgrade import catalogs, preflight, steps
-from ..module_utils.upgrade.places import Places
+from ..module_utils.upgrade.places import JOURNAL, Places
 
 LOCK = Path("/run/pgha-upgrade.lock")
 STATES = [
@@ -153,7 +153,7 @@ def step(node: steps.Node, params: dict[str, Any], paused: Callable[[], bool] = 
     if state == "finished":
         lines += node.finish()
     if state in ("finished", "absent"):
-        steps.JOURNAL.unlink()
+        JOURNAL.unlink()
     return {"lines": lines, "role": node.role}
 
 
