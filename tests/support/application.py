@@ -204,5 +204,9 @@ def must_deploy_and_start(application: Application) -> None:
     """Deploy the cluster with what the application needs, require the status OK, and start the application."""
     application.cluster.declare("application", application.variables)
     application.cluster.playbooks.must("deploy")
+    if application.cluster.stack.name == "drbd":
+        # The deploy does not wait for it, because a large disk takes hours.
+        primary = application.cluster.primary()
+        wait_until(lambda: "UpToDate/UpToDate" in primary.must("cat /proc/drbd"), 600, "the initial sync has ended")
     application.must_have_status_ok()
     application.start()
