@@ -36,6 +36,7 @@ class DiskState:
     :ivar active: this node is the one that may write to it.
     :ivar suspended: writes are blocked until the peer is fenced.
     :ivar disconnected: it has stopped replicating, and does not retry.
+    :ivar resyncing: it is receiving the blocks that it lacks from the peer.
     :ivar summary: its state, for display.
     """
 
@@ -43,6 +44,7 @@ class DiskState:
     active: bool
     suspended: bool
     disconnected: bool
+    resyncing: bool
     summary: str
 
 

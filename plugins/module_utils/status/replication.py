@@ -22,6 +22,8 @@ from .stopped_nodes import needs_manual_failover
 def _restore_streaming(cluster: ClusterState, node: NodeState) -> str:
     if not cluster.primaries:
         return cluster.config.last_resort(node.name) if needs_manual_failover(cluster, node) else ""
+    if node.disk and node.disk.resyncing:
+        return f"wait until the disk of {node.name} has resynced"
     if not cluster.capabilities.streaming:
         # A storage finding gives the cause.
         return ""

@@ -207,6 +207,14 @@ def test_no_node_is_named_for_a_resync_while_the_service_is_down() -> None:
     assert "pgha_target" not in report.steps[0]
 
 
+def test_the_next_step_during_a_resync_is_to_wait() -> None:
+    servers = [
+        replace(seen(one["name"], one["disk"]), postgres=one["postgres"])
+        for one in with_disk_roles(pair(SYNCING, TARGET))
+    ]
+    assert on_topic(Topic.REPLICATION, servers, EXPECTED).steps == ["wait until the disk of n2 has resynced"]
+
+
 def test_healthy_disks_give_no_finding() -> None:
     report = on_topic(
         Topic.STORAGE, [seen("n1", disk("Primary")), seen("n2", disk("Secondary")), seen("n3", {})], EXPECTED
