@@ -19,6 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import T
 
 from . import load
 from .cluster import NEWEST_PSQL
+from .drbd import disk_state
 from .examples import SHOP, ExampleCluster
 from .fault_run import FaultLog, FaultRun
 from .lab import Server, patient, wait_until
@@ -207,6 +208,6 @@ def must_deploy_and_start(application: Application) -> None:
     if application.cluster.stack.name == "drbd":
         # The deploy does not wait for it, because a large disk takes hours.
         primary = application.cluster.primary()
-        wait_until(lambda: "UpToDate/UpToDate" in primary.must("cat /proc/drbd"), 600, "the initial sync has ended")
+        wait_until(lambda: disk_state(primary) == "UpToDate/UpToDate", 600, "the initial sync has ended")
     application.must_have_status_ok()
     application.start()
