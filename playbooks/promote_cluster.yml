@@ -71,23 +71,6 @@
         tasks_from: halt
       when: __pgha_promotion.halt
 
-    - name: Catch up with the source while it still runs
-      pgha.cluster._site:
-        state: promoted
-        accept: "{{ pgha_config.accept }}"
-        token: "{{ now(utc=true).isoformat() }}"
-      register: __pgha_caught_up
-      until: __pgha_caught_up.finished | default(true) or __pgha_caught_up.awaits_operator
-      retries: 1000000
-      delay: 0
-      when: pgha_restored and __pgha_promotion.promote and pgha_config.peer.kind == 'postgresql' and 'source_down' not in pgha_config.accept
-
-    - name: Ask for the source to be stopped
-      ansible.builtin.debug:
-        msg:
-          - "Stop PostgreSQL on {{ pgha_config.peer.hosts | join(', ') }} now, with a fast shutdown, and keep it from starting."
-      when: __pgha_caught_up.awaits_operator | default(false)
-
     - name: Take over from the source
       pgha.cluster._site:
         state: promoted
@@ -95,14 +78,31 @@
         token: "{{ now(utc=true).isoformat() }}"
       register: __pgha_taken_over
       # A failure has no such key.
-      until: __pgha_taken_over.finished | default(true)
+      until: __pgha_taken_over.finished | default(true) or __pgha_taken_over.awaits_operator
       retries: 1000000
       delay: 0
       when: pgha_restored and __pgha_promotion.promote
 
+    - name: Ask for the source to be stopped
+      ansible.builtin.debug:
+        msg:
+          - "Stop PostgreSQL on {{ pgha_config.peer.hosts | join(', ') }} now, with a fast shutdown, and keep it from starting."
+      when: __pgha_taken_over.awaits_operator | default(false)
+
+    - name: Take over once the source has stopped
+      pgha.cluster._site:
+        state: promoted
+        accept: "{{ pgha_config.accept }}"
+        token: "{{ now(utc=true).isoformat() }}"
+      register: __pgha_after_stop
+      until: __pgha_after_stop.finished | default(true)
+      retries: 1000000
+      delay: 0
+      when: __pgha_taken_over.awaits_operator | default(false)
+
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ __pgha_taken_over.lines }}"
+        msg: "{{ __pgha_after_stop.lines | default(__pgha_taken_over.lines) }}"
       when: pgha_restored and __pgha_promotion.promote
 
     - name: Complete the start of the primary

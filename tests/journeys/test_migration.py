@@ -103,7 +103,8 @@ def test_an_abandoned_promotion_does_not_happen_later(sites, source):
 
 def test_move(sites, source):
     standby = sites.standby
-    argv = standby.playbooks.argv("promote_cluster", pgha_confirm=standby.cluster_name)
+    # One of the two flags accepts no loss, so this is a planned move.
+    argv = standby.playbooks.argv("promote_cluster", pgha_confirm=standby.cluster_name, pgha_accept="source_down")
     output = standby.work / "promotion.log"
     with sites.traffic("migration") as traffic, output.open("w") as log:
         began = time.monotonic()
