@@ -4,7 +4,12 @@
 #
 # Pacemaker starts first: new nodes take 20 seconds to elect a DC, and PostgreSQL is configured meanwhile. A running cluster, however,
 # probes its resources on a node as soon as it joins, and fences it if the probes cannot run. So a joining node gets its resources first.
-#
+- name: Load the PostgreSQL version and paths of this platform
+  ansible.builtin.import_role:
+    name: pgha.cluster.postgresql
+    tasks_from: platform
+    public: true
+
 # A replacement node may have the name of a lost one whose data is marked as ready. Pacemaker would start PostgreSQL there without data.
 - name: Clear the pgha-data attribute of a replaced node
   pgha.cluster.crm_node:
