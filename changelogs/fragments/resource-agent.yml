@@ -18,3 +18,4 @@ bugfixes:
   - pacemaker - a node that had rebooted before a slow fence device reported its success stayed out of the cluster.
   - pacemaker - the automatic rejoin waits until the new primary has its VIP, so its first attempt no longer fails for that reason.
   - corosync - with three or more nodes, a lost node was detected only after 2.2 times the failure tolerance.
+  - pacemaker, drbd - ``pgha-recall`` took up to 10 s to notice lost node attributes, so a short stall of the standby could restart the primary.

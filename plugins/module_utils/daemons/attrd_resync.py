@@ -21,6 +21,7 @@ from __future__ import annotations
 
 import contextlib
 import logging
+import math
 import os
 import re
 import select
@@ -35,10 +36,10 @@ from ..common.sd_notify import keep_alive
 LOG = logging.getLogger("pgha-recall")
 """Logs to standard error, which systemd sends to the journal."""
 MARK = "pgha-recall"
-POLL_SECONDS = 0.5
-"""Pacemaker acts on lost attributes two or three seconds after the node has rejoined."""
+POLL_SECONDS = 0.1
+"""Pacemaker can act on lost attributes within half a second."""
 FAST_POLL_PERIOD = 15.0
-"""How long to poll fast after a membership change, which is when attributes get lost."""
+"""How long to poll fast after a node has joined, which is when attributes get lost."""
 IDLE_POLL_SECONDS = 10.0
 """Each poll costs about 10 ms of CPU time."""
 RETRY_SECONDS = 1.0
@@ -46,7 +47,7 @@ RETRY_SECONDS = 1.0
 COMMAND_SECONDS = 10.0
 NAMES = re.compile(r"^nodelist\.node\.\d+\.name \(str\) = (\S+)$", re.MULTILINE)
 MEMBERS = ("corosync-cmapctl", "-T", "runtime.members")
-"""Prints a line at each membership change, until its standard input is closed."""
+"""Prints a line at each membership change. Its standard input must stay open."""
 
 
 def run(argv: Sequence[str]) -> str:
@@ -96,7 +97,9 @@ class Members:
     """Tracks Corosync membership changes without polling."""
 
     def __init__(self, argv: Sequence[str] = MEMBERS) -> None:
-        self._argv = argv
+        # A program buffers its output to a pipe, so a change would arrive only with much later ones.
+        self._argv = ["stdbuf", "--output=L", *argv]
+        self._joined_at = -math.inf
         self._start_tracker()
 
     def _start_tracker(self) -> None:
@@ -112,12 +115,19 @@ class Members:
         """Wait up to ``seconds``; return whether the membership changed, or Corosync stopped or started."""
         if not select.select([self._output], [], [], seconds)[0]:
             return False
-        if not os.read(self._output, 65536):
+        lines = os.read(self._output, 65536)
+        if b"= joined" in lines:
+            self._joined_at = time.monotonic()
+        if not lines:
             os.close(self._output)
             self._tracker.communicate()
             time.sleep(RETRY_SECONDS)
             self._start_tracker()
         return True
+
+    def has_joined_within(self, seconds: float) -> bool:
+        """Return whether ``changed`` has seen a node join in the last ``seconds``."""
+        return time.monotonic() - self._joined_at < seconds
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -126,15 +136,14 @@ def main(arguments: Sequence[str]) -> int:
     if len(arguments) != 1:
         LOG.error("usage: pgha-recall SERVER")
         return 2
-    members, fast_until = Members(), time.monotonic() + FAST_POLL_PERIOD
+    members = Members()
     while True:
         keep_alive()
         if step(arguments[0]):
             LOG.warning("the CIB had no transient attributes for %s: rewriting them", arguments[0])
         for name in purge_removed_nodes(arguments[0]):
             LOG.warning("removed node %s reappeared in the CIB: removing it again", name)
-        if members.changed(POLL_SECONDS if time.monotonic() < fast_until else IDLE_POLL_SECONDS):
-            fast_until = time.monotonic() + FAST_POLL_PERIOD
+        members.changed(POLL_SECONDS if members.has_joined_within(FAST_POLL_PERIOD) else IDLE_POLL_SECONDS)
 
 
 if __name__ == "__main__":

@@ -74,10 +74,14 @@ def test_the_node_name_is_required() -> None:
     assert main([]) == 2
 
 
-def test_a_membership_change_is_detected_immediately() -> None:
-    members = Members(["sh", "-c", "echo 'runtime.members.2.status (str) = left'; read -r _end"])
+@pytest.mark.parametrize("status", ["left", "joined"])
+def test_a_membership_change_is_detected_immediately(status: str) -> None:
+    """Like corosync-cmapctl, sed buffers what it writes to a pipe."""
+    members = Members(["sh", "-c", f"(echo 'runtime.members.2.status (str) = {status}'; cat) | sed 's/^/modify> /'"])
     assert members.changed(30)
     assert not members.changed(0.01)
+    assert members.has_joined_within(3600) is (status == "joined")
+    assert not members.has_joined_within(0)
 
 
 def test_tracking_restarts_after_corosync_exits() -> None:
