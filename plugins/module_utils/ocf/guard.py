@@ -41,6 +41,8 @@ PROMOTING_SECONDS, VOTING_PAUSE, WAITING_PAUSE, SHORTEST_PAUSE, LONGEST_PAUSE = 
 QUIET_SECONDS = 3.0
 """During a failover the other nodes write their attributes this late: a change aborts Pacemaker's transition."""
 IDLE_REPORT_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
+REPEAT_SECONDS = 10.0
+"""An unchanged report is sent again: at a rejoin, pacemaker-attrd can replace it with an older one on the peers."""
 SHORTEST_VIEW_SECONDS, LONGEST_VIEW_SECONDS = 0.4, 2.0
 FRESH_VIEW_SECONDS = 2.5
 VOTE_SECONDS, VIP_SECONDS = 2.0, 1.0
@@ -102,7 +104,7 @@ class Guard:
         self._ran_at = self._elected_at = -1e9
         self._inquorate_since: float | None = None
         self._changed_at = self._members_changed_at = clock()
-        self._reports_at = self._view_at = -1e9
+        self._reports_at = self._published_at = self._view_at = -1e9
 
     @property
     def _leads(self) -> bool:
@@ -149,6 +151,11 @@ class Guard:
                 if not self._cluster.set_attribute(node, name, value):
                     return
                 self._written[node, name] = value
+
+    def _publish(self, own: Report, now: float) -> None:
+        due = self._reports.get(own.name) != own or now - self._published_at > REPEAT_SECONDS
+        if due and self._cluster.publish(own):
+            self._reports[own.name], self._published_at = own, now
 
     def _would_delay_failover(self, o: Observation, now: float) -> bool:
         if o.own.postgres is Postgres.STANDBY:
@@ -199,8 +206,7 @@ class Guard:
         if (before.record.term, before.config.start) != (o.record.term, o.config.start):
             self._elected_at = now
         self._ran_at = now if self._leads else self._ran_at
-        if self._reports.get(name) != o.own and self._cluster.publish(o.own):
-            self._reports[name] = o.own
+        self._publish(o.own, now)
         if not self._leads:
             self._read_view(now)
         if self._promotion is None and (self._refreshing or not self._would_delay_failover(o, now)):

@@ -27,7 +27,7 @@ class Pair:
 
     def __init__(self, first, tmp_path):
         self.reports, self.parted, self.quorate, self.resets = {}, False, True, []
-        self.attributes = {}
+        self.attributes, self.outdated = {}, {}
         self.servers, self.settings, self.instances = {}, {}, {}
         for name in NAMES:
             home = first.directory / name
@@ -62,10 +62,12 @@ class Pair:
                 self.resets.append(name)
             elif "--private" in argv:
                 self.reports[name] = argv[2].removeprefix("--update=")
+                self.outdated.pop(name, None)
             elif f"--node={name}" in argv:
                 self.attributes[name, argv[-2].removeprefix("--name=")] = argv[-1].removeprefix("--update=")
             elif "--all" in argv:
-                seen = [text for one, text in self.reports.items() if one == name or not self.parted]
+                known = self.reports | self.outdated | {one: self.reports[one] for one in {name} & set(self.reports)}
+                seen = [text for one, text in known.items() if one == name or not self.parted]
                 return Completed(0, "".join(f'value="{text}"\n' for text in seen), "")
             elif argv[0] == "cibadmin":
                 nodes = "".join(f'<node id="{one}" uname="{one}"/>' for one in NAMES)
@@ -178,6 +180,17 @@ def test_a_standby_without_quorum_gives_up_its_admission(pair, monkeypatch):
     before, pair.parted, pair.quorate = store.token(), True, False
     pair.until(lambda: store.token() != before, "it has a new token")
     assert store.token() not in ("", *pair.record("n2").config.admitted.values())
+
+
+def test_a_report_that_the_other_node_has_lost_is_sent_again(pair, monkeypatch):
+    """When a node rejoins, pacemaker-attrd can overwrite its new report with the old one on the other node."""
+    monkeypatch.setattr(guard, "REPEAT_SECONDS", 1)
+    store, old = Store(pair.settings["n2"]), pair.reports["n2"]
+    store.renew_token()
+    pair.guards["n2"].step()
+    assert pair.reports["n2"] != old
+    pair.outdated["n2"] = old
+    pair.until(lambda: pair.record("n2").config.admitted == {"n2": store.token()}, "it is admitted again")
 
 
 def test_a_candidate_fetches_wal_under_a_name_that_no_commit_waits_for(pair):
