@@ -18,17 +18,21 @@ from .errors import PghaError
 
 @contextlib.contextmanager
 def acting_as(user: str) -> Iterator[None]:
-    """Temporarily switch to another operating system user, for peer authentication or to use its files."""
+    """Temporarily switch to another user and its group, for peer authentication or to use its files."""
     if not user:
         yield
         return
     try:
-        wanted = pwd.getpwnam(user).pw_uid
+        wanted = pwd.getpwnam(user)
     except KeyError as unknown:
         raise PghaError(f"The user {user} does not exist.", next_step="run the deploy playbook") from unknown
-    before = os.geteuid()
-    os.seteuid(wanted)
-    try:
+    with contextlib.ExitStack() as back:
+        if os.geteuid() == 0:
+            # The user's other groups are not looked up: that could wait for a directory server.
+            back.callback(os.setgroups, os.getgroups())
+            os.setgroups([])
+            back.callback(os.setegid, os.getegid())
+            os.setegid(wanted.pw_gid)
+        back.callback(os.seteuid, os.geteuid())
+        os.seteuid(wanted.pw_uid)
         yield
-    finally:
-        os.seteuid(before)

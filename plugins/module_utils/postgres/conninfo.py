@@ -20,7 +20,7 @@ from typing import Any
 
 from ..common import site_state
 from ..common.errors import PghaError
-from ..common.files import write_atomically
+from ..common.files import edit, write_atomically
 from ..common.identity import acting_as
 from . import auto_conf, pgdata
 from .gateway import Session
@@ -80,9 +80,6 @@ def apply(instance: Mapping[str, Any], options: str, *, only_longer: bool, check
         if not check:
             # PostgreSQL's user owns the directory and could plant a symbolic link, so do not write as root.
             with acting_as(owner):
-                text = Path(source).read_text(encoding="utf-8", errors="surrogateescape")
-                write_atomically(
-                    Path(source), auto_conf.assigned(text, {"primary_conninfo": after}), Path(source).stat().st_mode
-                )
+                edit(Path(source), lambda text: auto_conf.assigned(text, {"primary_conninfo": after}))
             session.ask("SELECT pg_reload_conf()")
     return True

@@ -12,7 +12,6 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common import users
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.files import write_atomically
-from ansible_collections.pgha.cluster.plugins.module_utils.common.identity import acting_as
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import (
     catalogs,
     link,
@@ -96,12 +95,12 @@ def test_the_switch_keeps_the_wal_directory_and_disables_the_old_data(tmp_path):
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="NOT RUN: needs root")
-def test_postgres_repoints_the_file_of_the_resource_agent_which_has_the_group_root():
+def test_postgres_repoints_its_own_file_that_has_the_group_root():
     with tempfile.TemporaryDirectory() as place:
         shutil.chown(place, users.OWNER)
         upgrade, path = upgrade_in(place), Path(place, "recovery.conf")
-        with acting_as(users.OWNER):
-            write_atomically(path, f"primary_conninfo = 'sslrootcert={place}/etc/15/main/ca'\n", 0o644)
+        write_atomically(path, f"primary_conninfo = 'sslrootcert={place}/etc/15/main/ca'\n", 0o644)
+        shutil.chown(path, users.OWNER, "root")
         users.as_owner(switch.repoint_file, upgrade, path)
         assert "/etc/17/main/ca" in path.read_text()
         assert (path.owner(), path.stat().st_mode & 0o777) == (users.OWNER, 0o644)
