@@ -106,7 +106,7 @@ def _last_verification(last: Mapping[str, Any] | None) -> str:
     return f"verified {format_time(last['at'])}" + (f" and {found // 1024} kB differed" if found else "")
 
 
-def _drbd_summary(disk: DrbdDisk, progress: Mapping[str, Any] | None, verified: Mapping[str, Any] | None) -> str:
+def _drbd_summary(disk: DrbdDisk, progress: Mapping[str, Any], verified: Mapping[str, Any] | None) -> str:
     words = [disk.copy.role, disk.state, disk.connection]
     if progress:
         share, left = progress.get("percent"), progress.get("seconds_left")
@@ -124,14 +124,14 @@ def _drbd_summary(disk: DrbdDisk, progress: Mapping[str, Any] | None, verified: 
 def _drbd(name: str, facts: Mapping[str, Any], owner: Owner | None) -> DrbdDisk:
     up = bool(facts.get("resource"))
     resource = {**dict.fromkeys(_STATES, ""), **(facts.get("resource") or {})}
-    out_of_sync = resource.get("out_of_sync")
+    out_of_sync, progress = resource.get("out_of_sync"), resource.get("progress") or {}
     generations = Generations.of(facts.get("generations"))
     disk = DrbdDisk(
         shared=False,
         active=resource["role"] == "Primary",
         suspended=bool(resource.get("suspended")),
         disconnected=resource["connection"] == "StandAlone",
-        resyncing=resource["replication"] == "SyncTarget",
+        resyncing=(progress.get("kind"), progress.get("direction")) == ("resync", "target"),
         summary="down",
         owner=owner,
         up=up,
@@ -145,7 +145,7 @@ def _drbd(name: str, facts: Mapping[str, Any], owner: Owner | None) -> DrbdDisk:
         copy=split_brain.Copy(name, generations, out_of_sync, resource["role"], facts.get("split_brain_seen")),
         verifiable=verification(resource if up else {}),
     )
-    return replace(disk, summary=_drbd_summary(disk, resource.get("progress"), facts.get("verified"))) if up else disk
+    return replace(disk, summary=_drbd_summary(disk, progress, facts.get("verified"))) if up else disk
 
 
 def _shared_summary(view: DiskView) -> str:

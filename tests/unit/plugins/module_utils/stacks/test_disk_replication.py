@@ -207,10 +207,13 @@ def test_no_node_is_named_for_a_resync_while_the_service_is_down() -> None:
     assert "pgha_target" not in report.steps[0]
 
 
-def test_the_next_step_during_a_resync_is_to_wait() -> None:
+@pytest.mark.parametrize("replication", ["SyncTarget", "PausedSyncT"])
+def test_the_next_step_during_a_resync_is_to_wait(replication: str) -> None:
+    progress = {"kind": "resync", "direction": "target"}
+    target = disk("Secondary", replication=replication, disk="Inconsistent", out_of_sync=4096, progress=progress)
     servers = [
         replace(seen(one["name"], one["disk"]), postgres=one["postgres"])
-        for one in with_disk_roles(pair(SYNCING, TARGET))
+        for one in with_disk_roles(pair(SYNCING, target))
     ]
     assert on_topic(Topic.REPLICATION, servers, EXPECTED).steps == ["wait until the disk of n2 has resynced"]
 
