@@ -149,3 +149,26 @@ def test_a_node_that_joins_before_its_fencing_is_reported_comes_back(clients: Cl
         finally:
             primary.must(f"{device} -p power_wait -v 0 && {device} {before}")
     assert not run.measured.commands
+
+
+def test_a_primary_that_is_lost_while_the_standby_joins_is_fenced(clients: Cluster, fault_log: FaultLog) -> None:
+    """The standby's controller sees the primary in Corosync's membership, but never hears what runs there."""
+    with fault_log.run(clients, "primary lost during a join") as run:
+        primary, standby = run.primary, run.standby
+        run.mark_fault()
+        standby.must("systemctl stop pacemaker", timeout=120)
+        run.writes_return(60)
+        since = standby.must("date +%s")
+        try:
+            # The join normally takes a second or two. This keeps it from beginning.
+            primary.must("pkill -STOP ^pacemaker")
+            standby.must("systemctl start pacemaker")
+            seen = f"{primary.name} member"
+            wait_until(lambda: seen in standby.ssh("crm_node --list").stdout, 15, "the standby sees the primary")
+            with faults.frozen(primary):
+                wait_until(lambda: not primary.is_frozen(), 60, "the primary is fenced")
+        finally:
+            primary.ssh("pkill -CONT ^pacemaker")
+        log = standby.must(f"journalctl --unit pacemaker --since @{since}")
+        assert log.count("I_DC_TIMEOUT received") == 1, "the controller that had seen the primary became DC"
+        run.writes_return(180)

@@ -14,6 +14,8 @@ Conversely, a removed node stays in the node cache of Pacemaker's controllers, a
 CIB. After a power loss of all nodes, the cluster would wait to fence that node, which is impossible, and start nothing.
 Such a CIB entry has a name and no attributes.
 
+The service also runs the check of :mod:`startup_fencing`.
+
 This module util is private to the collection.
 """
 
@@ -32,6 +34,7 @@ import xml.etree.ElementTree as ET
 from collections.abc import Callable, Sequence
 
 from ..common.sd_notify import keep_alive
+from . import startup_fencing
 
 LOG = logging.getLogger("pgha-recall")
 """Logs to standard error, which systemd sends to the journal."""
@@ -143,7 +146,12 @@ def main(arguments: Sequence[str]) -> int:
             LOG.warning("the CIB had no transient attributes for %s: rewriting them", arguments[0])
         for name in purge_removed_nodes(arguments[0]):
             LOG.warning("removed node %s reappeared in the CIB: removing it again", name)
-        members.changed(POLL_SECONDS if members.has_joined_within(FAST_POLL_PERIOD) else IDLE_POLL_SECONDS)
+        pause = IDLE_POLL_SECONDS
+        if startup_fencing.is_joining(run):
+            pause = startup_fencing.POLL_SECONDS
+            for name in startup_fencing.restart_if_lost(arguments[0], run):
+                LOG.warning("%s was lost during the join: restarted pacemaker-controld to have it fenced", name)
+        members.changed(POLL_SECONDS if members.has_joined_within(FAST_POLL_PERIOD) else pause)
 
 
 if __name__ == "__main__":
