@@ -172,3 +172,4 @@ def test_a_primary_that_is_lost_while_the_standby_joins_is_fenced(clients: Clust
         log = standby.must(f"journalctl --unit pacemaker --since @{since}")
         assert log.count("I_DC_TIMEOUT received") == 1, "the controller that had seen the primary became DC"
         run.writes_return(180)
+    assert run.measured.primary_after == primary.name, "the primary resumed after its reboot, and was demoted again"
