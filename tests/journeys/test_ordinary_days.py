@@ -127,10 +127,15 @@ def test_a_backup_outlasts_a_call_by_root_and_a_reload_of_the_certificates(clust
     proxy = cluster.lab["proxy1"]
     proxy.must("pgbackrest --stanza=shop expire")
     assert not proxy.must("find /var/lib/pgbackrest /var/lib/pgha-backup/shop/lock -user root")
+    # This backup takes seconds. It is paused in place of a large one.
+    copies, signal = "grep -qs % /var/lib/pgha-backup/shop/job.json", "systemctl kill pgha-backup-shop-job --signal"
     with cluster.playbooks.running("backup", pgha_backup_type="full"):
-        wait_until(lambda: "%" in proxy.must("cat /var/lib/pgha-backup/shop/job.json"), 180, "the backup copies")
+        proxy.must(f"until {copies}; do sleep 0.05; done; {signal}=STOP", timeout=180)
     for server in cluster.lab:
         server.must("systemctl reload pgha-backup-shop-server")
+    module = r"pgrep --full '^\S*python3[.0-9]*( \S*AnsiballZ\S*)?$'"
+    wait_until(lambda: proxy.ssh(module).rc == 1, 30, "the killed playbook's module has ended")
+    proxy.must(f"{signal}=CONT")
     assert "the job of an interrupted run" in cluster.playbooks.must("backup", pgha_backup_type="full").output
     application.must_have_status_ok()
 
