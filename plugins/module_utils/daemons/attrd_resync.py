@@ -31,10 +31,11 @@ import subprocess
 import sys
 import time
 import xml.etree.ElementTree as ET
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 from ..common.sd_notify import keep_alive
 from . import startup_fencing
+from .startup_fencing import Command
 
 LOG = logging.getLogger("pgha-recall")
 """Logs to standard error, which systemd sends to the journal."""
@@ -73,9 +74,9 @@ def is_lost(state: str) -> bool:
     return MARK not in {pair.get("name") for pair in marks}
 
 
-def step(server: str, command: Callable[[Sequence[str]], str] = run) -> bool:
-    """Make pacemaker-attrd rewrite its attributes if they are missing from the CIB; return whether they were."""
-    if not is_lost(command(["cibadmin", "--query", "--xpath", f"//node_state[@uname='{server}']"])):
+def step(state: str, command: Command = run) -> bool:
+    """Make pacemaker-attrd rewrite its attributes if this ``node_state`` lacks them; return whether it does."""
+    if not is_lost(state):
         return False
     # Creates the marker on the first run. Later the value is unchanged, so only --refresh writes it.
     command(["attrd_updater", "--name", MARK, "--update", "yes"])
@@ -83,7 +84,7 @@ def step(server: str, command: Callable[[Sequence[str]], str] = run) -> bool:
     return True
 
 
-def purge_removed_nodes(server: str, command: Callable[[Sequence[str]], str] = run) -> list[str]:
+def purge_removed_nodes(server: str, command: Command = run) -> list[str]:
     """Remove nodes from the CIB that only a controller's cache still lists; return their names."""
     nodes = command(["cibadmin", "--query", "--xpath", "//configuration/nodes"]) or "<nodes/>"
     bare = [node.get("uname", "") for node in ET.fromstring(nodes).iterfind("node") if not len(node)]
@@ -142,12 +143,14 @@ def main(arguments: Sequence[str]) -> int:
     members = Members()
     while True:
         keep_alive()
-        if step(arguments[0]):
+        state = run(["cibadmin", "--query", "--xpath", f"//node_state[@uname='{arguments[0]}']"])
+        if step(state):
             LOG.warning("the CIB had no transient attributes for %s: rewriting them", arguments[0])
         for name in purge_removed_nodes(arguments[0]):
             LOG.warning("removed node %s reappeared in the CIB: removing it again", name)
         pause = IDLE_POLL_SECONDS
-        if startup_fencing.is_joining(run):
+        # A node with a resource history has joined, which saves the query at nearly every poll.
+        if "<lrm" not in state and startup_fencing.is_joining(run):
             pause = startup_fencing.POLL_SECONDS
             for name in startup_fencing.restart_if_lost(arguments[0], run):
                 LOG.warning("%s was lost during the join: restarted pacemaker-controld to have it fenced", name)

@@ -32,7 +32,7 @@ def restart_if_lost(server: str, command: Command) -> list[str]:
     """Restart the controller of a joining node if it has lost other nodes; return their names."""
     nodes = (line.split() for line in command(["crm_node", "--list"]).splitlines())
     lost = [words[1] for words in nodes if words[2:] == ["lost"]]
-    # A node whose controller dies after it has joined is fenced.
+    # A node whose controller dies after it has joined is fenced. So is_joining is checked again, just before the kill.
     if not (lost and "S_PENDING" in command(["crmadmin", f"--status={server}"]) and is_joining(command)):
         return []
     # pacemakerd starts it again. A clean stop would first wait for the election.

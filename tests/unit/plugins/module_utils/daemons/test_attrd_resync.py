@@ -38,11 +38,10 @@ def test_lost_attributes_are_rewritten(situation: str, state: str, written: list
 
     def command(argv: Sequence[str]) -> str:
         called.append(list(argv))
-        return state if argv[0] == "cibadmin" else ""
+        return ""
 
-    assert step("n1", command) is bool(written), situation
-    assert called[1:] == written
-    assert "n1" in called[0][-1]
+    assert step(state, command) is bool(written), situation
+    assert called == written
 
 
 NODES = """<nodes><node id="1" uname="n1"><instance_attributes id="nodes-1"/></node><node id="2" uname="n2"/>
