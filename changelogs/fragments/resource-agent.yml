@@ -20,4 +20,5 @@ bugfixes:
   - corosync - with three or more nodes, a lost node was detected only after 2.2 times the failure tolerance.
   - pacemaker, drbd - ``pgha-recall`` took up to 10 s to notice lost node attributes, so a short stall of the standby could restart the primary.
   - pacemaker, drbd - a node that was lost within seconds after the other had started Pacemaker counted as stopped, and was not fenced.
+  - pacemaker - ``rebuild_standby.yml`` and ``add_standby.yml`` could end before the standby was synchronous.
   - pacemaker - with ping targets, a primary that was promoted within seconds of its boot lost its role to the standby.

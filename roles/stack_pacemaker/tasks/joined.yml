@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Does not require this standby to be synchronous: only one standby needs to have each commit.
+# Ends when the primary has admitted this standby, which can then take over.
 - name: Wait while the standby catches up
   ansible.builtin.import_tasks: ../../common/tasks/catch_up.yml
 
@@ -19,3 +19,10 @@
         msg: >-
           {{ inventory_hostname }} is not streaming from the primary after {{ stack_pacemaker_wait_seconds }} seconds. Check its server log.
           If it needs WAL that the primary has removed, clone it: rebuild_standby.yml -e pgha_target={{ inventory_hostname }} -e pgha_rebuild=clone
+
+# The resource agent of release 0.2.0 sets no priority, and keeps only one standby synchronous.
+- name: Wait for the admission
+  ansible.builtin.include_tasks: wait_for_standby.yml
+  vars:
+    __stack_pacemaker_standby: "{{ inventory_hostname }}"
+  when: not ansible_check_mode and 'pgha-priority' in __stack_pacemaker_standby_state.node_attributes[inventory_hostname]

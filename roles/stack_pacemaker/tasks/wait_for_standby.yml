@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Streaming is not enough: the next step may require a synchronous standby, and the read VIP moves last.
-- name: Wait until the standby streams from the primary
+- name: Wait until the primary has admitted the standby
   pgha.cluster.crm_info:
   register: __stack_pacemaker_standby_state
   until: __stack_pacemaker_standby_state.node_attributes[__stack_pacemaker_standby]['postgresql-status'] | default('') in __stack_pacemaker_settled_states
