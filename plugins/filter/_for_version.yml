@@ -3,7 +3,6 @@
 DOCUMENTATION:
   name: _for_version
   short_description: Name a package for another major version
-  version_added: 0.3.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

@@ -3,7 +3,6 @@
 DOCUMENTATION:
   name: _layout_problems
   short_description: Check the arguments of the role postgresql
-  version_added: 0.3.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

@@ -3,7 +3,6 @@
 DOCUMENTATION:
   name: _probed
   short_description: Collect the results of the preflight
-  version_added: 0.3.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

@@ -3,7 +3,6 @@
 DOCUMENTATION:
   name: _resolved
   short_description: Compute keys of the resolved configuration
-  version_added: 0.3.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

@@ -3,7 +3,6 @@
 DOCUMENTATION:
   name: _with_known_ids
   short_description: Give the nodes their existing Corosync IDs
-  version_added: 0.3.0
   author:
     - pgha.cluster contributors (@pgha)
   description:

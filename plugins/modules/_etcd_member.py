@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _etcd_member
 short_description: Make this host a member of an etcd cluster
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

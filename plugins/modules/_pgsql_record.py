@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _pgsql_record
 short_description: Change the record of the resource agent on a node
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

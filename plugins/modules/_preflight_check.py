@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _preflight_check
 short_description: Judge what the probes have found on all hosts
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _preflight_info
 short_description: Probe a host for obstacles to a deploy
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _promotion_check
 short_description: Plan the promotion of a standby cluster
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _quorum_wait
 short_description: Wait until every vote of the cluster is present
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _reboot_info
 short_description: Read what a rolling reboot needs to know about a host
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

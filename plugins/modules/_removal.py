@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _removal
 short_description: Take a host out of its cluster for good
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

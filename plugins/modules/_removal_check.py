@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _removal_check
 short_description: Check that the cluster can be removed
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _resolve
 short_description: Validate the inventory and resolve a host's configuration
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _site
 short_description: Copy, promote or take back a node of a standby cluster
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:

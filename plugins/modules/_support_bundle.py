@@ -9,7 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _support_bundle
 short_description: Write a support bundle
-version_added: 0.3.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
