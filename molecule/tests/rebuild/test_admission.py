@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
-from concurrent.futures import ThreadPoolExecutor
+import contextlib
+from collections.abc import Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
@@ -14,22 +16,39 @@ from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_u
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
 
 
-def test_a_rebuild_waits_for_the_admission_of_the_standby(clients: Cluster) -> None:
-    """It follows some seconds after streaming has begun. A paused pgha-guard on the primary delays it further."""
-    primary = clients.primary()
-    standby, signal = clients.other(primary), "systemctl kill pgha-guard --signal"
+@contextlib.contextmanager
+def rebuild_without_admission(cluster: Cluster, pool: ThreadPoolExecutor, **variables) -> Iterator[Future]:
+    """Clone the standby, and yield once it streams. Meanwhile pgha-guard, which admits it, is paused on the primary."""
+    primary = cluster.primary()
+    standby, signal = cluster.other(primary), "systemctl kill pgha-guard --signal"
 
     def status() -> str:
         return standby.ssh("attrd_updater --query --name postgresql-status").stdout
 
-    with ThreadPoolExecutor() as pool:
-        rebuild = pool.submit(clients.playbooks.must, "rebuild_standby", pgha_target=standby.name, pgha_rebuild="clone")
-        wait_until(lambda: '"STOP"' in status(), 120, "the standby has stopped")
-        wait_until(lambda: not clients.must_sql(primary, "SHOW synchronous_standby_names"), 30, "it is dropped")
-        primary.must(f"{signal}=STOP")
-        try:
-            wait_until(lambda: '"HS:async"' in status(), 120, "the standby streams")
-            must_stay(lambda: not rebuild.done(), 30, "the rebuild waits")
-        finally:
-            primary.must(f"{signal}=CONT")
-        assert "; redundant" in rebuild.result().output
+    variables.update(pgha_target=standby.name, pgha_rebuild="clone")
+    rebuild = pool.submit(cluster.playbooks.run, "rebuild_standby", **variables)
+    wait_until(lambda: '"STOP"' in status(), 120, "the standby has stopped")
+    wait_until(lambda: not cluster.must_sql(primary, "SHOW synchronous_standby_names"), 30, "it is dropped")
+    primary.must(f"{signal}=STOP")
+    try:
+        wait_until(lambda: '"HS:async"' in status(), 120, "the standby streams")
+        yield rebuild
+    finally:
+        primary.must(f"{signal}=CONT")
+
+
+def test_a_rebuild_waits_for_the_admission_of_the_standby(clients: Cluster) -> None:
+    with ThreadPoolExecutor() as pool, rebuild_without_admission(clients, pool) as rebuild:
+        must_stay(lambda: not rebuild.done(), 30, "the rebuild waits")
+    assert rebuild.result().rc == 0, rebuild.result().output
+    assert "; redundant" in rebuild.result().output
+
+
+def test_a_rebuild_says_where_to_look_when_the_admission_does_not_come(clients: Cluster) -> None:
+    with (
+        ThreadPoolExecutor() as pool,
+        rebuild_without_admission(clients, pool, stack_pacemaker_wait_seconds=20) as rebuild,
+    ):
+        result = rebuild.result()
+    assert result.rc != 0
+    assert "journalctl -u pgha-guard" in result.output
