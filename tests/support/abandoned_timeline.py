@@ -9,24 +9,28 @@ import contextlib
 from collections.abc import Iterator
 
 from .cluster import Cluster
+from .faults import service_paused
 from .lab import Server, wait_until
 from .stacks import ARCHIVE
 
 
 @contextlib.contextmanager
 def promoted_by_hand(cluster: Cluster, standby: Server) -> Iterator[str]:
-    """Promote a standby behind Pacemaker's back, and rebuild it afterwards; provide the timeline that it was on."""
+    """Promote a standby behind the cluster's back, and rebuild it afterwards; provide the timeline that it was on.
+
+    Its pgha-guard is paused meanwhile, because that stops a second primary at once, even in maintenance mode.
+    """
     standby.must(f"crm --force node maintenance {standby.name}")
-    cluster.must_sql(standby, "SELECT pg_promote(true)", timeout=60)
     try:
-        timeline = cluster.must_sql(standby, "SELECT left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)")
-        archived = f"test -s {ARCHIVE}/{timeline}.history"
-        wait_until(lambda: standby.ssh(archived).rc == 0, 60, "the timeline's history file is archived")
-        yield timeline
+        with service_paused(standby, "pgha-guard"):
+            cluster.must_sql(standby, "SELECT pg_promote(true)", timeout=60)
+            timeline = cluster.must_sql(standby, "SELECT left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)")
+            archived = f"test -s {ARCHIVE}/{timeline}.history"
+            wait_until(lambda: standby.ssh(archived).rc == 0, 60, "the timeline's history file is archived")
+            yield timeline
+        wait_until(lambda: standby.ssh("pgrep -x postgres").rc == 1, 30, "pgha-guard has stopped it")
     finally:
         # Its data has diverged, so it is rebuilt as status advises.
-        standby.must("pkill -QUIT -o -x postgres")
-        wait_until(lambda: standby.ssh("pgrep -x postgres").rc == 1, 30, "it takes no more writes")
         standby.must(f"crm node ready {standby.name}")
         cluster.recover()
 

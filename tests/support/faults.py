@@ -144,6 +144,16 @@ def service_signaled(server: Server, unit: str, signal: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
+def service_paused(server: Server, unit: str) -> Iterator[None]:
+    """Suspend every process of a service; afterwards the same processes continue."""
+    server.must(f"systemctl kill --signal STOP {unit}")
+    try:
+        yield
+    finally:
+        server.must(f"systemctl kill --signal CONT {unit}")
+
+
+@contextlib.contextmanager
 def service_stopped(server: Server, unit: str) -> Iterator[None]:
     """Stop a service cleanly; afterwards it runs again."""
     with contextlib.ExitStack() as undo:

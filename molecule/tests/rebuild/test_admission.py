@@ -11,6 +11,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.faults import service_paused
 from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("healed")]
@@ -20,7 +21,7 @@ pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("heale
 def rebuild_without_admission(cluster: Cluster, pool: ThreadPoolExecutor, **variables) -> Iterator[Future]:
     """Clone the standby, and yield once it streams. Meanwhile pgha-guard, which admits it, is paused on the primary."""
     primary = cluster.primary()
-    standby, signal = cluster.other(primary), "systemctl kill pgha-guard --signal"
+    standby = cluster.other(primary)
 
     def status() -> str:
         return standby.ssh("attrd_updater --query --name postgresql-status").stdout
@@ -29,12 +30,9 @@ def rebuild_without_admission(cluster: Cluster, pool: ThreadPoolExecutor, **vari
     rebuild = pool.submit(cluster.playbooks.run, "rebuild_standby", **variables)
     wait_until(lambda: '"STOP"' in status(), 120, "the standby has stopped")
     wait_until(lambda: not cluster.must_sql(primary, "SHOW synchronous_standby_names"), 30, "it is dropped")
-    primary.must(f"{signal}=STOP")
-    try:
+    with service_paused(primary, "pgha-guard"):
         wait_until(lambda: '"HS:async"' in status(), 120, "the standby streams")
         yield rebuild
-    finally:
-        primary.must(f"{signal}=CONT")
 
 
 def test_a_rebuild_waits_for_the_admission_of_the_standby(clients: Cluster) -> None:
