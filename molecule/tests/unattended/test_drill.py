@@ -25,6 +25,7 @@ def drill(cluster: Cluster, directory: Path, **variables: object) -> PlaybookRes
 @pytest.mark.scenarios("unattended", "drbd_operations")
 def test_a_drill_with_every_fault_passes_and_restores_the_cluster(clients: Cluster, tmp_path: Path) -> None:
     clients.wait_healthy()
+    wait_until(lambda: not clients.status()["failures"], 360, "the failed actions of earlier tests have expired")
     result = drill(clients, tmp_path)
     assert result.rc == 0, f"{result.errors}\n{result.output[-4000:]}"
     report = report_in(tmp_path)

@@ -57,7 +57,8 @@ def _membership(cluster: ClusterState, target: NodeState) -> Iterator[Reason]:
     if not member.priority:
         yield unsafe("never_promoted", f"pgha_failover_priority of {name} is 0.")
     if member.failures:
-        yield unsafe("failed", f"operations have failed on {name}: {'; '.join(member.failures)}.")
+        clear = f"Once the cause is fixed, clear them: crm_resource --cleanup --node {name}"
+        yield unsafe("failed", f"operations have failed on {name}: {'; '.join(member.failures)}. {clear}.")
 
 
 def _target(cluster: ClusterState, target: NodeState, primary: NodeState) -> Iterator[Reason]:
