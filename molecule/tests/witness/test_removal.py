@@ -41,11 +41,15 @@ def test_the_last_node_continues_when_the_witness_is_also_permanently_lost(
 ) -> None:
     """It has one vote of three and cannot fence. The test follows the runbook."""
     with fault_log.run(clients, "primary and witness lost") as run, faults.power_cut(clients.lab["v1"]):
-        last = run.standby
+        lost, last = run.primary, run.standby
         run.mark_fault()
-        with faults.power_cut(run.primary):
+        # With its BMC, or fencing would power it on again.
+        with faults.bmc_dead(lost), faults.power_cut(lost):
             wait_until(lambda: "both_servers_lost.md" in str(clients.status()["next"]), 120, "the way out is named")
             last.must("corosync-cmapctl -s quorum.device.votes u32 0 && corosync-quorumtool -e 1")
+            confirm_off(clients, last, lost, 120)
+            # It is not promoted by itself: while it had no quorum, the primary could have committed without it.
+            clients.playbooks.must("failover", pgha_target=last.name, pgha_accept_loss=last.name)
             run.writes_return(60)
             run.primary_is(last)
 
@@ -160,14 +164,21 @@ def test_the_last_of_two_continues_when_the_other_is_permanently_lost(alone: Clu
 def test_the_last_of_three_continues_when_both_others_are_permanently_lost(three: Cluster, fault_log: FaultLog) -> None:
     """It has no quorum and cannot fence. The test follows the runbook."""
     with fault_log.run(three, "two of three lost for good") as run:
-        # Keep the synchronous standby; what the third node may lack is not the subject here.
-        synchronous = next(line.split()[0] for line in three.standbys(run.primary) if line.endswith(" sync"))
-        last, lost = three.lab[synchronous], [one for one in three.servers() if one.name != synchronous]
+        last, first = (one for one in three.servers() if one.name != run.primary.name)
+        lost = [first, run.primary]
         run.mark_fault()
-        with faults.bmc_dead(*lost), faults.power_cut(*lost):
+        with faults.bmc_dead(*lost), contextlib.ExitStack() as off:
+            # Either standby may confirm a commit. So one is lost first, and then the other has every commit.
+            off.enter_context(faults.power_cut(first))
+            run.writes_return(60)
+            off.enter_context(faults.power_cut(run.primary))
             wait_until(lambda: "both_servers_lost.md" in str(three.status()["next"]), 120, "the way out is named")
             last.must("corosync-quorumtool -e 1")
-            for one in lost:
+            # Pacemaker tries the second node only once the first is confirmed.
+            failed = wait_until(
+                lambda: [one for one in lost if three.stack.fencing_failed(last, one)], 120, "fencing has failed"
+            )
+            for one in sorted(lost, key=lambda one: one not in failed):
                 confirm_off(three, last, one, 120)
             three.playbooks.must("failover", pgha_target=last.name, pgha_accept_loss=last.name)
             run.writes_return(60)
