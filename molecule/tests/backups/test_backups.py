@@ -105,6 +105,21 @@ def test_wal_that_a_lost_primary_had_not_archived_is_archived_by_its_successor(c
     assert not clients.finding_codes()
 
 
+@streaming
+@full_only
+def test_wal_that_a_switchover_left_is_archived_by_the_successor_and_not_reported(clients: Cluster) -> None:
+    old = clients.primary()
+    with faults.service_stopped(clients.lab["b1"], f"pgha-backup-{clients.name}-server"):
+        segment = fill_segment(clients, old)
+        clients.playbooks.must("switchover", pgha_accept="not_archived")
+        clients.wait_healthy()
+    wait_until(lambda: archived(clients, segment), 180, "the new primary archives it")
+    old.must(f"test -e {data_directory(old)}/pg_wal/archive_status/{segment}.ready")
+    archive_segment(clients)
+    check(clients)
+    assert not clients.finding_codes()
+
+
 @full_only
 def test_a_lost_repository_raises_alerts_drops_wal_and_causes_no_failover(clients: Cluster) -> None:
     limited = {"repository": "host", "encrypt": True, "archive_queue_max": "64MB"}

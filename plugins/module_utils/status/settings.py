@@ -20,6 +20,7 @@ from ..model.settings import HOT_STANDBY_LIMITS, Assignment, Origin
 from ..postgres.auto_conf import CONNECTION
 from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT, Accepts, one_of, within
 from ..postgres.setting_values import integer, word
+from . import backups
 
 NOT_DURABLE = {
     ("synchronous_commit", "off"): "a failover or a power cut may lose the last commits",
@@ -198,7 +199,9 @@ def _left_behind(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
                 f"{what} is on {node.name}, which is not the primary: a client of the write VIP has lost it. It "
                 "retains WAL there until it is dropped, and a rebuild removes it",
             )
-    if node.service.unarchived:
+    # With pgha_backup the successor archives these files, and reports a gap if it cannot (docs/adr/backups.md).
+    backup = backups.state_of(cluster)
+    if node.service.unarchived and (backup is None or backup.gap):
         yield Finding(
             Code.WAL_NOT_ARCHIVED,
             f"{node.name} has {node.service.unarchived} WAL files from its time as primary that were not archived "

@@ -40,6 +40,16 @@ def test_the_primary_reports_the_repository_and_the_latest_attempt_the_verificat
     assert backups.as_json(cluster_of([node_state("n1", "primary")])) is None
 
 
+@pytest.mark.parametrize(
+    ("state", "warned"), [(None, True), (HEALTHY, False), (replace(HEALTHY, gap="000000010000000000000007"), True)]
+)
+def test_unarchived_wal_of_a_former_primary_is_reported_unless_its_successor_archives_it(state, warned):
+    former, primary = node_state("n1", "standby"), node_state("n2", "primary")
+    former = replace(former, service=replace(former.service, unarchived=2))
+    found = settings.findings(cluster_of([former, replace(primary, backup=state)]))
+    assert ("wal_not_archived" in [one.code.code for one in found]) is warned
+
+
 def test_the_node_of_a_restore():
     assert backup.restore_order(pair(), "n1") == backup.RestoreOrder("n2", bare=False)
     assert backup.restore_order(pair({"restoring": "LSN 0/1"}), "n2").node == "n1"
