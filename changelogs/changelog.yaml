@@ -476,3 +476,257 @@ releases:
           name: watchdog_wait
           namespace: null
     release_date: '2026-12-30'
+  0.3.0:
+    changes:
+      bugfixes:
+        - A rewind fetches the WAL of the last common checkpoint if the old primary
+          has removed it, and keeps it if the new primary has.
+        - A rewind no longer ends in "After pg_rewind the WAL ... is missing" and
+          a full clone when the primary is busy.
+        - On ``pacemaker`` and ``patroni``, the slots for the other nodes are created
+          before a promotion, so that they retain the WAL of the divergence point.
+        - The automatic rejoin waits for disk space for the primary's WAL, instead
+          of failing in the middle of ``pg_rewind``.
+        - The warnings of pgBackRest, ``pg_basebackup``, ``pg_rewind`` and ``pg_upgrade``
+          are shown.
+        - With ``pgha_backup``, the status no longer warns of a former primary's unarchived
+          WAL files (``wal_not_archived``) unless the archive has a gap. The new primary
+          archives them.
+        - backups - bad page checksums are reported, and keep the last clean backup
+          from expiring. A paused standby, a call of pgBackRest by root, or new certificates
+          no longer fail a backup, and event triggers or prepared transactions no
+          longer fail its verification.
+        - backups - creating or upgrading the stanza failed with ``unable to acquire
+          lock`` if PostgreSQL tried to archive at that moment. It now waits for the
+          lock.
+        - backups - when the primary lost its power while it archived to a repository
+          host, its lock there kept the new primary from archiving for half an hour.
+          The lock now ends after 30 s.
+        - corosync - with three or more nodes, a lost node was detected only after
+          2.2 times the failure tolerance.
+        - deploy - ``needrestart`` no longer restarts the proxies, the witness or
+          ZooKeeper.
+        - deploy - a host with a Python older than 3.11 is refused before anything
+          is changed.
+        - deploy - with PGDG, the repository host and the proxy hosts use it too,
+          so that pgBackRest has the same version everywhere.
+        - example inventories - each now has the file for its passwords, so a deploy
+          no longer ends in an undefined ``vault_*`` variable.
+        - haproxy - lag and a fault of ``pgha-observer`` or ``pgha-health`` no longer
+          close sessions. Sessions from before a reload are closed with their node.
+          Pgpool-II restarts on one host at a time.
+        - inventory - a variable that refers to an undefined one is refused, and no
+          longer gets its default. Schedules that systemd rejects, an encoding without
+          its locale, unquoted S3 keys and oversized pools are understood, refused
+          or warned of. A grant on a missing object only warns.
+        - lab - on a node with its own kernel, a process that used more than 256 MB
+          could end with a segmentation fault. The role now raises ``vm.max_map_count``
+          on the host until its next boot.
+        - pacemaker - ``rebuild_standby.yml`` and ``add_standby.yml`` could end before
+          the standby was synchronous.
+        - pacemaker - a backend that outlived its postmaster kept the node from rejoining,
+          and so did ``ALTER SYSTEM SET recovery_target_timeline``.
+        - pacemaker - a node that had rebooted before a slow fence device reported
+          its success stayed out of the cluster.
+        - pacemaker - a reload on an isolated primary could release commits that its
+          successor lacked.
+        - pacemaker - clients that took every connection slot left the cluster without
+          a primary.
+        - pacemaker - the automatic rejoin waits until the new primary has its VIP,
+          so its first attempt no longer fails for that reason.
+        - pacemaker - with ping targets, a primary that was promoted within seconds
+          of its boot lost its role to the standby.
+        - pacemaker, drbd - ``pgha-recall`` took up to 10 s to notice lost node attributes,
+          so a short stall of the standby could restart the primary.
+        - pacemaker, drbd - a node that was lost within seconds after the other had
+          started Pacemaker counted as stopped, and was not fenced.
+        - pg_standby, pg_basebackup - a running standby of a busy primary is no longer
+          taken for diverged.
+        - pgbouncer - the owner of a database can restore its own dump. The function
+          ``pgha_proxy.verifier`` is now ``information_schema.pgha_verifier``.
+        - rebuild_standby, add_standby - wait for as long as the standby catches up,
+          instead of failing after three or five minutes.
+        - restore - each file system is budgeted and watched, and a mistyped restore
+          point costs one attempt.
+        - rewind - a refused connection or an unreadable file no longer forces a clone,
+          and a server log in the data directory is kept.
+        - rewind - after a major upgrade with a tablespace, a rewind could silently
+          overwrite live tables with stale data. If 0.2.0 has upgraded such a cluster,
+          delete the old version's ``PG_<version>_*`` in each tablespace on every
+          node, and clone each standby that was rewound since. If such a node has
+          been the primary since, check its data against a restored backup.
+        - rewind - it no longer deletes the moved-aside copy of a tablespace, or adds
+          that of the primary. Patroni's own automatic rewind still deletes such a
+          copy.
+        - status - a ``pacemaker`` cluster without a replication VIP, such as that
+          of ``example_minimal``, is no longer reported as ``DEGRADED`` with missing
+          constraints, and its drill is no longer refused.
+        - status - after an interrupted major upgrade, it advises to run the upgrade
+          again, and no longer to end maintenance mode.
+        - upgrade - a subscription or another background worker could write on the
+          primary while ``pg_upgrade`` ran, which left the standbys with missing rows
+          and damaged tables. If 0.2.0 has upgraded a cluster with such a worker,
+          run ``pg_amcheck`` on every node, and clone each standby with ``rebuild_standby.yml
+          -e pgha_rebuild=clone``. If the primary has changed since, compare its data
+          with the source first.
+        - upgrade - from before PostgreSQL 17, subscriptions lose their list of tables
+          and discard changes once they are enabled. The upgrade is now refused without
+          ``pgha_accept=subscription_reset``, and names the steps that restore them.
+        - upgrade - it tries each node's settings with the new version first, works
+          with more tables than locks, and analyses partitioned tables.
+        - upgrade - on ``vote`` and ``keepalived``, systemd could stop the server
+          that ``pg_upgrade`` had just started on a busy node, so the upgrade failed
+          and was rolled back.
+      major_changes:
+        - With ``pgha_etcd``, the stack ``vote`` fails over in ``sync`` mode without
+          fence devices, or when a fence device does not answer. See ``inventories/example_cloud``.
+          A deploy turns it on or off on a running cluster.
+        - '``pgha_standby_of`` makes a cluster a standby cluster of another cluster
+          of this collection, of any PostgreSQL of the same major version, or of a
+          pgBackRest repository. ``promote_cluster.yml`` promotes it, as planned and
+          without a lost commit, or after the loss of a site. A source with ``pgha_standby_cluster``
+          then follows it, so the same playbook leads back.'
+        - pacemaker - ``ocf:pgha:pgsql`` is a resource agent of our own, and no longer
+          wraps ``ocf:heartbeat:pgsql``. A deploy migrates a running cluster without
+          a restart. Until then ``switchover.yml`` refuses it.
+      minor_changes:
+        - A new ``patroni`` cluster on Debian 13 can use etcd in place of ZooKeeper
+          (``pgha_etcd``).
+        - The drill has the faults ``isolate_standby`` and ``isolate_primary`` for
+          clusters with etcd.
+        - The services on the nodes have systemd watchdogs.
+        - The status JSON has the key ``standby_cluster``, and there are findings,
+          events, metrics and alerts for a standby cluster's lag.
+        - With ``pgha_backup``, a node takes the WAL that the primary has removed
+          from the backup repository, and needs no clone. The new service ``pgha-catch-up``
+          does this on a running standby, without ``restore_command``.
+        - backups - WAL is archived asynchronously, and ``archive_queue_max`` defaults
+          to ``auto``, half of what the disk could hold.
+        - deploy - ``pgha_packages`` installs extension packages on every node, and
+          the status reports packages that differ.
+        - deploy - it knows the packages of Ubuntu 24.04 and those of ``fence_virsh``,
+          and can use a mirror of PGDG. Ubuntu and PGDG remain untested.
+        - deploy - it prints connection strings for JDBC and asyncpg too, generates
+          the locales of ``pgha_databases``, accepts host names with dots and capitals,
+          and adds ``postgresql_tls_names`` to the certificates.
+        - deploy - it runs only the phases whose variables or files have changed.
+        - pacemaker - ``pgha_failover_priority`` chooses the successor of the primary,
+          or excludes a node.
+        - pacemaker - ``pgha_replication_mode`` may be ``strict``.
+        - pacemaker - a primary that ran without a standby resumes by itself after
+          a power cut.
+        - pacemaker - standbys stream from the primary's own address, over the replication
+          network if there is one.
+        - pacemaker - the default of ``stack_pacemaker_monitor_seconds`` is 10. A
+          crash is still reported at once.
+        - pacemaker - with three or more nodes, commits wait for a quorum of the standbys,
+          whose data status is ``STREAMING|QUORUM``. Such a cluster also fails over
+          in ``async`` mode.
+        - patroni role - ``patroni_promotion_slots`` names replication slots that
+          a member creates before its promotion.
+        - pg_standby - the option ``wal_of`` counts the WAL in a cluster's backup
+          repository as available.
+        - preflight - a new playbook reports every obstacle to a deploy at once, and
+          changes nothing.
+        - rebuild_standby, backup - a clone or a backup goes on after a lost connection,
+          and the next run takes it over.
+        - remove_cluster - a new playbook leaves the primary as a plain PostgreSQL.
+          It refuses the stack ``drbd``.
+        - restore - on an installed cluster it no longer ends with a whole deploy,
+          so it does not apply other changes of the inventory.
+        - rolling_restart - ``pgha_restart=os_updates`` and ``reboot`` update and
+          reboot all hosts, one at a time.
+        - status - the finding ``connections_exhausted`` names a node on which not
+          even a superuser can connect.
+        - status, metrics and alerts - they cover the proxies, WAL replay, certificate
+          expiry, free space, checksum failures and a failed backup. The status also
+          names files that would block a rewind.
+        - support_bundle - a new playbook collects the status, the configuration and
+          one timeline of all logs, with secrets masked.
+        - validate - the new name of ``refuse.yml``, which keeps working.
+        - verify_data - a new playbook checks page checksums and structure on every
+          node of a running cluster, and names the node to rebuild. A switchover to
+          a node with known damage needs ``pgha_accept=data_damaged``.
+      release_summary: A standby cluster survives the loss of a site, and moves a
+        database in from any PostgreSQL. The stack ``pacemaker`` has its own resource
+        agent, and ``vote`` can fail over with etcd in place of fence devices. Playbooks
+        for preflight, data verification, a support bundle and removal are new. A
+        major upgrade by 0.2.0 could damage the standbys; the bugfixes below say how
+        to check them. A cluster of 0.1.0 or 0.2.0 is upgraded by a deploy under load;
+        read ``docs/guides/upgrade.md`` first.
+      security_fixes:
+        - pgbouncer - before version 1.21, a client could get the result of another
+          client's prepared statement. New clusters now use session mode there. One
+          in transaction mode keeps it, and such clients get an error; set ``pool_mode``
+          to ``session`` for them.
+        - pgha_users - ``attributes`` and ``member_of`` are complete lists if they
+          are given, so a deploy revokes what they lack; ``keep_unlisted`` prevents
+          that. ``PUBLIC`` can lose privileges, and a revoke without effect warns.
+          A mistyped entry no longer loses or prints its password.
+        - proxies - they ignored ``postgresql_hba``, and ``reload`` did not update
+          them. A new rule that a proxy cannot enforce is refused without ``pgha_accept_hba_bypass``,
+          and the status reports an existing one.
+    fragments:
+      - 0.3.0.yml
+      - busy-primary.yml
+      - etcd.yml
+      - example-passwords.yml
+      - first-hour.yml
+      - lab-mappings.yml
+      - no-silent-harm.yml
+      - resource-agent.yml
+      - standby-cluster.yml
+      - status-without-replication-vip.yml
+      - upgrade-damage.yml
+      - wal-not-archived.yml
+    modules:
+      - description: Refuse a new way around the rules of pg\_hba.conf
+        name: cluster_access_check
+        namespace: ''
+      - description: Choose the nodes whose data is checked, and judge the results
+        name: cluster_data_check
+        namespace: ''
+      - description: Find the objects of declared privileges, and revokes without
+          effect
+        name: pg_grant_check
+        namespace: ''
+      - description: Generate the locales that databases need
+        name: pg_locales
+        namespace: ''
+      - description: Wait while a standby catches up with the primary
+        name: pg_standby_wait
+        namespace: ''
+      - description: Check the page checksums and the structure of a running PostgreSQL
+        name: pg_verify
+        namespace: ''
+      - description: Read which proxies are installed and configured
+        name: proxy_info
+        namespace: ''
+    objects:
+      role:
+        - description: Internal. The service that follows the source of a standby
+            cluster
+          name: common_site
+          namespace: null
+        - description: Run one member of an etcd cluster
+          name: etcd
+          namespace: null
+    plugins:
+      filter:
+        - description: Return the rules of postgresql\_hba that a proxy cannot enforce
+          name: hba_bypasses
+          namespace: null
+        - description: Choose the pool mode of PgBouncer
+          name: pooling
+          namespace: null
+        - description: Apply postgresql\_hba to the proxies
+          name: proxy_access
+          namespace: null
+        - description: Return the Pacemaker constraints that the safety rules depend
+            on
+          name: safety_constraints
+          namespace: null
+        - description: Return the further names for the certificate of a host
+          name: tls_names
+          namespace: null
+    release_date: '2027-01-02'
