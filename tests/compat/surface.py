@@ -244,7 +244,11 @@ PARTS = {
     **{part.__name__: part for part in (schema, agent_events, programs, start_permit, alert_rules)},
     **{part: _of_a_node(part) for part in ("pgha", "pgha_backup", "health", "metrics", "events", "finding_codes")},
 }
-SNAPSHOTS = {"format-1": (releases.FORMAT_1, [*_SINCE_FORMAT_1]), "0.2.0": (releases.RELEASE_0_2_0, [*PARTS])}
+SNAPSHOTS = {
+    "format-1": (releases.FORMAT_1, [*_SINCE_FORMAT_1]),
+    "0.2.0": (releases.RELEASE_0_2_0, [*PARTS]),
+    "0.3.0": (releases.RELEASE_0_3_0, [*PARTS]),
+}
 """The commit and the parts of each snapshot, by the name of its file."""
 
 
