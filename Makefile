@@ -150,6 +150,10 @@ unit: venv programs ## Unit tests (WORKERS=number)
 	@mkdir -p build/results
 	pytest -q --numprocesses=$(WORKERS) --dist=loadfile --junitxml=build/results/unit.xml tests/unit
 
+.PHONY: explore
+explore: venv ## Search the protocols of pgha-agent and the resource agent within larger bounds than the unit tests (MATCH=expression)
+	PGHA_EXPLORE=large pytest -q -rP --durations=10 $(if $(MATCH),-k '$(MATCH)') tests/unit/explorer
+
 .PHONY: sanity
 sanity: venv ## ansible-test sanity, all of its tests
 	tools/sanity
