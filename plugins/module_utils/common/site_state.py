@@ -61,6 +61,7 @@ class SiteState:
     :ivar timeline: with ``end``, where the WAL ended when the node was released, or when its promotion was proven.
     :ivar superseded: the release is not a handover.
     :ivar unchecked: the copy has yet to be compared with what this node offers.
+    :ivar lossless: the promotion has proven that the node has all of the source's WAL.
     """
 
     phase: Phase = Phase.MANAGED
@@ -69,6 +70,7 @@ class SiteState:
     end: int = 0
     superseded: bool = False
     unchecked: bool = False
+    lossless: bool = False
 
 
 def read(directory: Path | None = None) -> SiteState:

@@ -20,6 +20,7 @@ from ..common.errors import PghaError
 from ..common.site_state import Phase, SiteState
 from ..postgres import gateway
 from ..postgres.model import Lsn
+from ..postgres.shutdown import text_of
 from ..postgres.switchover import MAX_REPLAY_LAG_BYTES
 from ..postgres.wal_extent import Extent
 from . import protocol, received
@@ -27,7 +28,7 @@ from .config import CLUSTER, REPOSITORY, SiteConfig
 from .managers import Manager
 from .protocol import Answer
 from .repository import Repository
-from .standby import Local, Standby
+from .standby import DISABLED, Local, Standby
 from .survey import Link, Survey
 
 DISASTER = ("source_down", "data_loss")
@@ -243,7 +244,8 @@ class Promotion:
             planned = not disaster and config.peer.kind != CLUSTER
             if why := _no_shutdown(config, wal) if planned else protocol.lacking(answers, wal.history, wal.end):
                 raise PghaError(f"Not promoted: {why}.", next_step="see docs/runbooks/site_lost.md")
-            config.store(state := SiteState(Phase.FINISHING, term, wal.history.timeline, wal.end.value))
+            state = SiteState(Phase.FINISHING, term, wal.history.timeline, wal.end.value, lossless=not disaster)
+            config.store(state)
         return state
 
     def run(self, accept: Collection[str]) -> list[str]:
@@ -267,4 +269,5 @@ class Promotion:
             raise PghaError(f"{config.name} cannot be promoted: it is {state.phase}.")
         self.progress("starting the cluster manager")
         self.manager.begin()
+        lines += text_of(config.file(DISABLED)).splitlines()
         return [*lines, f"{config.name} is promoted, with the WAL up to {Lsn(state.end)} on timeline {state.timeline}."]

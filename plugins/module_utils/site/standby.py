@@ -28,7 +28,7 @@ from ..common.wait import wait_until
 from ..model.replication import slot_name
 from ..model.site import SITE_PREFIX, site_slot
 from ..patroni.settings import slot_of
-from ..postgres import auto_conf, pgdata, private_instance
+from ..postgres import auto_conf, pgdata, private_instance, subscriptions
 from ..postgres.clone import conninfo
 from ..postgres.model import Lsn, Position
 from ..postgres.pgdata_swap import mark_standby
@@ -40,6 +40,8 @@ from .protocol import Announcement, term_comment, term_of
 from .survey import Link
 
 UNIT = "pgha-standby.service"
+DISABLED = "subscriptions.txt"
+"""The report on the subscriptions that the last end of recovery has disabled."""
 LONG_SECONDS = 86400.0
 TIMEOUT = "15s"
 """For both ends of the stream. The cluster's own value suits a LAN."""
@@ -208,7 +210,10 @@ class Standby:
             self.link.ask(SLOT, name, name)
 
     def end_recovery(self, state: SiteState) -> None:
-        """Begin a new timeline, record the term in the data, and shut down, all without a client. Repeatable."""
+        """Begin a new timeline, record the term in the data, and shut down, all without a client. Repeatable.
+
+        Unless the state is ``lossless``, the subscriptions are disabled too.
+        """
         config, data = self._config, self._config.data
         with acting_as(config.owner):
             if (data / "standby.signal").exists():
@@ -221,15 +226,18 @@ class Standby:
             "recovery_min_apply_delay": 0,
             "default_transaction_read_only": "off",
             "exit_on_error": "on",
+            "search_path": "pg_catalog",
         }
         argv = ["runuser", "-u", config.owner, "--"]
         argv += ["env", "--chdir=/", str(config.binaries / "postgres"), "--single", "-D", str(data)]
         argv += [*(word for name, value in settings.items() for word in ("-c", f"{name}={value}")), "postgres"]
         role = config.peer.user.replace('"', '""')
         comment = f"COMMENT ON ROLE \"{role}\" IS '{term_comment(state.term)}'\n" * (config.peer.kind == CLUSTER)
+        script = comment + subscriptions.SCRIPT * (not state.lossless)
         # After a crash just behind the rollback of a new unlogged table, only PostgreSQL's second recovery succeeds.
         for _attempt in range(2):
-            if (done := self._run(argv, timeout=LONG_SECONDS, stdin=comment)).rc == 0:
+            if (done := self._run(argv, timeout=LONG_SECONDS, stdin=script)).rc == 0:
+                write_atomically(config.file(DISABLED), "\n".join(subscriptions.report_of_script(done.stdout)), 0o644)
                 return
         raise PghaError(
             "Recovery could not be ended.",
