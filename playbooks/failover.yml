@@ -41,10 +41,28 @@
       ansible.builtin.meta: end_host
       when: inventory_hostname != pgha_config.target
 
+    - name: Have the subscriptions disabled at the promotion
+      pgha.cluster._subscriptions:
+        state: watched
+        port: "{{ postgresql_port | default(5432) }}"
+      when: hostvars['localhost']['pgha_failover']['may_lose_commits']
+
     - name: Fail over
       ansible.builtin.include_role:
         name: "pgha.cluster.stack_{{ pgha_config.stack }}"
         tasks_from: failover
+
+    - name: Make sure that the subscriptions are disabled
+      pgha.cluster._subscriptions:
+        state: disabled
+        port: "{{ postgresql_port | default(5432) }}"
+      register: __pgha_subscriptions
+      when: hostvars['localhost']['pgha_failover']['may_lose_commits']
+
+    - name: Show the subscriptions to resynchronise
+      ansible.builtin.debug:
+        msg: "{{ __pgha_subscriptions.lines }}"
+      when: __pgha_subscriptions.lines | default([]) | length > 0
 
 - name: Show the status
   ansible.builtin.import_playbook: _status.yml

@@ -42,6 +42,10 @@ lines:
   returned: success
   type: list
   elements: str
+may_lose_commits:
+  description: Whether the promotion relies on O(accept_loss).
+  returned: success
+  type: bool
 """
 
 from typing import Any
@@ -50,7 +54,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.operations.failover import failover_verdict
+from ..module_utils.operations.failover import LOSS_ACCEPTED, failover_verdict
 from ..module_utils.operations.reasons import SEE_STATUS
 from ..module_utils.stacks.registry import read_discovered
 
@@ -66,7 +70,10 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
             next_step=f"{SEE_STATUS}. Only if the missing commits cannot be recovered, add: -e "
             f"pgha_accept_loss={target or '<node>'}",
         )
-    return {"changed": False, "lines": [*(reason.message for reason in verdict.reasons), f"{target} becomes primary."]}
+    lossy = any(reason.code == LOSS_ACCEPTED for reason in verdict.reasons)
+    lines = [reason.message for reason in verdict.reasons]
+    lines += ["Logical subscriptions, if there are any, are disabled and have to be resynchronised."] * lossy
+    return {"changed": False, "lines": [*lines, f"{target} becomes primary."], "may_lose_commits": lossy}
 
 
 ARGUMENTS: dict[str, Any] = {

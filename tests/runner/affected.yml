@@ -93,6 +93,8 @@
   run: [unattended/test_drill.py]
 - paths: ["*switchover*", plugins/modules/pooler_pause.py]
   run: [switchover/]
+- paths: ["*subscriptions*"]
+  run: [unattended/test_rejoin.py]
 - paths: [playbooks/failover.yml, "*failover_check*", "*force_promote*"]
   run: [failover/]
 - paths: ["*add_standby*", "*remove_standby*", "*/cluster_add_*", "*/cluster_remove_*"]

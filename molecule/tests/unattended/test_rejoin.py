@@ -182,6 +182,8 @@ def test_after_an_accepted_loss_it_waits_for_the_operator(clients: Cluster) -> N
     clients.wait_healthy()
     old = clients.primary()
     new = clients.other(old)
+    subscribe = "CREATE SUBSCRIPTION feed CONNECTION 'host=/nonexistent' PUBLICATION feed WITH (connect = false)"
+    clients.must_sql(old, f"{subscribe}; ALTER SUBSCRIPTION feed ENABLE", DATABASE)
     with faults.shut_down(new):
         insert = f"INSERT INTO written (writer, number) VALUES ('alone-{time.time_ns()}', 1)"
         clients.must_sql(old, insert, DATABASE, timeout=60)
@@ -195,7 +197,10 @@ def test_after_an_accepted_loss_it_waits_for_the_operator(clients: Cluster) -> N
         wait_until(lambda: health.state(new)["manager"]["members"][old.name] == "offline", 120, "it counts as off")
     else:
         old.bmc_start()
-    clients.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
+    promoted = clients.playbooks.must("failover", pgha_target=new.name, pgha_accept_loss=new.name)
+    assert f"DISABLED: the subscription feed in the database {DATABASE}" in promoted.output
+    assert clients.must_sql(new, "SELECT subenabled FROM pg_subscription") == "f"
+    clients.must_sql(new, "ALTER SUBSCRIPTION feed SET (slot_name = NONE); DROP SUBSCRIPTION feed", DATABASE)
     clients.lab.heal()
     must_wait(old, "the primary was promoted by the operator")
     kept = copies(old)

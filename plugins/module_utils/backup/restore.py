@@ -24,7 +24,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.wait import wait_until
-from ..postgres import pgdata
+from ..postgres import pgdata, private_instance, subscriptions
 from ..postgres.clone import locked, seal, utc_stamp, write_json
 from ..postgres.gateway import SUPERUSER, Session
 from ..postgres.pgdata_swap import put_in_place
@@ -83,7 +83,10 @@ def describe(config: BackupConfig, tool: PgBackRest, target: Target) -> dict[str
                 f"The restore to {journal['shown']} was interrupted.",
                 next_step="complete it with the same target first, then restore again",
             )
-        return {"phase": phase, "lines": [f"The interrupted restore to {target} is completed."]}
+        return {
+            "phase": phase,
+            "lines": [f"The interrupted restore to {target} is completed.", *journal.get("subscriptions", [])],
+        }
     live = _is_live(config, tool)
     lines = _archive_now(config, tool) if live else []
     planned = plan(config, tool, target)
@@ -135,6 +138,8 @@ def _recover_from(
             with scratch.recovered(planned.timeline, planned.target.settings()) as own:
                 planned.refuse_early_end(scratch.place)
                 commit = _LAST_COMMIT.search((own / "log").read_text(encoding="utf-8", errors="replace"))
+                with contextlib.closing(Session(host=str(own), port=private_instance.PORT, user=SUPERUSER)) as session:
+                    disabled = subscriptions.disable(session)
         except NotReachedError:
             _search_earlier(scratch, planned)
             raise
@@ -145,10 +150,10 @@ def _recover_from(
     seal(config.data, origin, wal_directory_of(config))
     target = planned.target
     known = {"timeline": history.timeline, "system_identifier": planned.system_identifier}
-    _record(config, phase=RECOVERED, target=asdict(target), shown=str(target), **known)
+    _record(config, phase=RECOVERED, target=asdict(target), shown=str(target), subscriptions=disabled, **known)
     last = f"The last commit is of {commit[1]}." if commit else "There is no commit after the backup."
     end, seconds = history.switches[-1].lsn, time.monotonic() - began
-    return [f"{backup.label} was recovered to LSN {end} in {seconds:.1f} s, beside the live data. {last}"]
+    return [f"{backup.label} was recovered to LSN {end} in {seconds:.1f} s, beside the live data. {last}", *disabled]
 
 
 def recover(config: BackupConfig, tool: PgBackRest, target: Target, progress: Progress) -> list[str]:

@@ -43,9 +43,8 @@ SETTINGS = {
     "recovery_min_apply_delay": "0",
     "archive_cleanup_command": "",
     "recovery_end_command": "",
-    # No scheduler and no subscription of the restored database may act.
+    # No scheduler of the restored database may act.
     "shared_preload_libraries": "",
-    "max_logical_replication_workers": "0",
     "autovacuum": "off",
 }
 
@@ -124,6 +123,9 @@ class Scratch:
         :raises NotReachedError: recovery did not find its target.
         """
         recovery = {"restore_command": self._restore_command(), "recovery_target_timeline": str(timeline)}
+        if (pgdata.major_version(self.config.binaries) or 0) >= 17:
+            # A login trigger could reject the sessions on the copy.
+            recovery["event_triggers"] = "off"
         with private_instance.directory(Path(self.config.config_directory)) as own:
             options = private_instance.options(own, {**SETTINGS, **recovery, **settings}, self.place)
             argv = ["setpriv", "--pdeathsig", "QUIT", *self._sandbox, str(self.config.binaries / "postgres")]

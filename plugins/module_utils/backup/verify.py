@@ -75,8 +75,7 @@ def _verify(config: BackupConfig, tool: PgBackRest, place: Path, progress: Progr
     private = {live: place / f"tablespace-{n}" for n, live in enumerate(tablespaces_of(config, tool, backup))}
     scratch = Scratch(config, tool, place / "data", private, progress)
     scratch.restore(backup, timeline)
-    logins = {"event_triggers": "off"} if (pgdata.major_version(config.binaries) or 0) >= 17 else {}
-    with scratch.recovered(timeline, {"fsync": "off", **logins}) as socket_directory:
+    with scratch.recovered(timeline, {"fsync": "off"}) as socket_directory:
         planned.refuse_early_end(scratch.place)
         progress("pg_amcheck")
         _disarm(socket_directory)

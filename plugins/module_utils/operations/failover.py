@@ -21,6 +21,8 @@ from ..model.service import Condition, Role
 from ..model.wal import Copy, divergence, divergence_point, lacks, lsn_text, newest, positions, refutes_record
 from .reasons import no_such_node
 
+LOSS_ACCEPTED = "loss_accepted"
+
 
 def _may_become_writable(cluster: ClusterState, node: NodeState) -> bool:
     """Return whether a server that does not respond could turn out to be a primary."""
@@ -71,7 +73,7 @@ def _lost_seconds(target: NodeState, ahead: NodeState | None) -> str:
 
 def _loss(target: NodeState, accepted: str, message: str, advice: str) -> Reason:
     if accepted == target.name:
-        return safe("loss_accepted", f"{message} That was accepted.")
+        return safe(LOSS_ACCEPTED, f"{message} That was accepted.")
     return unsafe("may_lose_commits", f"{message} {advice}")
 
 

@@ -31,6 +31,8 @@ SETTINGS = {
     "ssl": "off",
     "archive_mode": "off",
     "synchronous_standby_names": "",
+    # A publisher discards what it has sent to a copy of its subscriber.
+    "max_logical_replication_workers": "0",
     "logging_collector": "off",
     "log_destination": "stderr",
     "log_min_messages": "warning",

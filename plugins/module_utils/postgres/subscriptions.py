@@ -11,12 +11,19 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import re
-from collections.abc import Sequence
+import time
+from collections.abc import Mapping, Sequence
+from typing import Any
 
+from ..common.errors import PghaError
+from ..common.wait import wait_until
 from .gateway import Session
 
 SECONDS = 60.0
+POLL_SECONDS, CONNECT_SECONDS = 0.005, 0.1
+PROMOTED = "SELECT 1 WHERE NOT pg_is_in_recovery()"
 LISTED = (
     "SELECT quote_ident(subname) || ' in the database ' || quote_ident(datname) AS name "
     "FROM pg_subscription JOIN pg_database ON pg_database.oid = subdbid ORDER BY 1"
@@ -47,3 +54,21 @@ def disable(session: Session) -> list[str]:
     """Disable them on a primary, which may have no standby yet; return the lines for the operator."""
     session.ask(f"SET LOCAL synchronous_commit = local; {DISABLE}", seconds=SECONDS)
     return _report([name for (name,) in session.ask(LISTED, seconds=SECONDS)])
+
+
+def disable_when_promoted(login: Mapping[str, Any], seconds: float) -> list[str]:
+    """Do that as soon as a standby or a stopped server is a primary. An apply worker may start just before."""
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            with contextlib.closing(Session(**login)) as session:
+                wait_until(lambda: bool(session.ask(PROMOTED)), deadline, "PostgreSQL is promoted", POLL_SECONDS)
+                return disable(session)
+        except PghaError as error:
+            if time.monotonic() >= deadline:
+                raise PghaError(
+                    "The logical subscriptions could not be disabled, and may continue after a gap.",
+                    said=error.said or error.message,
+                    next_step="if pg_subscription lists any, see docs/guides/logical-replication.md",
+                ) from error
+        time.sleep(CONNECT_SECONDS)

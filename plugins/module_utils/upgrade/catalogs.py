@@ -15,7 +15,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..postgres import private_instance
+from ..postgres import private_instance, subscriptions
 from ..postgres.gateway import COPY_QUERY_SECONDS, Session
 from ..postgres.switchover import SLOT
 from .places import Places
@@ -29,10 +29,6 @@ SELECT 'the collation ' || collname, collprovider::text, collversion FROM pg_col
 WHERE collversion IS NOT NULL
   AND oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass
               UNION SELECT attcollation FROM pg_attribute)
-"""
-SUBSCRIPTIONS = """
-SELECT quote_ident(subname) || ' in the database ' || quote_ident(datname)
-FROM pg_subscription JOIN pg_database ON pg_database.oid = subdbid ORDER BY 1
 """
 TABLES = "SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p')"
 OBJECTS = """
@@ -66,7 +62,7 @@ def survey(places: Places) -> dict[str, Any]:
         "extensions": sorted(extensions),
         "slots": dict(slots),
         "streaming": [name for (name,) in streaming],
-        "subscriptions": [name for (name,) in ask(places, SUBSCRIPTIONS)],
+        "subscriptions": [name for (name,) in ask(places, subscriptions.LISTED)],
     }
 
 

@@ -27,6 +27,7 @@ def check(target: str, **options: Any) -> dict[str, Any]:
 def test_the_last_primary_may_be_promoted() -> None:
     result = check("n1")
     assert result["changed"] is False
+    assert check("n1", accept_loss="n1")["may_lose_commits"] is False
     assert result["lines"][-1] == "n1 becomes primary."
 
 
@@ -35,4 +36,5 @@ def test_a_loss_is_refused_until_it_is_accepted_by_name() -> None:
     assert refused["failed"] is True
     assert "may lack acknowledged commits" in refused["msg"]
     assert "-e pgha_accept_loss=n2" in refused["msg"]
-    assert check("n2", accept_loss="n2")["lines"][-1] == "n2 becomes primary."
+    accepted = check("n2", accept_loss="n2")
+    assert (accepted["lines"][-1], accepted["may_lose_commits"]) == ("n2 becomes primary.", True)

@@ -29,6 +29,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Co
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
 from ansible_collections.pgha.cluster.tests.support.local_postgres import OWNER
+from ansible_collections.pgha.cluster.tests.support.local_publisher import REPORTED, STATE, publisher_of
 
 
 @contextlib.contextmanager
@@ -216,3 +217,23 @@ def test_each_file_system_is_budgeted_and_watched(monkeypatch, tmp_path):
         monkeypatch.setattr(pgbackrest, "WATCH_SECONDS", 0.001)
         with pytest.raises(PghaError, match="The copy was ended because the disk"):
             as_owner(verify.verify, config, tool, quiet)
+
+
+def test_no_copy_consumes_from_a_publisher_and_a_restore_disables_the_subscription(monkeypatch):
+    with archiving(monkeypatch) as (primary, config), publisher_of(primary) as publisher:
+        primary.sql("ALTER SYSTEM SET max_logical_replication_workers = 4")
+        as_owner(back_up, config)
+        primary.sql("SELECT pg_create_restore_point('early')")
+        publisher.deliver()
+        primary.stop()
+        publisher.insert()
+        log = publisher.server.directory / "primary.log"
+        streams = log.read_text().count("starting logical decoding")
+        as_owner(verify.verify, config, PgBackRest("main"), quiet)
+        lines = as_owner(restore.recover, config, PgBackRest("main"), Target(NAME, "early"), quiet)
+        as_owner(restore.advance, config, restore.SWAPPED)
+        primary.start()
+        assert primary.sql(STATE) == "f|10"
+        assert log.read_text().count("starting logical decoding") == streams > 0
+        resumed = as_owner(restore.describe, config, PgBackRest("main"), Target(NAME, "early"))["lines"]
+        assert REPORTED in "".join(lines) and REPORTED in "".join(resumed)

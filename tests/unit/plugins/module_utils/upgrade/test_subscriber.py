@@ -2,7 +2,8 @@
 """The real pg_upgrade on a subscriber. It accepts the installed version as both the old and the new one."""
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
-from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import catalogs, link
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import subscriptions
+from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import link
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
@@ -16,7 +17,7 @@ def test_no_worker_writes_during_an_upgrade_and_the_advice_restores_the_subscrip
         source = f"host={publisher.directory} port={publisher.port}"
         old.sql(TABLE, f"CREATE SUBSCRIPTION feed CONNECTION '{source}' PUBLICATION feed")
         wait_until(lambda: old.sql("SELECT srsubstate FROM pg_subscription_rel") == "r", 60, "the table is copied")
-        assert old.sql(catalogs.SUBSCRIPTIONS) == "feed in the database postgres"
+        assert old.sql(subscriptions.LISTED) == "feed in the database postgres"
         old.sql("ALTER SYSTEM SET max_worker_processes = 8", "ALTER SYSTEM SET max_logical_replication_workers = 4")
         table = old.data / old.sql("SELECT pg_relation_filepath('feed')")
         old.stop()

@@ -1,0 +1,32 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A real subscriber fails over to a standby that lacks commits."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common import detached
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import subscriptions
+from ansible_collections.pgha.cluster.plugins.modules import _subscriptions
+from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local_publisher import REPORTED, STATE, publisher_of
+
+
+def test_they_are_disabled_at_the_promotion_without_the_playbook_or_a_standby(tmp_path):
+    with local_postgres() as primary, publisher_of(primary) as publisher:
+        standby, job = primary.standby(), tmp_path / "job"
+        for state in ("watched", "disabled"):
+            assert not _subscriptions.work(state, primary.login, job, check=True)["changed"]
+        with pytest.raises(PghaError, match="could not be disabled"):
+            subscriptions.disable_when_promoted(standby.login, 0)
+        standby.stop()
+        publisher.deliver()
+        primary.kill()
+        _subscriptions.work("watched", standby.login, job, check=False)
+        standby.start("synchronous_standby_names = 'absent'")
+        standby.sql("SELECT pg_promote()")
+        assert detached.wait_for_end(job, 60)
+        assert standby.sql(STATE) == "f|10"
+        assert REPORTED in _subscriptions.work("disabled", standby.login, job, check=False)["lines"][0]
