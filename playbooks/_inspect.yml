@@ -15,6 +15,9 @@
     - name: Require Python 3.11
       ansible.builtin.import_tasks: tasks/require_python.yml
 
+    - name: Read the identity
+      ansible.builtin.import_tasks: tasks/read_identity.yml
+
     - name: Warn about an untested platform
       ansible.builtin.include_role:
         name: pgha.cluster.common
@@ -36,6 +39,18 @@
     - name: Check who could connect through the proxies
       ansible.builtin.include_tasks: tasks/check_access.yml
       when: pgha_config.proxies.hosts | length > 0
+
+- name: Check the identity of the hosts
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  tasks:
+    - name: Check the identity
+      ansible.builtin.import_tasks: tasks/check_identity.yml
+      vars:
+        __pgha_asked: "{{ pgha_topology.addresses | list }}"
 
 - name: Plan the data directories
   ansible.builtin.import_playbook: _plan_data.yml

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Decides from the discovered state what each data directory needs, and reads or generates the secrets.
+# Decides from the discovered state what each data directory needs, and generates the secrets of a new cluster.
 - name: Plan the data directories
   hosts: localhost
   become: false
@@ -31,10 +31,11 @@
         quiet: true
       when: __pgha_follows and pgha_config.peer.kind == 'cluster'
 
-    - name: Generate or read the cluster secrets
+    - name: Generate the cluster secrets
       ansible.builtin.include_role:
         name: pgha.cluster.secrets
       vars:
         secrets_file: "{{ pgha_secrets_file }}"
         secrets_new_cluster: "{{ pgha_data_plan.first | length > 0 or pgha_data_plan.empty }}"
         secrets_cluster_name: "{{ pgha_config.cluster_name }}"
+      when: pgha_secrets_file is not file

@@ -9,6 +9,9 @@
 - name: Read the cluster state
   ansible.builtin.import_playbook: _discover.yml
 
+- name: Check the identity and the secrets of the nodes
+  ansible.builtin.import_playbook: _identity.yml
+
 - name: Check that the node can be added
   hosts: localhost
   become: false

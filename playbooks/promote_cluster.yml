@@ -12,6 +12,9 @@
 - name: Plan the promotion
   ansible.builtin.import_playbook: _plan_promotion.yml
 
+- name: Check the identity and the secrets of the nodes
+  ansible.builtin.import_playbook: _identity.yml
+
 - name: Read the secrets
   hosts: localhost
   become: false

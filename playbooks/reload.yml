@@ -10,6 +10,9 @@
 - name: Read the cluster state
   ansible.builtin.import_playbook: _discover.yml
 
+- name: Check the identity and the secrets of the nodes
+  ansible.builtin.import_playbook: _identity.yml
+
 - name: Check that PostgreSQL can be reloaded
   hosts: localhost
   become: false
@@ -25,13 +28,6 @@
     - name: Show the plan
       ansible.builtin.debug:
         msg: "{{ pgha_reload.lines }}"
-
-    - name: Read the cluster secrets
-      ansible.builtin.include_role:
-        name: pgha.cluster.secrets
-      vars:
-        secrets_file: "{{ pgha_secrets_file }}"
-        secrets_new_cluster: false
 
 - name: Reload the proxies
   hosts: "{{ ['pgha_database'] + groups['pgha_proxy'] | default([]) }}"

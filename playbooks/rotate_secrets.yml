@@ -10,6 +10,9 @@
 - name: Read the cluster state
   ansible.builtin.import_playbook: _discover.yml
 
+- name: Check the identity and the secrets of the nodes
+  ansible.builtin.import_playbook: _identity.yml
+
 - name: Generate new passwords
   hosts: localhost
   become: false

@@ -49,6 +49,9 @@
           port: "{{ postgresql_port }}"
       register: __pgha_inspected
 
+- name: Check the identity and the secrets of the nodes
+  ansible.builtin.import_playbook: _identity.yml
+
 - name: Plan the upgrade
   hosts: localhost
   become: false

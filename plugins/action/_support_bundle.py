@@ -89,7 +89,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         _validation, arguments = self.validate_argument_spec(ARGUMENTS)
         variables, path = task_vars or {}, Path(arguments["path"])
         generated = variables.get("secrets_values", {})
-        secrets = {str(value) for name, value in generated.items() if name != "tls_ca_certificate"}
+        secrets = {str(value) for name, value in generated.items() if name not in ("tls_ca_certificate", "replaces")}
         texts, logs = {**arguments["texts"], "ansible.txt": f"ansible-core {__version__}\n"}, {}
         for host, packed in arguments["hosts"].items():
             own = variables["hostvars"].raw_get(host)

@@ -5,58 +5,53 @@
 
 from __future__ import annotations
 
-import os
 import re
 import secrets
 import string
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
 from ansible.parsing.vault import is_encrypted
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.common.files import write_atomically
+from ..module_utils.operations.identity import PASSWORDS, REPLACES, lineage
 from ..plugin_utils.controller_files import vault
+from ..plugin_utils.secrets_file import as_text, as_written, previous_of, with_lineage
 
-PASSWORDS = ("replication_password", "rewind_password", "monitor_password")
 LENGTH = 40
 
 
-def rotated(text: str) -> str:
-    """Return the file with new passwords. Everything else stays as written.
+def rotated(text: str, replaced: Iterable[str] = ()) -> str:
+    """Return the file with new passwords, and the fingerprints of the old ones. Everything else stays as written.
 
+    :param replaced: further fingerprints, such as of a password that is written as a template.
     :raises ValueError: a password is not one plain line.
     """
+    before = text
     for name in PASSWORDS:
         password = "".join(secrets.choice(string.ascii_letters + string.digits) for _position in range(LENGTH))
         text, count = re.subn(rf"(?m)^( +){name}: +[^!|>&*{{\s].*$(?!\n\1 )", rf'\1{name}: "{password}"', text)
         if count != 1:
             raise ValueError(f"{name} is not on one line of its own, or is encrypted by itself")
-    return text
+    fingerprints = " ".join(sorted({*replaced, *lineage(as_written(before))}))
+    text = re.sub(rf"(?m)^( +){REPLACES}:.*(\n\1 .*)*\n?", "", text)
+    return re.sub(rf"(?m)^( +)(?={PASSWORDS[0]}:)", rf'\1{REPLACES}: "{fingerprints}"\n\1', text)
 
 
-def _write(path: Path, data: bytes) -> None:
-    draft = path.with_name(f".{path.name}.new")
-    draft.unlink(missing_ok=True)
-    with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-        file.write(data)
-        file.flush()
-        os.fsync(file.fileno())
-    draft.replace(path)
-
-
-def rotate(path: Path, *, check_mode: bool) -> Path:
+def rotate(path: Path, replaced: Iterable[str] = (), *, check_mode: bool) -> Path:
     """Rewrite the file, encrypted as it was, and return where its previous content is."""
     before = path.read_bytes()
     if is_encrypted(before):
         plain, vault_id, secret = vault().decrypt_and_get_vault_id(before)
-        after = vault().encrypt(rotated(plain.decode()), secret, vault_id)
+        after = vault().encrypt(rotated(plain.decode(), replaced), secret, vault_id)
     else:
-        after = rotated(before.decode()).encode()
-    # Ansible loads no hidden file from group_vars.
-    previous = path.with_name(f".{path.name}.previous")
+        after = rotated(before.decode(), replaced).encode()
+    previous = previous_of(path)
     if not check_mode:
-        _write(previous, before)
-        _write(path, after)
+        write_atomically(previous, before, 0o600)
+        write_atomically(path, after, 0o600)
     return previous
 
 
@@ -67,8 +62,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """Rotate the passwords."""
         super().run(tmp, task_vars)
         _validation, arguments = self.validate_argument_spec(argument_spec={"path": {"type": "path", "required": True}})
+        path, loaded = Path(arguments["path"]), as_text((task_vars or {}).get("secrets_values", {}))
         try:
-            previous = rotate(Path(arguments["path"]), check_mode=self._task.check_mode)
+            previous = rotate(path, lineage(with_lineage(loaded, path)), check_mode=self._task.check_mode)
         except (ValueError, OSError) as error:
             return {"failed": True, "msg": f"Cannot rotate the passwords in {arguments['path']}: {error}."}
         return {"changed": True, "previous": str(previous)}

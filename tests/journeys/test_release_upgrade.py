@@ -3,36 +3,32 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A busy cluster that the last release has deployed, with proxies and backups, takes this tree without interruption."""
 
-import psycopg
 import pytest
-from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
-from ansible_collections.pgha.cluster.tests.support import faults, releases, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support import faults, releases, steps, upgrades
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import Playbooks
 
 
 @pytest.fixture(scope="module")
 def example(tmp_path_factory):
-    """The release's own example: an upgrade must need no edit."""
-    tree = releases.export(releases.RELEASE_0_2_0, tmp_path_factory.mktemp("release"))
-    return Example("vote", "jrelease", "10.157", additions=(PROXIES, BACKUPS), tree=tree)
+    return upgrades.example_of(releases.RELEASE_0_3_0, tmp_path_factory.mktemp("release"), "jrelease", "10.157")
 
 
-def test_the_release_deploys_and_takes_a_backup(cluster, application, example):
-    cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, cluster.playbooks.variables)
-    must_deploy_and_start(application)
-    # At this verbosity Ansible prints the file of each task.
-    assert f"task path: {example.tree}/.collections/" in cluster.playbooks.must("backup", "-vv").output
+def test_the_release_deploys_and_takes_a_backup(application, example):
+    upgrades.must_deploy_the_release(application, example)
 
 
-def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(cluster, application):
-    before, promised = application.cluster.instances(), shape_of(cluster.status())
-    cluster.playbooks = Playbooks(cluster.inventory, cluster.playbooks.variables)
-    steps.must_not_interrupt(application, "deploy")
-    assert application.cluster.instances() == before
-    assert not breaks(promised, shape_of(cluster.status()))
+@pytest.mark.parametrize("playbook", ["deploy", "rotate_secrets", "restore"])
+def test_the_secrets_of_another_cluster_are_refused(cluster, tmp_path, playbook):
+    upgrades.must_refuse_other_secrets(cluster, tmp_path, playbook)
+
+
+@pytest.mark.parametrize(("variable", "value"), [("pgha_stack", "pacemaker"), ("pgha_cluster_name", "billing")])
+def test_another_identity_is_refused_by_name(cluster, variable, value):
+    upgrades.must_refuse(cluster, f"{variable} is {value}, but db1 was deployed with", "deploy", **{variable: value})
+
+
+def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(application, example):
+    upgrades.must_upgrade(application, example)
 
 
 def test_another_deploy_changes_nothing(cluster):
@@ -40,10 +36,22 @@ def test_another_deploy_changes_nothing(cluster):
     assert not again.changed, again.changes
 
 
-def test_pgbouncer_stays_in_transaction_mode_without_its_schema_and_shares_no_statement(application):
-    assert application.ask("SELECT to_regnamespace('pgha_proxy') IS NULL") == "t"
-    with pytest.raises(psycopg.errors.InvalidSqlStatementName):
-        steps.must_serve_driver(application, "psycopg", "PgBouncer")
+def test_a_lost_secrets_file_is_recovered_and_deployed_without_a_restart(cluster, application):
+    (cluster.inventory / "group_vars/secrets.yml").unlink()
+    upgrades.must_refuse(cluster, "is missing on this controller", "deploy")
+    assert list(cluster.playbooks.must("recover_secrets").changed) == ["localhost"]
+    certificates = "cat /etc/postgresql/*/*/pgha-server.crt /etc/pgha/backup/orders.crt"
+    before = cluster.instances(), cluster.primary().must(certificates)
+    steps.must_not_interrupt(application, "deploy")
+    assert (cluster.instances(), cluster.primary().must(certificates)) == before
+
+
+def test_an_interrupted_rotation_is_repeated_and_outdates_the_file(cluster, application, tmp_path):
+    outdated = tmp_path / "secrets.yml"
+    outdated.write_bytes((cluster.inventory / "group_vars/secrets.yml").read_bytes())
+    assert cluster.playbooks.interrupted("rotate_secrets", "Change them in the password files")
+    steps.must_not_interrupt(application, "rotate_secrets")
+    upgrades.must_refuse(cluster, "is from before a rotation", "deploy", pgha_secrets_file=str(outdated))
 
 
 def test_the_backup_of_the_release_is_restorable(application):
@@ -54,7 +62,7 @@ def test_crash(application):
     steps.must_survive_crash(application)
 
 
-@pytest.mark.parametrize("entry", [entry for entry in steps.ENTRIES if entry != "PgBouncer"])
+@pytest.mark.parametrize("entry", steps.ENTRIES)
 def test_every_port_leads_to_the_new_roles(application, entry):
     steps.must_serve_driver(application, "psycopg", entry)
 

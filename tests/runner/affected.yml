@@ -48,7 +48,7 @@
     - plugins/modules/daemon.py
     - roles/host/*
     - roles/postgresql/*
-  run: [journey-minimal, journey-release_upgrade, deploy/, upgrade/]
+  run: [journey-minimal, journey-release_upgrade, journey-older_upgrade, deploy/, upgrade/]
 
 # Stacks.
 - paths: [roles/stack_pacemaker/*, "*/stacks/pacemaker*", plugins/module_utils/ocf/*, "plugins/modules/*pgsql_*", plugins/modules/crm_*]
@@ -101,8 +101,8 @@
   run: [membership/, patroni/test_operations.py]
 - paths: ["*reload*", "*restart*", roles/postgresql/*, plugins/filter/config_files.py]
   run: [settings/]
-- paths: ["*secrets*", "*rotation*"]
-  run: [clients/test_rotation.py, deploy/test_secrets.py]
+- paths: ["*secrets*", "*rotation*", "*_identity*", "*/operations/identity.py", "*/stacks/installed.py"]
+  run: [journey-release_upgrade, clients/test_rotation.py, deploy/test_secrets.py]
 - paths: ["*prox*", "*pgbouncer*", "*pgpool*", "*clients*", "*application*", "*sizing*"]
   run: [journey-vote, clients/]
 - paths: ["*backup*", "*pgbackrest*", "*restore*", "*stanza*"]

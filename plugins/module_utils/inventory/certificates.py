@@ -136,3 +136,23 @@ def authority(written: Any, read: Callable[[str], str]) -> str:
             next_step="correct the inventory and run this again. No host was changed.",
         ) from None
     return text
+
+
+def pem_certificates(text: str) -> list[str]:
+    """Return the certificates in a text, each in a form that can be compared."""
+    return ["".join(f"{line.strip()}\n" for line in pem.splitlines()) for pem in _CERTIFICATE.findall(text)]
+
+
+def is_key_of(key: str, certificates: str) -> bool:
+    """Return whether both are valid PEM, and the key is that of the first certificate."""
+    try:
+        _check_key(key, _certificates("ca", certificates)[0])
+    except PghaError:
+        return False
+    return True
+
+
+def is_ours(certificate: str) -> bool:
+    """Return whether it is named as the role secrets names an authority."""
+    subject = _certificates("ca", certificate)[0].subject.rfc4514_string()
+    return re.fullmatch(r"CN=[^,]+ certificate authority", subject) is not None

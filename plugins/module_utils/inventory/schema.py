@@ -700,6 +700,9 @@ _RUN = {
         default=[],
         choices={
             "restart": "A deploy may apply a change that makes Pacemaker restart PostgreSQL.",
+            "new_passwords": "The passwords in the secrets file replace different ones on the hosts.",
+            "new_keys": "So do its keys and its authority. That interrupts a running cluster, and makes encrypted "
+            "backups unreadable.",
             "long_transaction": "A long-running transaction is aborted.",
             "backup_running": "A running base backup is interrupted.",
             "slot_left_behind": "Replication slots that exist only on the old primary are lost.",
@@ -837,6 +840,22 @@ _RUN = {
         readers.rate,
         default=51200,
         playbooks=("verify_data",),
+    ),
+    "recover_from": Variable(
+        "list",
+        Scope.RUN,
+        "The hosts whose secrets are recovered. By default all.",
+        spellings.words,
+        default=[],
+        playbooks=("recover_secrets",),
+    ),
+    "recover_with": Variable(
+        "path",
+        Scope.RUN,
+        "On a standby cluster: the file that was recovered from the primary site.",
+        spellings.text,
+        default="",
+        playbooks=("recover_secrets",),
     ),
     "rotate": Variable(
         "list",

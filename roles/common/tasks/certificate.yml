@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Gives a service the certificate `__common_tls.path`.crt and its key. The other keys of `__common_tls` are owner, own (the user's
 # certificate and key, if any), names, ca_certificate, ca_key, days, renew_days, renew (even if it is not due), notify, and
-# optionally common_name.
+# optionally common_name. The first authority in ca_certificate signs, and a certificate of any of them is kept.
 - name: Install the user's own certificate
   pgha.cluster.place:
     files:
@@ -44,4 +44,5 @@
         __common_tls.renew or not __common_certificate.stat.exists or not __common_certified.valid_at.soon
         or (__common_certified.subject_alt_name or []) | sort != __common_tls.names | sort
         or __common_certified.authority_key_identifier
-        != (__common_tls.ca_certificate | community.crypto.x509_certificate_info).subject_key_identifier
+        not in __common_tls.ca_certificate | community.crypto.split_pem | map('community.crypto.x509_certificate_info')
+        | map(attribute='subject_key_identifier') | list

@@ -63,7 +63,7 @@
 - name: Run the TLS server, now and at boot
   pgha.cluster.daemon:
     name: "{{ __pgbackrest_unit }}-server.service"
-    files: ["{{ __pgbackrest_files }}-server.conf", "{{ __pgbackrest_files }}.crt"]
+    files: ["{{ __pgbackrest_files }}-server.conf", "{{ __pgbackrest_files }}.crt", "{{ __pgbackrest_files }}-ca.crt"]
     on_change: reloaded
 
 - name: Restart the TLS server after an update

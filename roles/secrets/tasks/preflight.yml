@@ -12,5 +12,5 @@
     that: secrets_new_cluster or secrets_file is file
     fail_msg: >-
       {{ secrets_file }} is missing on this controller. It holds the cluster's secrets, which are generated only once. Copy it from
-      the controller that deployed the cluster, and run this again. Nothing was changed.
+      the controller that deployed the cluster, or rebuild it with recover_secrets.yml. Nothing was changed.
     quiet: true

@@ -7,6 +7,14 @@
   when: secrets_file is file or not ansible_check_mode
   no_log: true
 
+# no_log would hide the reason in the next task.
+- name: Check that the file has the values from which others are derived
+  ansible.builtin.assert:
+    that: __secrets_stored.pgha_secrets.corosync_key is defined and __secrets_stored.pgha_secrets.rewind_password is defined
+    fail_msg: "{{ secrets_file }} lacks corosync_key or rewind_password in pgha_secrets. See docs/guides/secrets.md. Nothing was changed."
+    quiet: true
+  when: secrets_file is file
+
 # In check mode before the first deploy there is no file, so the generated values are used. Older files have no agent_key and are never
 # changed, because they may be encrypted; the key is then derived from the Corosync key. So is the DRBD secret, which the kernel limits
 # to fewer than 64 characters.

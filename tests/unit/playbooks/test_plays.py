@@ -18,6 +18,7 @@ from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 PLAYBOOKS = PROJECT / "playbooks"
 NO_VERBS = ("confirm", "converge", "lab", "refuse", "validate", "set_up", "set_up_backups", "set_up_clients")
+INSTALL_NO_SECRET = ("recover_secrets", "rolling_restart", "support_bundle", "switchover")
 VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS and path.stem[0] != "_")
 
 
@@ -55,6 +56,13 @@ def test_servers_keep_modules_compiled_and_the_controller_keeps_its_own_python(v
             else "{{ pgha_module_environment }}"
         )
         assert play.get("environment") == wanted, play["name"]
+
+
+@pytest.mark.parametrize("verb", sorted({*VERBS, "converge"} - set(INSTALL_NO_SECRET)))
+def test_the_secrets_are_compared_with_the_hosts_as_soon_as_they_are_read(verb: str) -> None:
+    texts = map(repr, plays(f"{verb}.yml"))
+    reading = [text for text in texts if "pgha.cluster.secrets" in text or "check_identity.yml" in text]
+    assert not reading or "check_identity.yml" in reading[0]
 
 
 def output(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:

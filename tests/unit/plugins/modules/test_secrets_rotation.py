@@ -16,6 +16,7 @@ def test_only_the_passwords_change_and_the_previous_file_is_kept(tmp_path):
     previous = secrets_rotation.rotate(path, check_mode=False)
     found = yaml.safe_load(path.read_text())["pgha_secrets"]
     assert (previous.read_text(), found.pop("corosync_key")) == (TEXT, "k")
+    assert len(found.pop("replaces").split()) == 3
     assert [len(one) for one in set(found.values())] == [40] * 3
     assert {one.stat().st_mode & 0o777 for one in (path, previous)} == {0o600}
 

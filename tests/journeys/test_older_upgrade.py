@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A busy cluster that 0.2.0 has deployed, with proxies and backups, takes this tree without interruption."""
+
+import psycopg
+import pytest
+from ansible_collections.pgha.cluster.tests.support import releases, steps, upgrades
+
+
+@pytest.fixture(scope="module")
+def example(tmp_path_factory):
+    return upgrades.example_of(releases.RELEASE_0_2_0, tmp_path_factory.mktemp("release"), "jolder", "10.193")
+
+
+def test_the_release_deploys_and_takes_a_backup(application, example):
+    upgrades.must_deploy_the_release(application, example)
+
+
+def test_other_secrets_and_another_stack_are_refused(cluster, tmp_path):
+    upgrades.must_refuse_other_secrets(cluster, tmp_path, "deploy")
+    upgrades.must_refuse(cluster, "was deployed with vote", "deploy", pgha_stack="pacemaker")
+
+
+def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(application, example):
+    upgrades.must_upgrade(application, example)
+
+
+def test_another_deploy_changes_nothing(cluster):
+    again = cluster.playbooks.must("deploy", pgha_thorough=True)
+    assert not again.changed, again.changes
+
+
+def test_pgbouncer_stays_in_transaction_mode_without_its_schema_and_shares_no_statement(application):
+    assert application.ask("SELECT to_regnamespace('pgha_proxy') IS NULL") == "t"
+    with pytest.raises(psycopg.errors.InvalidSqlStatementName):
+        steps.must_serve_driver(application, "psycopg", "PgBouncer")
+
+
+def test_the_backup_of_the_release_is_restorable(application):
+    steps.must_not_interrupt(application, "verify_backup")
+
+
+def test_crash(application):
+    steps.must_survive_crash(application)
+
+
+@pytest.mark.parametrize("entry", [entry for entry in steps.ENTRIES if entry != "PgBouncer"])
+def test_every_port_leads_to_the_new_roles(application, entry):
+    steps.must_serve_driver(application, "psycopg", entry)
+
+
+def test_nothing_is_lost_or_damaged(application):
+    application.must_be_intact()
