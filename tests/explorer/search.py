@@ -118,11 +118,10 @@ def explore(model: Model[State], *, liveness: bool = True, limit: int = 5_000_00
         if len(states) > limit:
             raise OverflowError(history(f"more than {limit} states", len(states) - 1))
     outages: dict[str, Counterexample] = {}
-    if liveness:
-        live = _ancestors((n for n, state in enumerate(states) if model.accepts_writes(state)), predecessors)
-        for number, state in enumerate(states):
-            if number not in live and (fault := model.single_fault(state)) and fault not in outages:
-                outages[fault] = history(f"writes never resume while {fault}", number)
+    live = _ancestors((n for n, state in enumerate(states) if liveness and model.accepts_writes(state)), predecessors)
+    for number, state in enumerate(states if liveness else ()):
+        if number not in live and (fault := model.single_fault(state)) and fault not in outages:
+            outages[fault] = history(f"writes never resume while {fault}", number)
     return Result(len(states), outages=outages)
 
 

@@ -199,6 +199,7 @@ class Simulation:
             candidate_for=self.random.choice((0, 0, 0, 9)),
             on_timeline=primary.wal[: len(node.wal)] == node.wal if primary and asked else None,
             start=node.start,
+            leased=True,
             setting=node.loaded,
             proof=node.proof[1] if node.proof else None,
             senders=self.senders(node, others) if node.postgres is Postgres.PRIMARY else {},

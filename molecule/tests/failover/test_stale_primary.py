@@ -98,7 +98,9 @@ def test_status_and_failover_name_the_node_with_the_newest_data(clients: Cluster
             if clients.stack.name == "pacemaker":
                 new.must("crm --wait resource stop postgresql-clone", timeout=120)
                 for server in clients.servers():
-                    server.must("systemctl stop pgha-guard && rm /var/lib/pgha-guard/record.json")
+                    server.must(
+                        "systemctl stop pgha-guard && rm /var/lib/pgha-guard/record.json /run/pgha-guard/record.json"
+                    )
                     new.must(f"crm_attribute --node {server.name} --name postgresql-data-status --update DISCONNECT")
                 for server in clients.servers():
                     server.must("systemctl start pgha-guard")

@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
+from ..common.unknown import Unknown
 from .core.attributes import DATA_STATUS
 from .core.model import Membership, Report
 from .core.serialization import read_report, report_text
@@ -28,13 +29,28 @@ COMMAND_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
+class Votes:
+    """Corosync's quorum.
+
+    :ivar ring: changes with each membership.
+    :ivar alone: no other node is a member.
+    :ivar two_node: both halves of a partition keep quorum.
+    """
+
+    quorate: bool
+    ring: str
+    alone: bool
+    two_node: bool
+
+
+@dataclass(frozen=True)
 class View:
     """The local copy of the CIB, and Corosync's quorum.
 
     :ivar attributes: the permanent and transient attributes of each node.
     """
 
-    quorate: bool
+    votes: Votes
     membership: Membership = field(default_factory=Membership)
     attributes: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
@@ -44,12 +60,22 @@ def _is_set(state: ET.Element, name: str) -> bool:
     return state.get(name, "0") not in ("0", "false", "offline")
 
 
-def view_of(cib: str, quorum: str) -> View:
-    """Parse the output of ``cibadmin --query`` and ``corosync-quorumtool -s``.
+def votes_of(text: str) -> Votes | Unknown:
+    """Parse the output of ``corosync-quorumtool -s``."""
+    lines = dict(re.findall(r"^(Quorate|Ring ID|Nodes|Flags):[ \t]*(.*?)[ \t]*\n", text, re.MULTILINE))
+    if len(lines) < 4 and lines.get("Quorate") != "No":
+        return Unknown("corosync-quorumtool printed no complete status")
+    two_node = "2Node" in lines.get("Flags", "").split()
+    return Votes(lines["Quorate"] == "Yes", lines.get("Ring ID", ""), lines.get("Nodes") == "1", two_node)
 
-    :raises ET.ParseError: the former is not XML.
-    """
-    root, members, gone, attributes = ET.fromstring(cib), set(), set(), {}
+
+def view_of(cib: str, votes: Votes) -> View | Unknown:
+    """Parse the output of ``cibadmin --query``."""
+    try:
+        root = ET.fromstring(cib)
+    except ET.ParseError:
+        return Unknown("cibadmin printed no XML")
+    members, gone, attributes = set(), set(), {}
     for node in root.iterfind("configuration/nodes/node"):
         name, state = node.get("uname", ""), root.find(f"status/node_state[@id='{node.get('id')}']")
         state = ET.Element("node_state") if state is None else state
@@ -60,11 +86,9 @@ def view_of(cib: str, quorum: str) -> View:
         elif state.get("expected") == "down":
             gone.add(name)
     # From Corosync, because a deploy that removes the witness may fail halfway.
-    each_has_quorum = re.search(r"^Flags:.*\b2Node\b", quorum, re.MULTILINE) is not None
-    needs_fencing = each_has_quorum and root.find("configuration/resources//primitive[@class='stonith']") is not None
-    quorate = re.search(r"^Quorate:\s+Yes\s*$", quorum, re.MULTILINE) is not None
-    membership = Membership(frozenset(members), frozenset(gone), needs_fencing) if quorate else Membership()
-    return View(quorate, membership, attributes)
+    needs_fencing = votes.two_node and root.find("configuration/resources//primitive[@class='stonith']") is not None
+    membership = Membership(frozenset(members), frozenset(gone), needs_fencing) if votes.quorate else Membership()
+    return View(votes, membership, attributes)
 
 
 class Cluster:
@@ -80,24 +104,29 @@ class Cluster:
         return None
 
     def reports(self) -> dict[str, Report]:
-        """Return the report of each member, including this node."""
+        """Return the report of each member, including this node. No decision takes a missing one for consent."""
         text = self._output(["attrd_updater", f"--name={REPORT}", "--query", "--all"]) or ""
-        return {one.name: one for one in map(read_report, re.findall(r'value="([^"]+)"', text)) if one}
+        reports = map(read_report, re.findall(r'value="([^"]+)"', text))
+        return {report.name: report for report in reports if isinstance(report, Report)}
 
     def publish(self, report: Report) -> bool:
         """Send this node's report."""
         argv = ["attrd_updater", f"--name={REPORT}", f"--update={report_text(report)}", "--private"]
         return self._output(argv) is not None
 
-    def view(self) -> View | None:
-        """Return the cluster; None if Pacemaker or Corosync does not answer."""
-        # The quorum is read last: a CIB that lacks a node must not be paired with the quorum from before its loss.
-        cib = self._output(["cibadmin", "--query"])
+    def votes(self) -> Votes | Unknown:
+        """Return Corosync's quorum."""
         # Without quorum, corosync-quorumtool prints its status and exits with 2.
-        quorum = cib and self._output(["corosync-quorumtool", "-s"], (0, 2))
-        with contextlib.suppress(ET.ParseError):
-            return view_of(cib, quorum) if cib and quorum else None
-        return None
+        text = self._output(["corosync-quorumtool", "-s"], (0, 2))
+        return Unknown("corosync-quorumtool does not answer") if text is None else votes_of(text)
+
+    def view(self) -> View | Unknown:
+        """Return the cluster."""
+        # The quorum is read last: a CIB that lacks a node must not be paired with the quorum from before its loss.
+        if (cib := self._output(["cibadmin", "--query"])) is None:
+            return Unknown("cibadmin does not answer")
+        votes = self.votes()
+        return votes if isinstance(votes, Unknown) else view_of(cib, votes)
 
     def set_attribute(self, node: str, name: str, value: str | None) -> bool:
         """Set or delete an attribute. Only the data status survives a reboot."""

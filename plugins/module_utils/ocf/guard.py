@@ -20,20 +20,21 @@ import socket
 import sys
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..common.sd_notify import keep_alive
+from ..common.unknown import Unknown
 from ..daemons.attrd_resync import Members
 from . import requests
 from .cluster import Cluster, View
 from .core import attributes, election, primary
 from .core.model import Membership, Observation, Postgres, Report
+from .lease import Absence, Lease, uptime
 from .node import LOG, Node
 from .settings import PATH, Settings
-from .stalls import StallDetector
 from .store import Store
 
 USAGE = "usage: pgha-guard serve|show [SETTINGS_FILE]"
@@ -49,8 +50,7 @@ VOTE_SECONDS, VIP_SECONDS = 2.0, 1.0
 """How long an election, and then the start of the VIPs, usually take at most."""
 MEMBERSHIP_SECONDS = 15.0
 """How long the CIB is watched after Corosync's membership has changed: fencing follows."""
-INQUORATE_SECONDS = 1.0
-"""The witness may take a moment to vote after the primary is lost."""
+REPAIR_SECONDS = 1.0
 ELECTION_SECONDS = 15.0
 """An election that makes no progress for this long, plus the tolerance, has failed."""
 
@@ -87,24 +87,24 @@ def is_settled(o: Observation) -> bool:
 class Guard:
     """The main loop."""
 
-    def __init__(self, settings: Settings, runner: Runner = run, clock: Callable[[], float] = time.monotonic) -> None:
+    def __init__(self, settings: Settings, runner: Runner = run, clock: Callable[[], float] = uptime) -> None:
         self._settings, self._run, self._clock = settings, runner, clock
         self._store, self._cluster = Store(settings), Cluster(runner)
         self._store.prepare()
-        self._stalls = StallDetector(self._store.heartbeat, settings.tolerance)
+        self._lease = Lease(self._store, settings.policy.lease_seconds, self._cluster.votes, clock)
+        self._absence, self._membership = Absence(settings.policy.lease_seconds), Membership()
         self._node: Node | None = None
         self._promotion: Promotion | None = None
         self._refreshing: list[socket.socket] = []
         self._reports: dict[str, Report] = {}
-        self._view: View | None = None
+        self._view: View | Unknown = Unknown("it has not been read yet")
         self._written: dict[tuple[str, str], str | None] = {}
         self._seen: object = None
         self._last: Observation | None = None
         self._settled = self._may_vote = False
         self._ran_at = self._elected_at = -1e9
-        self._inquorate_since: float | None = None
         self._changed_at = self._members_changed_at = clock()
-        self._reports_at = self._published_at = self._view_at = -1e9
+        self._reports_at = self._published_at = self._view_at = self._repaired_at = -1e9
 
     @property
     def _leads(self) -> bool:
@@ -113,40 +113,38 @@ class Guard:
     def _view_pause(self, now: float) -> float:
         """Only a primary that changes its quorum, and a node that may have lost its own, need a recent view."""
         watching = (self._leads and not self._settled) or now - self._members_changed_at < MEMBERSHIP_SECONDS
-        if watching or self._view is None or not self._view.quorate:
+        if watching or isinstance(self._view, Unknown) or not self._view.votes.quorate:
             return min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), LONGEST_VIEW_SECONDS)
         return IDLE_VIEW_SECONDS if self._settled else IDLE_REPORT_SECONDS
 
     def _read_view(self, now: float) -> None:
         # Clients wait for the election and then for the VIPs, and neither needs a view.
         electing = (self._promotion or self._may_vote) and now - self._changed_at < VOTE_SECONDS
-        # Not on a standby, which must notice at once that it has lost the quorum.
         elected = self._leads and now - self._elected_at < VIP_SECONDS
-        if now - self._view_at < self._view_pause(now) or (self._view and (electing or elected)):
+        if now - self._view_at < self._view_pause(now) or (isinstance(self._view, View) and (electing or elected)):
             return
         self._view, self._view_at = self._cluster.view(), now
-        if self._view is not None:
+        alone_for, self._membership = self._absence.observe(self._view, now, self._clock()), Membership()
+        if isinstance(self._view, View):
+            self._membership = replace(self._view.membership, alone_for=alone_for)
             known = self._view.attributes
             self._written = {(node, name): value for node in known for name, value in known[node].items()}
-            self._inquorate_since = None if self._view.quorate else self._inquorate_since or now
 
-    def _give_up_admission(self, now: float) -> None:
-        """Do that if the primary may have dropped this standby without telling it."""
-        inquorate = self._inquorate_since is not None and now - self._inquorate_since > INQUORATE_SECONDS
-        exposed = len(self._settings.addresses) == 2 and self._settings.mode != "strict"
-        if (self._stalls.has_stalled() or inquorate) and exposed:
-            with self._store.locked():
-                if self._store.record().config.admitted.get(self._settings.name) == self._store.token():
-                    LOG.warning(
-                        "this node %s: it needs a new admission", "has no quorum" if inquorate else "has stalled"
-                    )
-                    self._store.renew_token()
+    def _repair_record(self, now: float) -> None:
+        if now - self._repaired_at < REPAIR_SECONDS:
+            return
+        self._repaired_at, directory = now, self._settings.record_directory
+        try:
+            if self._store.repair():
+                LOG.warning("%s/record.json was missing, damaged or replaced: restored it", directory)
+        except OSError as error:
+            LOG.error("%s/record.json cannot be restored: %s", directory, error)
 
     def _write_attributes(self, o: Observation) -> None:
         wanted = {(o.name, name): value for name, value in attributes.of_node(o).items()}
         wanted |= {(name, attributes.DATA_STATUS): attributes.DISCONNECTED for name in attributes.outdated(o)}
         for (node, name), value in wanted.items():
-            known = self._view is not None and node in self._view.attributes
+            known = isinstance(self._view, View) and node in self._view.attributes
             if known and self._written.get((node, name)) != value:
                 if not self._cluster.set_attribute(node, name, value):
                     return
@@ -190,16 +188,15 @@ class Guard:
             self._reports, self._reports_at = self._cluster.reports(), now
         if self._leads:
             self._read_view(now)
-        self._give_up_admission(now)
+        leased = self._settings.policy.uses_lease and not self._leads and self._lease.renew()
         others = {one: report for one, report in self._reports.items() if one in self._settings.peers}
         terms = [one.record.config.term for one in others.values() if one.record.config.primary != name]
         if promotion and promotion.term is not None and max(terms, default=0) > promotion.term:
             _reply(promotion.client, "another node has been promoted in the meantime")
             promotion = self._promotion = None
         # A stale view must not let the primary drop a standby that has come back since.
-        fresh = self._view is not None and self._clock() - self._view_at < FRESH_VIEW_SECONDS
-        membership = self._view.membership if self._view and fresh else Membership()
-        o = node.act(node.observe(others, membership, now - promotion.began if promotion else None))
+        membership = self._membership if self._clock() - self._view_at < FRESH_VIEW_SECONDS else Membership()
+        o = node.act(node.observe(others, membership, now - promotion.began if promotion else None, leased=leased))
         if promotion:
             self._answer_promotion(o, promotion)
         before, self._last = self._last or o, o
@@ -221,13 +218,14 @@ class Guard:
         streams = bool(node.row and node.row.streaming)
         self._may_vote = standby and len(self._settings.addresses) > 2 and not (streams and o.primary_runs)
         receiver = node.row and (node.row.receiver, node.row.streaming)
-        seen = (o.own, others, o.setting, o.proof, receiver, self._view and self._view.membership)
+        seen = (o.own, others, o.setting, o.proof, receiver, self._membership.members, self._membership.gone)
         self._settled = seen == self._seen and is_settled(o) and (streams or not standby)
         if seen != self._seen:
             self._seen, self._changed_at = seen, self._clock()
 
     def step(self) -> None:
         """Observe and act once."""
+        self._repair_record(self._clock())
         instance = self._store.instance()
         if instance and (self._node is None or self._node.instance != instance):
             if self._node:
@@ -295,7 +293,6 @@ class Guard:
     def serve(self, settings_file: Path) -> None:
         """Run until the settings change; systemd then starts the service again."""
         self._store.socket.unlink(missing_ok=True)
-        self._stalls.start()
         with socket.socket(socket.AF_UNIX) as listener:
             listener.bind(str(self._store.socket))
             listener.listen()

@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import sys
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
@@ -17,7 +18,9 @@ from typing import Any
 
 from ..agent.monitor.sessions import QUERY_SECONDS, open_session
 from ..common.errors import PghaError
+from ..common.identity import acting_as
 from ..common.runner import Completed, Runner
+from ..common.unknown import Unknown
 from ..postgres import pgdata, wal_extent
 from ..postgres.model import Position
 from ..postgres.switchover import SqlSession
@@ -158,12 +161,25 @@ class Monitor:
         end = Position(extent.history.timeline, extent.end)
         return source.history.contains(end) and source.history.shares_history(extent.history)
 
-    def start_of_timeline(self) -> int:
+    def system_identifier(self) -> str | Unknown:
+        """Return that of the data directory, without starting a program."""
+        control = self._instance.data / "global" / "pg_control"
+        with contextlib.suppress(OSError), acting_as(self._settings.owner):
+            if identifier := int.from_bytes(control.read_bytes()[:8], sys.byteorder):
+                return str(identifier)
+        return Unknown(f"{control} cannot be read")
+
+    def start_of_timeline(self) -> int | Unknown:
         """Return where the timeline of the local primary begins."""
         rows = self.ask("SELECT pg_walfile_name(pg_current_wal_lsn())")
-        history = pgdata.history(self._instance.data, int(rows[0][0][:8], 16)) if rows else None
-        # A primary on the first timeline has no history file.
-        return history.switches[-1].lsn.value if history else int(bool(rows))
+        if not rows:
+            return Unknown("PostgreSQL does not answer")
+        if (timeline := int(rows[0][0][:8], 16)) == 1:
+            return 1
+        history = pgdata.history(self._instance.data, timeline)
+        if history is None or not history.switches:
+            return Unknown(f"the history file of timeline {timeline} cannot be read")
+        return history.switches[-1].lsn.value
 
     def request_promotion(self) -> None:
         """Promote a standby that accepts no connections. It finishes its replay first."""

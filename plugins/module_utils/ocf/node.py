@@ -13,13 +13,14 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from ..common.runner import Runner
+from ..common.unknown import Unknown
 from ..model.replication import slot_name
 from ..postgres import start_guard
 from ..postgres.switchover import PROMOTE, PROMOTE_RETRY_SECONDS, SLOT
 from . import overtaken
 from .conf_files import ConfFiles
 from .core import decide, election
-from .core.model import Membership, Observation, Postgres, Record, Report
+from .core.model import Data, Membership, Observation, Postgres, Quorum, Record, Report
 from .monitor import Monitor, Row
 from .progress import SettingProof, Standbys
 from .settings import Instance, Settings
@@ -111,15 +112,21 @@ class Node:
         # In this order: the end counts only if it was measured after the last WAL had arrived.
         detached = self._is_detached()
         key = (self.postmaster, self._changed_at, detached, o.record.follows)
-        o = replace(o, own=replace(o.own, end=self.monitor.end_of_wal(self.row, key), detached=detached))
+        if isinstance(system := self.monitor.system_identifier(), Unknown):
+            return o
+        end = self.monitor.end_of_wal(self.row, key)
+        o = replace(o, own=replace(o.own, end=end, detached=detached, system=system))
         if decide.changes_term(o) and detached and decide.fits(o) is None:
             return replace(o, on_timeline=self.monitor.is_on_timeline_of(o.config.primary, key))
         return o
 
-    def observe(self, others: Mapping[str, Report], membership: Membership, candidate_for: float | None) -> Observation:
+    def observe(
+        self, others: Mapping[str, Report], membership: Membership, candidate_for: float | None, *, leased: bool
+    ) -> Observation:
         """Poll PostgreSQL.
 
         :param candidate_for: the seconds since a promotion was requested; None if none is.
+        :param leased: as in the observation.
         """
         token, record, before = self._store.token(), self._store.record(), self.row
         state, row, now = self._poll(token), self.row, self._clock()
@@ -137,15 +144,18 @@ class Node:
             candidate_for=candidate_for or 0.0,
             streaming=self._streamed_at >= max(self._changed_at, now - self._settings.tolerance),
             setting=row.setting if row else None,
+            leased=leased,
         )
-        if row:
-            self._proof.observe(row, decide.quorum(o), self.monitor.checkpointer_has_reloaded)
+        if row and isinstance(quorum := decide.quorum(o), Quorum):
+            self._proof.observe(row, quorum, self.monitor.checkpointer_has_reloaded)
         if row is None or state is not Postgres.PRIMARY:
             return self._with_wal(o)
         tokens = {name: others[name].token if name in others else "" for name in self._settings.peers}
         self._store.set_sender_pids([row.senders[name.lower()][0] for name in tokens if name.lower() in row.senders])
-        start = 0 if record.config.start else self.monitor.start_of_timeline()
-        return replace(o, start=start, proof=self._proof.position, senders=self._standbys.observe(row, tokens, now))
+        needs_start = not record.config.start or record.data is Data.NEW
+        if needs_start and isinstance(start := self.monitor.start_of_timeline(), int):
+            o = replace(o, start=start)
+        return replace(o, proof=self._proof.position, senders=self._standbys.observe(row, tokens, now))
 
     def _reload(self) -> None:
         if start_guard.PROGRAM.exists() and not start_guard.PERMIT.exists():
@@ -161,9 +171,10 @@ class Node:
                 LOG.warning("streaming from %s", upstream.name or "no node")
         if o.own.candidate:
             changed |= files.remove_overrides()
-        setting = decide.quorum(o).setting
-        changed |= files.set_synchronous(setting)
-        if o.setting not in (None, setting):
+        if isinstance(quorum := decide.quorum(o), Unknown):
+            return changed
+        changed |= files.set_synchronous(quorum.setting)
+        if o.setting not in (None, quorum.setting):
             changed |= files.include()
         return changed
 

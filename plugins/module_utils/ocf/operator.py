@@ -17,6 +17,7 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
+from ..common.unknown import Unknown
 from . import requests
 from .cluster import Cluster
 from .core import decide, election
@@ -71,10 +72,9 @@ def forget(settings: Settings, *, check: bool = False) -> bool:
 
 def seeded(name: str, peers: list[str], setting: str, start: int) -> Record:
     """Return the first record of a running primary. Commits keep waiting for the standby that they wait for now."""
-    named = tuple(peer for peer in peers if f'"{peer.lower()}"' == setting.lower())
-    quorum = Quorum(named, waits=bool(named))
-    config = Configuration(1, primary=name, quorums=tuple(dict.fromkeys((ALONE, quorum))), start=start)
-    return Record(1, name, config=config, data=Data.COMPLETE, follows=1, wal_term=1, enforced=quorum, last_standby="")
+    # This resource agent has written no other kind of setting, so no admission depends on one.
+    quorum = ALONE if isinstance(in_effect := Quorum.of(setting, peers), Unknown) else in_effect
+    return election.adopted(Record(), Configuration(1, primary=name, start=start), quorum)
 
 
 def take_over(settings: Settings, runner: Runner, *, check: bool = False) -> bool:
@@ -95,7 +95,9 @@ def take_over(settings: Settings, runner: Runner, *, check: bool = False) -> boo
     row = monitor and monitor.row()
     if not monitor or not row or row.recovering:
         raise PghaError("This node is no longer a primary that answers.", next_step="run the deploy playbook again")
-    record = seeded(settings.name, settings.peers, row.setting, monitor.start_of_timeline())
+    # The first term has no earlier one from whose WAL its own would have to be told apart.
+    start = monitor.start_of_timeline()
+    record = seeded(settings.name, settings.peers, row.setting, 1 if isinstance(start, Unknown) else start)
     monitor.close()
     changed = store.update(lambda now: now if now.config.term else record)
     requests.ask(store.socket, requests.REFRESH, REFRESH_SECONDS)

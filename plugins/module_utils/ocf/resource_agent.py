@@ -89,8 +89,8 @@ class Resource:
         # During a migration, the connection of the former resource agent is kept until the primary has a term.
         if record.config.term or not self._files.is_from_former_agent():
             self._files.set_upstream(decide.Upstream())
-        policy = self._settings.policy
-        self._files.set_synchronous(decide.quorum(Observation(policy, Report(name, record, Postgres.STANDBY))).setting)
+        standby = Observation(self._settings.policy, Report(name, record, Postgres.STANDBY))
+        self._files.set_synchronous(decide.standby_quorum(standby).setting)
         self._files.include()
         self._files.remove_overrides()
         self._files.mark(data / "standby.signal")
@@ -241,6 +241,9 @@ def _act(action: str, environment: Mapping[str, str]) -> Exit:
     settings = Settings.load(Path(environment.get("OCF_RESKEY_settings") or PATH))
     if action == "validate-all":
         return Exit.SUCCESS
+    node = environment.get("OCF_RESKEY_CRM_meta_on_node", settings.name)
+    if action in ("start", "promote") and node.lower() != settings.name.lower():
+        raise PghaError(f"{PATH} on {node} is that of {settings.name}", next_step="run the deploy playbook")
     if action == "promote":
         site_state.refuse_start()
     if action != "start" and site_state.read().phase.unmanaged:

@@ -53,7 +53,10 @@ class Settings:
         :raises PghaError: it is missing or invalid.
         """
         try:
-            return cls(**json.loads(path.read_text(encoding="utf-8")))
+            settings = cls(**(raw := json.loads(path.read_text(encoding="utf-8"))))
+            if raw.get("mode") not in ("sync", "strict", "async") or not settings.addresses:
+                raise ValueError("it lacks the replication mode or the nodes")
+            return settings
         except (OSError, ValueError, TypeError) as error:
             raise PghaError(f"{path} cannot be read: {error}", next_step="run the deploy playbook") from error
 

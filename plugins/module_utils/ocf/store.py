@@ -17,8 +17,9 @@ from dataclasses import asdict
 from pathlib import Path
 
 from ..common.files import write_atomically
+from ..common.unknown import Unknown
 from .core.model import Record
-from .core.serialization import read_record, record_text
+from .core.serialization import CHECKSUM, read_record, record_text
 from .requests import DEMOTED
 from .settings import Instance, Settings
 
@@ -26,7 +27,7 @@ from .settings import Instance, Settings
 def _text(path: Path) -> str:
     try:
         return path.read_text(encoding="utf-8", errors="replace")
-    except FileNotFoundError:
+    except OSError:
         return ""
 
 
@@ -40,11 +41,14 @@ def _replace(path: Path, text: str) -> None:
 class Store:
     """The durable record, and the state of this boot.
 
+    That state includes a copy of the record, so until the next boot nothing is forgotten if the file is removed,
+    damaged or replaced.
+
     :ivar socket: where pgha-guard takes requests.
     :ivar hangs: exists while PostgreSQL has not answered pgha-guard for too long.
     :ivar demoted: exists from a demotion until PostgreSQL is started as a standby or stopped.
     :ivar senders: the WAL senders of the cluster's standbys.
-    :ivar heartbeat: when this node was last seen running by pgha-guard.
+    :ivar heartbeat: when Corosync last confirmed this node's quorum.
     """
 
     def __init__(self, settings: Settings) -> None:
@@ -52,6 +56,7 @@ class Store:
         self._token, self._instance = self._run / "token", self._run / "instance.json"
         self.socket, self.hangs, self.demoted = self._run / "socket", self._run / "hangs", self._run / DEMOTED
         self.senders, self.heartbeat = self._run / "senders", self._run / "heartbeat"
+        self._copy, self._node = self._run / "record.json", f"{settings.name} {settings.addresses.get(settings.name)}"
 
     def prepare(self) -> None:
         """Create the directories."""
@@ -66,13 +71,48 @@ class Store:
             fcntl.flock(file, fcntl.LOCK_EX)
             yield
 
-    def record(self) -> Record:
+    def read(self) -> Record | Unknown:
         """Read the record."""
-        return read_record(_text(self._record))
+        copy, text = read_record(_text(self._copy)), _text(self._record)
+        if isinstance(copy, Unknown):
+            return read_record(text, self._node)
+        # The playbooks of release 0.3.0 write neither a checksum nor the copy.
+        if f'"{CHECKSUM}":' not in text and isinstance(stored := read_record(text), Record):
+            return max(copy, stored, key=lambda record: (record.term, record.config.version))
+        return copy
+
+    def record(self) -> Record:
+        """Return the record. An unknown one is that of a new node, which has no vote and changes no setting."""
+        record = self.read()
+        return Record() if isinstance(record, Unknown) else record
+
+    def _write_copy(self, record: Record) -> None:
+        try:
+            _replace(self._copy, record_text(record))
+        except OSError:
+            # A full /run must not prevent a failover.
+            self._copy.unlink(missing_ok=True)
 
     def write(self, record: Record) -> None:
         """Store the record durably. The caller holds the lock."""
-        write_atomically(self._record, record_text(record), 0o600)
+        write_atomically(self._record, record_text(record, self._node), 0o600)
+        if self._copy.exists():
+            self._write_copy(record)
+
+    def repair(self) -> bool:
+        """Make the file and its copy agree; return whether the file did not hold the record.
+
+        Only pgha-guard creates the copy, because that of release 0.3.0 would not keep it current.
+        """
+        with self.locked():
+            record, text = self.read(), _text(self._record)
+            if isinstance(record, Unknown):
+                return False
+            if read_record(_text(self._copy)) != record:
+                self._write_copy(record)
+            if wrong := read_record(text, self._node) != record:
+                self.write(record)
+        return wrong
 
     def update(self, change: Callable[[Record], Record], *, check: bool = False) -> bool:
         """Change the record; return whether it differs, or in check mode whether it would."""
@@ -101,8 +141,9 @@ class Store:
 
     def instance(self) -> Instance | None:
         """Return the parameters of the last action; None before Pacemaker's first probe."""
-        text = _text(self._instance)
-        return Instance(**json.loads(text)) if text else None
+        with contextlib.suppress(ValueError, TypeError):
+            return Instance(**json.loads(_text(self._instance)))
+        return None
 
     def set_instance(self, instance: Instance) -> None:
         """Tell pgha-guard where PostgreSQL is."""
@@ -111,8 +152,9 @@ class Store:
 
     def sender_pids(self) -> list[int] | None:
         """Return the processes that a shutdown must spare; None if they are not known."""
-        text = _text(self.senders)
-        return json.loads(text) if text else None
+        with contextlib.suppress(ValueError, TypeError):
+            return [int(pid) for pid in json.loads(_text(self.senders))]
+        return None
 
     def set_sender_pids(self, pids: list[int]) -> None:
         """Store them."""

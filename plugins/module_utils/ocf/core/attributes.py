@@ -21,7 +21,7 @@ DISCONNECTED = "DISCONNECT"
 
 
 def _is_admitted(o: Observation) -> bool:
-    return o.config.includes(o.name) and election.is_admitted(o.config, o.own) and o.record.data is Data.COMPLETE
+    return o.config.includes(o.name) and election.holds_admission(o) and o.record.data is Data.COMPLETE
 
 
 def _could_win(o: Observation) -> bool:
@@ -33,7 +33,8 @@ def _could_win(o: Observation) -> bool:
             # An admitted standby is close to the others. Its score must be there before the primary fails.
             known = _is_admitted(o) and one.postgres in (Postgres.STANDBY, Postgres.PRIMARY)
         else:
-            known = one.position <= mine or election.can_supply(o, one)
+            theirs = election.comparable_position(o, one)
+            known = (theirs is not None and theirs <= mine) or election.can_supply(o, one)
         covered |= {one.name} if known else set()
     return election.is_elected(o, {one.name for one in voters}, covered)
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
+from ...common.unknown import Unknown
 from . import election, primary
 from .model import ALONE, Data, Observation, Postgres, Quorum, Record
 
@@ -62,7 +63,7 @@ def fits(o: Observation) -> bool | None:
     """Return whether this standby's WAL is a prefix of the primary's; None if that is not known yet."""
     config, position = o.config, o.own.position
     if o.record.data is not Data.COMPLETE:
-        # It was just copied from the primary, and its WAL counts for nothing until it is admitted.
+        # Its WAL counts for nothing until it has streamed from the primary and is admitted.
         return True
     if position is None or not o.own.detached:
         return None
@@ -96,6 +97,9 @@ def _learn(o: Observation) -> Record:
     newest = max((one.record.config for one in o.others.values()), key=lambda one: one.version, default=o.config)
     if newest.version <= o.config.version:
         return record
+    if newest.primary == o.name:
+        # It stored that configuration before it announced it, so its record has been replaced by an older one.
+        record = replace(record, data=Data.NEW)
     if newest.term > record.term:
         record = replace(record, term=newest.term, vote="")
     return replace(record, config=newest, electors=())
@@ -106,7 +110,9 @@ def advance(o: Observation) -> Record:
     o = replace(o, own=replace(o.own, record=_learn(o)))
     record, postgres = o.record, o.own.postgres
     if postgres is Postgres.PRIMARY:
-        return primary.lead(o) if may_be_primary(record, o.name) and record.data is Data.COMPLETE else record
+        if not may_be_primary(record, o.name) or record.data is Data.REBUILT:
+            return record
+        return primary.recover(o) if record.data is Data.NEW else primary.lead(o)
     if postgres is Postgres.UNMANAGED or not record.config.term:
         return record
     if o.own.candidate:
@@ -122,12 +128,18 @@ def upstream(o: Observation) -> Upstream:
     return Upstream(o.config.primary, confirms=True) if _may_follow(o) and not changes_term(o) else Upstream()
 
 
-def quorum(o: Observation) -> Quorum:
-    """Return the quorum for ``synchronous_standby_names``.
+def standby_quorum(o: Observation) -> Quorum:
+    """Return the quorum that a standby needs at a promotion.
 
-    A standby already has the one that it needs at a promotion, because a change takes effect only when the
-    checkpointer has read it.
+    It has that in advance, because a change takes effect only when the checkpointer has read it.
     """
-    if o.own.postgres is Postgres.PRIMARY or election.has_won(o):
+    if election.has_won(o):
         return o.record.enforced
     return election.first_quorums(o)[0] if o.config.includes(o.name) else ALONE
+
+
+def quorum(o: Observation) -> Quorum | Unknown:
+    """Return the quorum for ``synchronous_standby_names``. While it is unknown, the setting must stay as it is."""
+    if o.own.postgres is not Postgres.PRIMARY:
+        return standby_quorum(o)
+    return Unknown("the primary has lost its record") if o.record.data is Data.NEW else o.record.enforced

@@ -26,6 +26,11 @@ def is_admitted(config: Configuration, report: Report) -> bool:
     return bool(report.token) and config.admitted.get(report.name) == report.token
 
 
+def holds_admission(o: Observation) -> bool:
+    """Return whether this standby is admitted, and the primary cannot have withdrawn that without telling it."""
+    return is_admitted(o.config, o.own) and (o.leased or not o.policy.uses_lease)
+
+
 def _elects(config: Configuration, quorum: Quorum, voted: AbstractSet[str], covered: AbstractSet[str]) -> bool:
     """Return whether these nodes overlap every set that can have confirmed a commit, or can win another election."""
     if config.primary in covered and len(voted & set(quorum.voters)) >= quorum.size:
@@ -35,7 +40,7 @@ def _elects(config: Configuration, quorum: Quorum, voted: AbstractSet[str], cove
 
 def may_have_been_dropped(o: Observation) -> bool:
     """Return whether this is the only standby, and was away: a primary drops a fenced one without telling it."""
-    return any(len(quorum.voters) == 1 for quorum in o.config.quorums) and not is_admitted(o.config, o.own)
+    return any(len(quorum.voters) == 1 for quorum in o.config.quorums) and not holds_admission(o)
 
 
 def is_elected(o: Observation, voted: AbstractSet[str] = frozenset(), covered: AbstractSet[str] = frozenset()) -> bool:
@@ -59,15 +64,20 @@ def _votes(o: Observation) -> list[Report]:
     return [one for one in voters if o.record.vote == o.name and one.record.data is not Data.NEW]
 
 
+def comparable_position(o: Observation, other: Report) -> tuple[int, int] | None:
+    """Return another node's position; None if it is unknown, or the two data directories are of different clusters."""
+    return other.position if other.system in ("", o.own.system) else None
+
+
 def is_covered(o: Observation, voter: Report) -> bool:
     """Return whether this node has all of a voter's WAL, and the voter can confirm no more."""
-    mine, theirs = o.own.position, voter.position
+    mine, theirs = o.own.position, comparable_position(o, voter)
     return voter.detached and mine is not None and theirs is not None and theirs <= mine
 
 
 def can_supply(o: Observation, other: Report) -> bool:
     """Return whether a node is ahead of this one on the same history, and can send the rest."""
-    mine, theirs = o.own.position, other.position
+    mine, theirs = o.own.position, comparable_position(o, other)
     if mine is None or theirs is None or other.postgres is not Postgres.STANDBY:
         return False
     return theirs[0] == mine[0] and theirs > mine
@@ -117,6 +127,16 @@ def forced(record: Record, name: str, highest_term: int) -> Record:
     """Return the record of a node that the operator, or the first deploy, makes the primary without an election."""
     term = max(record.term, highest_term) + FORCED_STEP
     return _as_primary(record, Configuration(term, primary=name, parent=record.last_followed, lossy_term=term))
+
+
+def adopted(record: Record, config: Configuration, in_effect: Quorum) -> Record:
+    """Return the record of a running primary that has none.
+
+    It changes the setting only with the consent of the standbys in it. Which of them have its earlier commits is not
+    known, so none can win an election until it has caught up.
+    """
+    config = replace(config, quorums=tuple(dict.fromkeys((in_effect, ALONE))), admitted={})
+    return replace(_as_primary(record, config), last_standby="")
 
 
 def has_won(o: Observation) -> bool:

@@ -11,8 +11,10 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+
+from ...common.unknown import Unknown
 
 
 class Postgres(enum.StrEnum):
@@ -29,7 +31,7 @@ class Data(enum.StrEnum):
     """What a node's data directory proves in an election."""
 
     NEW = "new"
-    """Nothing. The node may replace one that knew of later terms."""
+    """Nothing. The node is new or has lost its record, so it may have forgotten terms and votes."""
     REBUILT = "rebuilt"
     """It may lack WAL that the node has acknowledged, until a primary admits it again."""
     COMPLETE = "complete"
@@ -57,6 +59,15 @@ class Quorum:
         if not self.waits:
             return ""
         return names if len(self.voters) == 1 else f"ANY {self.size} ({names})"
+
+    @classmethod
+    def of(cls, setting: str | None, nodes: Iterable[str]) -> Quorum | Unknown:
+        """Undo :attr:`setting`."""
+        if setting is None:
+            return Unknown("PostgreSQL does not answer")
+        voters = tuple(name for name in sorted(nodes) if f'"{name.lower()}"' in setting.lower())
+        quorum = cls(voters, waits=bool(voters))
+        return quorum if quorum.setting.lower() == setting.lower() else Unknown(f"{setting} is not a quorum")
 
 
 ALONE = Quorum()
@@ -108,7 +119,7 @@ class Record:
     :ivar follows: the term whose primary it may stream from, because its WAL is a prefix of that primary's.
     :ivar follows_from: where the WAL of that term begins.
     :ivar wal_term: the term of its WAL until it reaches that position.
-    :ivar enforced: the quorum in ``synchronous_standby_names`` while it is the primary.
+    :ivar enforced: the quorum in ``synchronous_standby_names`` while it is the primary, unless ``data`` is new.
     :ivar electors: the nodes that elected it, until they have stored its configuration.
     :ivar last_standby: the one standby that had every commit when this node was last primary; empty if commits did not
         wait, None if no single standby is known to have them.
@@ -151,6 +162,7 @@ class Report:
     :ivar candidate: it has been asked to become the primary.
     :ivar end: the end of its WAL; measured only while that matters.
     :ivar detached: it receives no WAL, so it can confirm no commit after ``end``.
+    :ivar system: the system identifier of that WAL. Release 0.3.0 sends none.
     """
 
     name: str
@@ -160,6 +172,7 @@ class Report:
     candidate: bool = False
     end: int | None = None
     detached: bool = False
+    system: str = ""
 
     @property
     def position(self) -> tuple[int, int] | None:
@@ -198,6 +211,16 @@ class Policy:
     mode: str = "sync"
     tolerance: float = 5.0
 
+    @property
+    def uses_lease(self) -> bool:
+        """Whether a primary may drop a standby that has lost Corosync's quorum, without telling it."""
+        return len(self.nodes) == 2 and self.mode != "strict"
+
+    @property
+    def lease_seconds(self) -> float:
+        """For how long a reading of Corosync's quorum keeps an admission valid: a stall, and the polls around it."""
+        return max(self.tolerance, 3.0) + 2.0
+
 
 @dataclass(frozen=True)
 class Membership:
@@ -206,11 +229,13 @@ class Membership:
     :ivar members: the nodes that have joined.
     :ivar gone: those that were fenced or shut down cleanly.
     :ivar needs_fencing: both halves of a partition keep quorum, and one of them is fenced.
+    :ivar alone_for: the seconds for which Corosync is known to have had quorum without any other node.
     """
 
     members: frozenset[str] = frozenset()
     gone: frozenset[str] = frozenset()
     needs_fencing: bool = True
+    alone_for: float = 0.0
 
 
 @dataclass(frozen=True)
@@ -226,6 +251,7 @@ class Observation:
     :ivar start: on a primary, where its timeline begins.
     :ivar setting: the ``synchronous_standby_names`` in effect; None if PostgreSQL does not answer.
     :ivar proof: every commit after this position was confirmed by the enforced quorum; None until that is proven.
+    :ivar leased: Corosync has confirmed its quorum recently, and without a gap since its token was made.
     """
 
     policy: Policy
@@ -240,6 +266,7 @@ class Observation:
     setting: str | None = None
     proof: int | None = None
     senders: Mapping[str, Sender] = field(default_factory=dict)
+    leased: bool = False
 
     @property
     def name(self) -> str:

@@ -15,11 +15,16 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from .election import is_admitted
+from ...common.unknown import Unknown
+from .election import adopted, is_admitted
 from .model import ALONE, Observation, Postgres, Quorum, Record, Sender
 
 STALL_MARGIN = 0.5
 """Seconds beyond the tolerance: a stall begins at some time between two polls."""
+LEASE_MARGIN = 1.0
+"""Seconds beyond the standby's lease: its Corosync may notice a partition later than the primary's."""
+RECOVERED_STEP = 1000
+"""A primary that has lost its record raises the serial by this much, to stay above what it has announced before."""
 
 
 def _sender(o: Observation, name: str) -> Sender:
@@ -55,10 +60,10 @@ def _cannot_take_over(o: Observation, name: str) -> bool:
     cluster = o.membership
     if o.name not in cluster.members or name in cluster.members:
         return False
-    # With two nodes and a witness, a standby gives up its admission when it loses quorum. Waiting for its fencing
-    # would stop writes when its BMC has lost power with it.
-    outvoted = len(o.policy.nodes) == 2 and o.policy.mode != "strict" and not cluster.needs_fencing
-    return name in cluster.gone or outvoted
+    # With two nodes and a witness, the admission of a standby without quorum expires. Waiting for its fencing would
+    # stop writes when its BMC has lost power with it.
+    expired = o.policy.uses_lease and cluster.alone_for > o.policy.lease_seconds + LEASE_MARGIN
+    return name in cluster.gone or (expired and not cluster.needs_fencing)
 
 
 def _has_stored(o: Observation, name: str) -> bool:
@@ -122,6 +127,15 @@ def _change_quorum(o: Observation) -> Record:
     if len(quorums) > 1 and new_quorum_is_complete(o):
         return _announce(o, quorums=(goal,), admitted=_admitted(o))
     return o.record
+
+
+def recover(o: Observation) -> Record:
+    """Return the record of a running primary that has lost its own, from a standby's report and from PostgreSQL."""
+    in_effect = Quorum.of(o.setting, o.policy.nodes)
+    # The report may be of an earlier term of this node.
+    if isinstance(in_effect, Unknown) or not o.start or o.start != o.config.start:
+        return o.record
+    return adopted(o.record, replace(o.config, serial=o.config.serial + RECOVERED_STEP), in_effect)
 
 
 def lead(o: Observation) -> Record:

@@ -10,43 +10,79 @@ from __future__ import annotations
 
 import base64
 import json
+import zlib
 from collections.abc import Mapping
-from dataclasses import asdict, fields
+from dataclasses import asdict
 from typing import Any
 
+from ...common.unknown import Unknown
 from .model import Configuration, Data, Postgres, Quorum, Record, Report
 
+CHECKSUM = "checksum"
+_INVALID = (ValueError, KeyError, TypeError)
 
-def _known(kind: Any, raw: Mapping[str, Any]) -> dict[str, Any]:
-    return {one.name: raw[one.name] for one in fields(kind) if one.name in raw}
+
+def _checked(value: Any, kind: Any, items: type | None = None) -> Any:
+    if not isinstance(value, kind):
+        raise TypeError(f"unexpected value {value!r}")
+    for item in (value.values() if isinstance(value, dict) else value) if items else ():
+        _checked(item, items)
+    return value
+
+
+def _fields(raw: Mapping[str, Any], **kinds: Any) -> dict[str, Any]:
+    """A missing key is damage. Its default would mean, for example, that the node has never voted."""
+    return {name: _checked(raw[name], kind) for name, kind in kinds.items()}
 
 
 def _quorum(raw: Mapping[str, Any]) -> Quorum:
-    return Quorum(tuple(raw["voters"]), bool(raw["waits"]))
+    return Quorum(tuple(_checked(raw["voters"], list, str)), **_fields(raw, waits=bool))
+
+
+def _configuration(raw: Mapping[str, Any]) -> Configuration:
+    if not raw["quorums"]:
+        raise ValueError("no quorum")
+    return Configuration(
+        quorums=tuple(map(_quorum, raw["quorums"])),
+        admitted=_checked(raw["admitted"], dict, str),
+        **_fields(raw, term=int, serial=int, primary=str, start=int, parent=int, lossy_term=int),
+    )
 
 
 def _record(raw: Mapping[str, Any]) -> Record:
-    config = _known(Configuration, raw["config"]) | {"quorums": tuple(map(_quorum, raw["config"]["quorums"]))}
-    converted = {
-        "config": Configuration(**config),
-        "data": Data(raw["data"]),
-        "enforced": _quorum(raw["enforced"]),
-        "electors": tuple(raw["electors"]),
-    }
-    return Record(**_known(Record, raw) | converted)
+    return Record(
+        config=_configuration(raw["config"]),
+        promises=_checked(raw["promises"], dict, int),
+        data=Data(raw["data"]),
+        enforced=_quorum(raw["enforced"]),
+        electors=tuple(_checked(raw["electors"], list, str)),
+        **_fields(raw, term=int, vote=str, follows=int, follows_from=int, wal_term=int),
+        **_fields(raw, last_standby=str | None, stray=bool),
+    )
 
 
-def record_text(record: Record) -> str:
-    """Return the content of the record's file."""
-    return json.dumps(asdict(record), indent=1) + "\n"
+def _checksum(raw: Mapping[str, Any], node: str) -> int:
+    return zlib.crc32(json.dumps([node, raw], sort_keys=True).encode())
 
 
-def read_record(text: str) -> Record:
-    """Read the record's file. A damaged one is that of a new node, which has no vote."""
+def record_text(record: Record, node: str = "") -> str:
+    """Return the content of the record's file.
+
+    :param node: goes into the checksum, so that the file is valid on no other node.
+    """
+    raw = asdict(record)
+    return json.dumps(raw | {CHECKSUM: _checksum(raw, node)}, indent=1) + "\n"
+
+
+def read_record(text: str, node: str = "") -> Record | Unknown:
+    """Undo :func:`record_text`. A file of release 0.3.0 has no checksum."""
     try:
-        return _record(json.loads(text))
-    except (ValueError, KeyError, TypeError):
-        return Record()
+        raw = _checked(json.loads(text), dict)
+        if CHECKSUM in raw and raw.pop(CHECKSUM) != _checksum(raw, node):
+            return Unknown("it is damaged, or from another node")
+        return _record(raw)
+    except _INVALID:
+        return Unknown("it is damaged")
 
 
 def report_text(report: Report) -> str:
@@ -54,10 +90,15 @@ def report_text(report: Report) -> str:
     return base64.urlsafe_b64encode(json.dumps(asdict(report), separators=(",", ":")).encode()).decode()
 
 
-def read_report(text: str) -> Report | None:
-    """Undo :func:`report_text`; None for anything else."""
+def read_report(text: str) -> Report | Unknown:
+    """Undo :func:`report_text`."""
     try:
         raw = json.loads(base64.urlsafe_b64decode(text))
-        return Report(**_known(Report, raw) | {"record": _record(raw["record"]), "postgres": Postgres(raw["postgres"])})
-    except (ValueError, KeyError, TypeError):
-        return None
+        return Report(
+            record=_record(raw["record"]),
+            postgres=Postgres(raw["postgres"]),
+            system=_checked(raw.get("system", ""), str),
+            **_fields(raw, name=str, token=str, candidate=bool, end=int | None, detached=bool),
+        )
+    except _INVALID:
+        return Unknown("it is not a report")

@@ -3,12 +3,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What pgha-guard reads from the tools of Pacemaker and Corosync."""
 
+import base64
+import json
 import xml.etree.ElementTree as ET
+from dataclasses import asdict
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.cluster import Cluster, view_of
+from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.cluster import Cluster
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Membership, Postgres, Record, Report
 from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
 
@@ -22,6 +26,10 @@ def cib(request):
     return (FIXTURES / "pacemaker" / request.param / "cib-healthy.xml").read_text()
 
 
+def view_of(cib, quorum):
+    return Cluster(lambda argv, **_options: Completed(0, cib if argv[0] == "cibadmin" else quorum, "")).view()
+
+
 def with_second_node(cib, **state):
     root = ET.fromstring(cib)
     second = root.findall("status/node_state")[1]
@@ -31,7 +39,7 @@ def with_second_node(cib, **state):
 
 def test_a_healthy_cluster(cib):
     view = view_of(cib, QUORUM)
-    assert view.quorate
+    assert (view.votes.quorate, view.votes.alone, view.votes.ring) == (True, False, "1.8a")
     assert view.membership == Membership(frozenset(view.attributes), needs_fencing=False)
     assert len(view.attributes) == 2
 
@@ -69,4 +77,28 @@ def test_a_tool_that_hangs_tells_nothing():
     def hangs(*_given, **_options):
         raise PghaError("timed out")
 
-    assert (Cluster(hangs).view(), Cluster(hangs).reports()) == (None, {})
+    assert Cluster(hangs).reports() == {}
+    assert isinstance(Cluster(hangs).view(), Unknown)
+    assert isinstance(Cluster(hangs).votes(), Unknown)
+
+
+def test_truncated_output_is_unknown(cib):
+    """Without its flags, that of two nodes would pass for a quorum that needs no fencing."""
+    for length in range(WITHOUT_WITNESS.index("WaitForAll")):
+        assert isinstance(view_of(cib, WITHOUT_WITNESS[:length]), Unknown)
+    assert isinstance(view_of(cib[:-50], QUORUM), Unknown)
+
+
+def test_a_cib_without_status_names_no_node_as_gone(cib):
+    root = ET.fromstring(cib)
+    root.find("status").clear()
+    membership = view_of(ET.tostring(root, encoding="unicode"), QUORUM).membership
+    assert not membership.members | membership.gone
+
+
+@pytest.mark.parametrize(("change", "names"), [({}, ["n1"]), ({"end": "9"}, []), ({"detached": "no"}, [])])
+def test_a_report_of_release_0_3_0_is_read_unless_it_is_damaged(change, names):
+    raw = asdict(Report("n1", Record(), Postgres.STANDBY)) | change
+    del raw["system"]
+    text = base64.urlsafe_b64encode(json.dumps(raw).encode()).decode()
+    assert list(Cluster(lambda *_given, **_options: Completed(0, f'value="{text}"', "")).reports()) == names

@@ -3,16 +3,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """pgha-guard on two real PostgreSQL servers. Only the tools of Pacemaker and Corosync are replaced."""
 
+import os
+import select
+import signal
 import socket
+import time
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import guard, node, overtaken
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.conf_files import ConfFiles
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.decide import Upstream
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.guard import Guard
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Monitor
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.resource_agent import Resource
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Instance, Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
@@ -26,8 +33,9 @@ class Pair:
     """Each server has its own directory and socket, which stands for its address."""
 
     def __init__(self, first, tmp_path):
-        self.reports, self.parted, self.quorate, self.resets = {}, False, True, []
+        self.reports, self.parted, self.inquorate, self.resets = {}, False, set(), []
         self.attributes, self.outdated = {}, {}
+        self.hanging, self.skipped = set(), 0
         self.servers, self.settings, self.instances = {}, {}, {}
         for name in NAMES:
             home = first.directory / name
@@ -49,15 +57,19 @@ class Pair:
         # The second is a copy of the first, as after a clone.
         first.must("/bin/sh", "-c", "rm -r n2/primary && cp -a n1/primary n2/")
         Store(self.settings["n1"]).update(lambda record: election.forced(record, "n1", 0))
-        self.guards = {name: Guard(self.settings[name], self.tools(name)) for name in NAMES}
+        self.guards = {name: self.guard(name) for name in NAMES}
         for name in NAMES:
             self.resource(name).start()
         self.promote("n1")
+        self.first_record = self.record_file("n1").read_text()
         self.until(lambda: self.record("n2").config.admitted, "the standby is admitted")
 
     def tools(self, name):
         def answer(argv, **options):
             words = " ".join(argv)
+            members = (name,) if self.parted else NAMES
+            if (name, argv[0]) in self.hanging:
+                raise PghaError("timed out")
             if argv[0] == "reboot":
                 self.resets.append(name)
             elif "--private" in argv:
@@ -71,15 +83,22 @@ class Pair:
                 return Completed(0, "".join(f'value="{text}"\n' for text in seen), "")
             elif argv[0] == "cibadmin":
                 nodes = "".join(f'<node id="{one}" uname="{one}"/>' for one in NAMES)
-                states = "".join(f'<node_state id="{one}" in_ccm="1" crmd="1"/>' for one in NAMES)
+                states = "".join(f'<node_state id="{one}" in_ccm="1" crmd="1"/>' for one in members)
                 return Completed(
                     0, f"<cib><configuration><nodes>{nodes}</nodes></configuration><status>{states}</status></cib>", ""
                 )
             elif argv[0] == "corosync-quorumtool":
-                return Completed(0, f"Quorate: {'Yes' if self.quorate else 'No'}\n", "")
+                quorate = "No" if name in self.inquorate else "Yes"
+                return Completed(0, f"Nodes: {len(members)}\nRing ID: 1.1\nQuorate: {quorate}\nFlags: Qdevice\n", "")
             return run(argv, timeout=60, env=options.get("env")) if "/pg_" in words else Completed(0, "", "")
 
         return answer
+
+    def guard(self, name):
+        return Guard(self.settings[name], self.tools(name), lambda: time.monotonic() + self.skipped)
+
+    def record_file(self, name):
+        return Path(self.settings[name].record_directory, "record.json")
 
     def resource(self, name):
         return Resource(self.settings[name], self.instances[name], 120, self.tools(name))
@@ -87,8 +106,9 @@ class Pair:
     def record(self, name):
         return Store(self.settings[name]).record()
 
-    def until(self, condition, what):
+    def until(self, condition, what, *, skipping=0):
         def holds():
+            self.skipped += skipping
             for one in self.guards.values():
                 one.step()
             return condition()
@@ -96,16 +116,17 @@ class Pair:
         wait_until(holds, 120, what)
 
     def promote(self, name):
+        assert self.request_promotion(name) == "ok"
+
+    def request_promotion(self, name, *, skipping=0):
         with socket.socket(socket.AF_UNIX) as listener, socket.socket(socket.AF_UNIX) as client:
             listener.bind("")
             listener.listen()
             client.connect(listener.getsockname())
             client.sendall(b"promote\n")
             self.guards[name].accept(listener)
-            self.until(
-                lambda: self.record(name).config.primary == name and self.record(name).config.start, "it is promoted"
-            )
-            assert client.recv(100) == b"ok"
+            self.until(lambda: select.select([client], [], [], 0)[0], "it has answered", skipping=skipping)
+            return client.recv(200).decode()
 
 
 @pytest.fixture
@@ -173,11 +194,56 @@ def test_a_primary_that_was_replaced_is_stopped_and_with_a_watchdog_reset(pair):
     assert instance.lock.exists()
 
 
-def test_a_standby_without_quorum_gives_up_its_admission(pair, monkeypatch):
-    # However recent the term is.
-    monkeypatch.setattr(guard, "VIP_SECONDS", 600)
+@pytest.mark.parametrize("hanging", ["cibadmin", "corosync-quorumtool"])
+def test_a_standby_that_was_dropped_while_a_tool_hung_is_not_promoted(pair, hanging):
+    primary = pair.servers["n1"]
+    pair.hanging, pair.parted, pair.inquorate = {("n2", hanging)}, True, {"n2"}
+    sender = int(primary.sql("SELECT pid FROM pg_stat_replication"))
+    os.kill(sender, signal.SIGSTOP)
+    primary.sql("SET synchronous_commit = local", "CREATE TABLE t ()")
+    pair.until(lambda: primary.sql("SHOW synchronous_standby_names") == "", "it is dropped", skipping=150)
+    primary.sql("INSERT INTO t DEFAULT VALUES")
+    del pair.guards["n1"]
+    os.kill(sender, signal.SIGKILL)
+    primary.kill()
+    pair.hanging, pair.inquorate = set(), set()
+    assert "not proven to have every acknowledged commit" in pair.request_promotion("n2", skipping=150)
+
+
+@pytest.mark.parametrize("with_copy", [False, True])
+def test_a_primary_whose_record_is_damaged_removed_or_older_stays_synchronous(pair, with_copy):
+    file, files = pair.record_file("n1"), ConfFiles(pair.settings["n1"], pair.instances["n1"])
+
+    def recovered():
+        assert files.has_synchronous()
+        record = pair.record("n1")
+        return record.enforced.waits and record.config.synchronous and pair.record("n2").config == record.config
+
+    for damage in (lambda: file.write_text(""), file.unlink, lambda: file.write_text(pair.first_record)):
+        damage()
+        if with_copy:
+            Path(pair.settings["n1"].run_directory, "record.json").unlink(missing_ok=True)
+        pair.guards["n1"] = pair.guard("n1")
+        pair.until(recovered, "the record is back")
+        assert file.read_text() not in ("", pair.first_record)
+    pair.resource("n1").demote()
+    pair.promote("n2")
+
+
+def test_an_unreadable_history_or_control_file_is_unknown(pair):
+    data, monitor = pair.instances["n1"].data, Monitor(pair.settings["n1"], pair.instances["n1"], run)
+    assert monitor.start_of_timeline() == pair.record("n1").config.start
+    (data / "pg_wal/00000002.history").unlink()
+    assert "cannot be read" in monitor.start_of_timeline().reason
+    assert monitor.system_identifier() == pair.servers["n2"].sql("SELECT system_identifier FROM pg_control_system()")
+    (data / "global/pg_control").write_bytes(b"")
+    assert "cannot be read" in monitor.system_identifier().reason
+    monitor.close()
+
+
+def test_a_standby_without_quorum_gives_up_its_admission(pair):
     store = Store(pair.settings["n2"])
-    before, pair.parted, pair.quorate = store.token(), True, False
+    before, pair.parted, pair.inquorate = store.token(), True, {"n2"}
     pair.until(lambda: store.token() != before, "it has a new token")
     assert store.token() not in ("", *pair.record("n2").config.admitted.values())
 

@@ -3,7 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What pgha-guard concludes from polls over time."""
 
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf import stalls
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Quorum
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Row
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.progress import FAR_BEHIND_BYTES, SettingProof, Standbys
@@ -46,11 +45,3 @@ def test_a_new_run_of_a_standby_has_to_catch_up_again():
     assert standbys.observe(row(10, b=10), {"b": "1"}, 1)["b"].caught_up
     assert not standbys.observe(row(20, b=10), {"b": "2"}, 2)["b"].caught_up
     assert standbys.observe(row(30, b=20), {"b": "2"}, 3)["b"].caught_up
-
-
-def test_a_gap_beyond_the_tolerance_is_a_stall_also_across_a_restart(tmp_path, monkeypatch):
-    monkeypatch.setattr(stalls, "_now", iter((100, 104, 108, 114, 115)).__next__)
-    first = stalls.StallDetector(tmp_path / "heartbeat", 5)
-    assert [first.has_stalled(), first.has_stalled()] == [True, False]
-    second = stalls.StallDetector(tmp_path / "heartbeat", 5)
-    assert [second.has_stalled() for _number in range(3)] == [False, True, False]

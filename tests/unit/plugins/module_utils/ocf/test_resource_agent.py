@@ -304,3 +304,14 @@ def test_status_recognises_why_a_node_is_locked_out(node, follows_from, lockout)
     node.store.update(lambda record: replace(record, follows_from=follows_from))
     node.lock.touch()
     assert pacemaker_cib.read_member(Member("n1", failures=(node.must("start", ERROR),)), {}, {}).lockout is lockout
+
+
+def test_it_starts_nothing_with_settings_that_are_incomplete_or_of_another_node(node):
+    assert "on n2 is that of n1" in node.must("start", ERROR, OCF_RESKEY_CRM_meta_on_node="n2")
+    settings = asdict(node.settings)
+    for missing in ("name", "mode", "addresses"):
+        (node.work / "json").write_text(json.dumps({key: settings[key] for key in settings if key != missing}))
+        assert "cannot be read" in node.must("start", ERROR)
+    (node.work / "json").unlink()
+    assert "cannot be read" in node.must("start", ERROR)
+    assert not Processes(node.server.data).all()

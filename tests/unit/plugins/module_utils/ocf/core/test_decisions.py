@@ -1,11 +1,13 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the simulation does not check: the modes, the scores and attributes, and the stored formats."""
+"""What the explorer does not check: the modes, the scores and attributes, and the stored formats."""
 
-from dataclasses import replace
+import json
+from dataclasses import asdict, replace
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import (
     attributes,
@@ -39,7 +41,9 @@ def report(name, nodes, *, end=None):
 
 def seen_by(name, nodes, *, away="", mode="sync", priority=1, **more):
     others = {one: report(one, nodes) for one in nodes if one not in name + away}
-    return Observation(Policy(tuple(nodes), priority, mode), report(name, nodes), others, streaming=True, **more)
+    return Observation(
+        Policy(tuple(nodes), priority, mode), report(name, nodes), others, streaming=True, leased=True, **more
+    )
 
 
 @pytest.mark.parametrize(
@@ -75,7 +79,7 @@ def test_a_standby_may_stall_for_the_tolerance(seconds, voters):
     ],
 )
 def test_quorum_alone_drops_a_standby_only_with_two_nodes_and_a_witness(nodes, mode, needs_fencing, retired):
-    o = seen_by("a", "ab", away="b", membership=Membership(frozenset("ac"), needs_fencing=needs_fencing))
+    o = seen_by("a", "ab", away="b", membership=Membership(frozenset("ac"), needs_fencing=needs_fencing, alone_for=9))
     assert primary.old_quorum_is_retired(replace(o, policy=Policy(tuple(nodes), mode=mode))) is retired
 
 
@@ -133,21 +137,34 @@ def test_a_rewind_is_automatic_only_after_a_lossless_promotion():
     assert operator.doubt(replace(old, config=election.campaign(replace(o, own=replace(o.own, record=lagging))).config))
 
 
-@pytest.mark.parametrize(("before", "after"), [('"db2"', '"db2"'), ("", "")])
-def test_a_migration_keeps_the_standby_that_commits_wait_for(before, after):
-    record = operator.seeded("DB1", ["DB2", "DB3"], before, 1)
-    assert record.enforced.setting == after
+@pytest.mark.parametrize("setting", ['"db2"', 'ANY 1 ("db2", "db3")', ""])
+def test_a_migration_keeps_the_standby_that_commits_wait_for(setting):
+    record = operator.seeded("DB1", ["DB2", "DB3"], setting, 1)
+    assert record.enforced.setting == record.config.quorums[0].setting == setting
     assert not record.config.admitted
 
 
 def test_records_and_reports_survive_as_text_and_with_unknown_keys():
     one = report("b", "abc", end=7)
     assert serialization.read_report(serialization.report_text(one)) == one
-    text = serialization.record_text(one.record)
-    assert serialization.read_record(text.replace("{", '{"later": 1,', 1)) == one.record
+    assert serialization.read_record(serialization.record_text(one.record)) == one.record
+    assert serialization.read_record(json.dumps(asdict(one.record) | {"later": 1})) == one.record
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[]", '{"config": 1}', "\0"])
-def test_a_damaged_record_has_no_vote(text):
-    assert serialization.read_record(text).data is Data.NEW
-    assert serialization.read_report(text) is None
+def test_damaged_text_is_unknown(text):
+    assert isinstance(serialization.read_record(text), Unknown)
+    assert isinstance(serialization.read_report(text), Unknown)
+
+
+@pytest.mark.parametrize(("setting", "start"), [(None, 1), ("*", 1), ('"b"', 0), ('"b"', 7)])
+def test_a_primary_recovers_its_record_only_from_a_known_setting_and_its_own_term(setting, start):
+    o = seen_by("a", "ab", setting=setting, start=start)
+    record = decide.advance(replace(o, own=replace(o.own, record=Record())))
+    assert isinstance(decide.quorum(replace(o, own=replace(o.own, record=record))), Unknown)
+
+
+@pytest.mark.parametrize(("system", "covered"), [("1", True), ("2", False), ("", True)])
+def test_wal_of_another_cluster_covers_no_voter(system, covered):
+    o = replace(seen_by("b", "abc"), own=replace(report("b", "abc", end=9), system="1"))
+    assert election.is_covered(o, replace(report("c", "abc", end=5), detached=True, system=system)) is covered
