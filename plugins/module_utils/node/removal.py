@@ -183,6 +183,8 @@ class Removal:
             proxy,
             Path(f"/var/lib/pgha-deploy-{self.cluster}.json"),
             *map(Path, CREDENTIALS_AND_HOLDS * node),
+            # pgha-guard would restore its record from the copy there.
+            *[Path("/run/pgha-guard")] * node,
         ):
             if path.exists():
                 (shutil.rmtree if path.is_dir() else Path.unlink)(path)
