@@ -82,6 +82,7 @@ from ..module_utils.common.progress import ProgressFile, last_line
 from ..module_utils.common.site_state import Phase
 from ..module_utils.postgres import pgdata
 from ..module_utils.site import config as site_config
+from ..module_utils.site import text_indexes
 from ..module_utils.site.config import SiteConfig
 from ..module_utils.site.copy import check_copy, copy, manage
 from ..module_utils.site.managers import manager_of
@@ -102,6 +103,12 @@ def _promotion(config: SiteConfig) -> Promotion:
     return Promotion(config, Standby(config), manager_of(config), Survey(config.peer), progress, attended)
 
 
+def _answers(config: SiteConfig) -> bool:
+    standby = Standby(config)
+    with contextlib.closing(standby.link):
+        return standby.local() is not None
+
+
 def _long_work(params: dict[str, Any], config: SiteConfig, *, keeps_copy: bool) -> dict[str, Any]:
     promotes = params["state"] == "promoted"
 
@@ -110,7 +117,8 @@ def _long_work(params: dict[str, Any], config: SiteConfig, *, keeps_copy: bool) 
             return {"changed": True, "lines": _promotion(config).run(params["accept"])}
         accept = "collation_mismatch" in params["accept"]
         if keeps_copy:
-            warnings = check_copy(config, Standby(config), accept_collations=accept)
+            new = config.state().unchecked or not _answers(config)
+            warnings = check_copy(config, Standby(config), accept_collations=accept, new=new)
             return {"changed": False, "lines": [], "warnings": warnings}
         return copy(config, Standby(config), force=params["force"], accept_collations=accept)
 
@@ -120,6 +128,8 @@ def _long_work(params: dict[str, Any], config: SiteConfig, *, keeps_copy: bool) 
     if (found := detached.follow(config.file("job"), key, job, WAIT_SECONDS, params["token"])) is not None:
         return {**found, "finished": True}
     progress = last_line(config.file("progress") if promotes else pgdata.beside(config.data, "progress"))
+    if not promotes:
+        progress = last_line(config.file(text_indexes.PROGRESS)) or progress
     return {"changed": True, "finished": False, "progress": progress, "awaits_operator": STOP_THE_SOURCE in progress}
 
 
@@ -129,7 +139,8 @@ def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str
     if state == "assessed":
         promotion = _promotion(config)
         with contextlib.closing(promotion.survey) as survey:
-            return {**unchanged, "lines": assess(config, survey.answers(), promotion.local(), params["accept"])}
+            lines = assess(config, survey.answers(), promotion.local(), params["accept"])
+        return {**unchanged, "lines": lines + text_indexes.before_promotion(config, params["accept"])}
     if state == "managed":
         return {**unchanged, "changed": phase is not Phase.MANAGED if check else manage(config, Standby(config))}
     if state == "alone":
@@ -137,7 +148,7 @@ def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str
         return {**unchanged, "changed": not check and standby.runs() and standby.drop_peer_slots()}
     has_copy = phase in (Phase.FOLLOWING, Phase.SUPERSEDED) and pgdata.has_data(config.data)
     keeps_copy = state == "following" and has_copy
-    if keeps_copy and not (config.state().unchecked or detached.is_pending(config.file("job"))):
+    if keeps_copy and not (config.state().unchecked or detached.is_pending(config.file("job")) or _answers(config)):
         return unchanged
     return {**unchanged, "changed": not keeps_copy} if check else _long_work(params, config, keeps_copy=keeps_copy)
 

@@ -22,6 +22,11 @@ HOT_STANDBY_LIMITS = {
 """The settings that must not be lower on a standby than in the WAL that it replays, with PostgreSQL's defaults."""
 
 
+def origins_limit(version: int) -> str:
+    """Return the setting that limits the replication origins of a major version."""
+    return "max_active_replication_origins" if version >= 18 else "max_replication_slots"
+
+
 class Origin(enum.StrEnum):
     """Where a value is set."""
 

@@ -18,7 +18,7 @@ from collections.abc import Collection, Iterator
 from ..common.errors import PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.service import StoredObjects
-from ..model.settings import HOT_STANDBY_LIMITS, Origin
+from ..model.settings import HOT_STANDBY_LIMITS, Origin, origins_limit
 from ..postgres.setting_values import integer, word
 
 
@@ -99,8 +99,7 @@ def _needs(node: NodeState, stored: StoredObjects, standbys: int) -> Iterator[tu
     users = sum(not slot.managed for slot in stored.slots)
     own = max(len(stored.slots) - users, standbys)
     yield "max_replication_slots", 10, users + own, f"{users} replication slots, and {own} for the cluster's standbys"
-    origins = "max_active_replication_origins" if (node.data.version or 0) >= 18 else "max_replication_slots"
-    yield origins, 10, stored.origins, f"{stored.origins} replication origins"
+    yield origins_limit(node.data.version or 0), 10, stored.origins, f"{stored.origins} replication origins"
     prepared = stored.prepared_transactions
     yield "max_prepared_transactions", 0, prepared, f"{prepared} prepared transactions"
 

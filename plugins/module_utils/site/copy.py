@@ -17,13 +17,14 @@ from typing import Any
 from ..backup.config import is_configured
 from ..common.errors import PghaError
 from ..common.identity import acting_as
+from ..common.progress import ProgressFile
 from ..common.site_state import Phase, SiteState
 from ..common.users import as_owner
 from ..common.wait import wait_until
 from ..postgres import auto_conf, pgdata, standby
 from ..postgres.model import State
 from ..postgres.shutdown import text_of
-from . import compatibility, traits
+from . import compatibility, text_indexes, traits
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Answer, incomplete, primary_of
 from .repository import Repository
@@ -65,9 +66,16 @@ def _source(config: SiteConfig) -> Answer:
 def _compare(config: SiteConfig, login: dict[str, Any], accept: bool, copied: bool) -> tuple[list[str], bool]:
     """Return the warnings about a server's data, and whether all of its databases were read."""
     source = traits.of_data(login)
-    source = replace(source, size_bytes=0, configured=()) if copied else source
+    if copied:
+        # Its settings are this node's, and text_indexes judges the collations of the databases that can be read.
+        source = replace(
+            source, size_bytes=0, configured=(), masked=(), uses=tuple(use for use in source.uses if use.closed)
+        )
     own = traits.of_node(config, source)
     found = list(compatibility.problems(source, own, accept_collations=accept))
+    found += [
+        f"the database {name} cannot be read on the copy: see {config.log_file}" for name in source.unread if copied
+    ]
     if is_configured(config.cluster) and source.stanza == config.cluster:
         found.append(f"it archives into the stanza {source.stanza}, as this cluster would: change pgha_cluster_name")
     if found:
@@ -192,15 +200,25 @@ def copy(
     return {"changed": True, "lines": [done], "warnings": list(dict.fromkeys(warnings))}
 
 
-def check_copy(config: SiteConfig, server: Standby, *, accept_collations: bool) -> list[str]:
-    """Wait until the node follows, and check what could not be before the copy; return the warnings."""
-    _wait_until_it_follows(config, server)
-    if not config.state().unchecked:
-        return []
-    warnings = as_owner(_compare, config, config.local, accept_collations, True)[0]
-    with config.locked() as state:
-        config.store(replace(state, unchecked=False))
-    return warnings
+def check_copy(config: SiteConfig, server: Standby, *, accept_collations: bool, new: bool = True) -> list[str]:
+    """Wait until the node follows, and check what could not be before the copy; return the warnings.
+
+    :param new: false for a running copy of an earlier deploy, which is checked even while its source is down.
+    """
+    warnings: list[str] = []
+    if new:
+        _wait_until_it_follows(config, server)
+    if config.state().unchecked:
+        warnings = as_owner(_compare, config, config.local, accept_collations, True)[0]
+        if config.peer.kind == REPOSITORY:
+            warnings.append("The source's settings are unknown: compare them with pgha_postgresql_settings yourself.")
+        with config.locked() as state:
+            config.store(replace(state, unchecked=False))
+    shown = config.file(text_indexes.PROGRESS)
+    try:
+        return warnings + text_indexes.check(config, ProgressFile(shown), accept=accept_collations, new=new)
+    finally:
+        shown.unlink(missing_ok=True)
 
 
 def manage(config: SiteConfig, server: Standby) -> bool:

@@ -23,7 +23,7 @@ from ..postgres.model import Lsn
 from ..postgres.shutdown import text_of
 from ..postgres.switchover import MAX_REPLAY_LAG_BYTES
 from ..postgres.wal_extent import Extent
-from . import protocol, received
+from . import protocol, received, text_indexes
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .managers import Manager
 from .protocol import Answer
@@ -253,6 +253,8 @@ class Promotion:
         config, state, lines = self.config, self.config.state(), []
         if state.phase in (Phase.FOLLOWING, Phase.PROMOTING):
             try:
+                self.local()
+                lines += text_indexes.before_promotion(config, accept)
                 state = self._prove(accept)
             finally:
                 self.survey.close()

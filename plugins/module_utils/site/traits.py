@@ -21,31 +21,38 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import output_of
+from ..common.unknown import Unknown
 from ..common.wait import wait_until
 from ..postgres import pgdata, private_instance
 from ..postgres.disk_space import spare_bytes
-from ..postgres.gateway import CATALOG, SUPERUSER, Session
-from .compatibility import Collation, Traits
+from ..postgres.gateway import CATALOG, SUPERUSER, Session, connection
+from ..postgres.session import pinned
+from . import collations
+from .compatibility import Collation, Rules, Traits
 from .config import SiteConfig
 
 SECONDS = 120.0
-PROVIDERS = {"c": "libc", "i": "icu", "b": "builtin"}
 SERVER = """
-SELECT version(), ARRAY[max_data_alignment, database_block_size, wal_block_size],
-       EXISTS (SELECT FROM pg_roles WHERE rolname = 'postgres' AND rolsuper AND rolcanlogin) FROM pg_control_init()
+SELECT version(), ARRAY[max_data_alignment, database_block_size, wal_block_size, blocks_per_segment,
+                        max_identifier_length, max_index_columns, max_toast_chunk_size, large_object_chunk_size,
+                        float8_pass_by_value::int],
+       EXISTS (SELECT FROM pg_roles WHERE rolname = 'postgres' AND rolsuper AND rolcanlogin),
+       (SELECT count(*) FROM pg_replication_origin) FROM pg_control_init()
 """
-SETTINGS = "SELECT name, reset_val, context = 'user' AND source = 'configuration file' FROM pg_settings"
-# The columns with the locale were renamed in PostgreSQL 17.
-DATABASES = """
-SELECT datname, datallowconn, datcollate, datctype, coalesce(row ->> 'datlocprovider', 'c'),
-       coalesce(row ->> 'datlocale', row ->> 'daticulocale', datcollate), coalesce(row ->> 'datcollversion', '')
-FROM pg_database, to_jsonb(pg_database) AS row ORDER BY datname
+# A startup option would replace reset_val. SET, which the driver uses for DateStyle too, only replaces the source.
+PREPARE = """
+SET statement_timeout = 0; SET default_transaction_isolation = 'read committed'; SET search_path = pg_catalog, pg_temp
 """
-INDEXED = """
-SELECT collprovider, coalesce(row ->> 'colllocale', row ->> 'colliculocale', collcollate), collversion
-FROM pg_collation, to_jsonb(pg_collation) AS row
-WHERE collversion IS NOT NULL AND oid IN (SELECT unnest(indcollation::oid[]) FROM pg_index)
+SETTINGS = """
+SELECT name, convert_to(coalesce(reset_val, ''), 'UTF8'),
+       context IN ('user', 'superuser') AND (source IN ('configuration file', 'command line', 'environment variable')
+                                             OR source = 'session' AND reset_val <> boot_val),
+       lower(name) IN (SELECT lower(split_part(unnest(setconfig), '=', 1)) FROM pg_db_role_setting
+                       WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+                         AND setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user)))
+FROM pg_settings
 """
+LOCALES = "SELECT DISTINCT unnest(ARRAY[datcollate, datctype]::text[]) FROM pg_database WHERE datconnlimit <> -2"
 PRELOADED = "SELECT setting FROM pg_file_settings WHERE name = 'shared_preload_libraries' ORDER BY seqno DESC"
 # A version without an installation script still works if there is an update from it.
 AVAILABLE = """
@@ -55,40 +62,49 @@ UNION SELECT name, source FROM pg_available_extensions, pg_extension_update_path
 SMALL = {"shared_buffers": "16MB", "huge_pages": "off", "shared_preload_libraries": "", "fsync": "off"}
 
 
-def _of_server(session: Session) -> Traits:
-    ((version, layout, has_superuser),) = session.ask(SERVER)
-    rows = session.ask(SETTINGS)
-    configured = tuple(name for name, _value, in_file in rows if in_file)
-    settings = {name: value for name, value, _in_file in rows}
-    return Traits(version, tuple(layout), settings=settings, configured=configured, has_superuser=has_superuser)
+def _of_server(login: Mapping[str, Any]) -> Traits:
+    with connection(SECONDS, dbname="postgres", unpinned=set(pinned(superuser=True)) - {"role"}, **login) as opened:
+        cursor = opened.cursor()
+        cursor.execute(PREPARE)
+        cursor.execute(SERVER)
+        version, layout, has_superuser, origins = cursor.fetchone()
+        cursor.execute(SETTINGS)
+        rows = cursor.fetchall()
+    masked = tuple(name for name, _value, _is_set, hidden in rows if hidden)
+    # The empty instance overrides some, so this node's values of those are not known.
+    skipped = {*masked, *private_instance.SETTINGS}
+    return Traits(
+        version,
+        tuple(layout),
+        settings={name: bytes(value).decode() for name, value, _is_set, _hidden in rows},
+        configured=tuple(name for name, _value, is_set, _hidden in rows if is_set and name not in skipped),
+        has_superuser=has_superuser,
+        masked=masked,
+        origins=origins,
+    )
 
 
 def of_data(login: Mapping[str, Any]) -> Traits:
     """Return what the databases of a running server depend on."""
-    collations: dict[Collation, str] = {}
     extensions: dict[str, set[str]] = {}
-    unread = []
+    traits, uses = _of_server(login), tuple(collations.uses(login))
     with contextlib.closing(Session(**login)) as session:
-        traits, databases = _of_server(session), session.ask(DATABASES)
+        needed = [*(("libc", locale) for (locale,) in session.ask(LOCALES)), *(use.collation for use in uses)]
         ((size, tablespaces),) = session.ask(CATALOG, seconds=SECONDS)
-    for name, connectable, collate, ctype, provider, locale, version in databases:
-        collations = {("libc", collate): "", ("libc", ctype): "", **collations}
-        collations[PROVIDERS[provider], locale] = version or collations.get((PROVIDERS[provider], locale), "")
-        if not connectable:
-            continue
+    unread = {use.database for use in uses if isinstance(use.dependents, Unknown) and not use.closed}
+    for name in {use.database for use in uses if not isinstance(use.dependents, Unknown)}:
         try:
             with contextlib.closing(Session(**login, dbname=name)) as session:
-                collations |= {(PROVIDERS[row[0]], row[1]): row[2] for row in session.ask(INDEXED, seconds=SECONDS)}
                 for extension, installed in session.ask("SELECT extname, extversion FROM pg_extension"):
                     extensions.setdefault(extension, set()).add(installed)
         except PghaError:
-            unread.append(name)
-    found = {"size_bytes": size, "tablespaces": tuple(tablespaces), "unread": tuple(unread)}
-    return replace(traits, collations=collations, extensions=extensions, **found)
+            unread.add(name)
+    found = {"size_bytes": size, "tablespaces": tuple(tablespaces), "unread": tuple(sorted(unread))}
+    return replace(traits, collations=dict.fromkeys(needed, Rules()), uses=uses, extensions=extensions, **found)
 
 
 @contextlib.contextmanager
-def _empty_instance(config: SiteConfig) -> Iterator[Session]:
+def _empty_instance(config: SiteConfig) -> Iterator[dict[str, Any]]:
     with private_instance.directory(Path(config.config_directory)) as own, (own / "log").open("wb") as log:
         data, programs = own / "data", config.binaries
         initdb = [str(programs / "initdb"), "--no-sync", "--no-locale", "--encoding=UTF8", f"--username={SUPERUSER}"]
@@ -106,32 +122,31 @@ def _empty_instance(config: SiteConfig) -> Iterator[Session]:
                 )
                 if process.poll() is not None:
                     raise PghaError("An empty instance did not start.", said=private_instance.errors(own / "log"))
-                with contextlib.closing(Session(host=str(own), port=private_instance.PORT, user=SUPERUSER)) as session:
-                    yield session
+                yield {"host": str(own), "port": private_instance.PORT, "user": SUPERUSER}
             finally:
                 private_instance.stop(process, data, signal.SIGQUIT)
 
 
 def of_node(config: SiteConfig, source: Traits) -> Traits:
     """Return what this node offers of what a source needs."""
-    collations: dict[Collation, str] = {}
+    offered: dict[Collation, Rules] = {}
     extensions: dict[str, set[str]] = {}
-    with _empty_instance(config) as session:
-        traits = _of_server(session)
+    with _empty_instance(config) as login, contextlib.closing(Session(**login)) as session:
+        traits = _of_server(login)
         preloaded = {"shared_preload_libraries": "".join(row[0] for row in session.ask(PRELOADED)[:1])}
         for name, version in session.ask(AVAILABLE, seconds=SECONDS):
             extensions.setdefault(name, set()).add(version)
         for number, (provider, locale) in enumerate(source.collations):
             with contextlib.suppress(PghaError):
                 session.ask(f"CREATE COLLATION public.c{number} (provider = {provider}, locale = %s)", (locale,))
-                query = "SELECT coalesce(collversion, '') FROM pg_collation WHERE collname = %s"
-                collations[provider, locale] = session.ask(query, (f"c{number}",))[0][0]
+                ((oid,),) = session.ask(f"SELECT 'public.c{number}'::regcollation::oid")
+                offered[provider, locale] = collations.rules(session, oid, provider)
     tablespaces = [directory for directory in source.tablespaces if Path(directory).is_dir()]
     places = [config.data.parent, *map(Path, tablespaces)]
     spare = {place.stat().st_dev: max(spare_bytes(place), 0) for place in places}
     return replace(
         traits,
-        collations=collations,
+        collations=offered,
         extensions=extensions,
         settings={**traits.settings, **preloaded},
         tablespaces=tuple(tablespaces),
