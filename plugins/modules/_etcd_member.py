@@ -32,6 +32,10 @@ options:
     description: The result of V(inspect) on each member.
     type: dict
     default: {}
+  replace:
+    description: A member whose data counts as lost.
+    type: str
+    default: ""
   files:
     description: The files whose change needs a restart.
     type: list
@@ -83,7 +87,7 @@ def _member(given: dict[str, Any], runner: Runner) -> Member:
 
 
 def _change(params: dict[str, Any], member: Member, *, check_mode: bool) -> list[str]:
-    plan = membership.plan(params["found"])
+    plan = membership.plan(params["found"], params.get("replace", ""))
     holds = member.name in plan.holders
     if params["step"] == "run":
         return member.run(params["files"], check_mode=check_mode) if holds else []
@@ -110,6 +114,7 @@ def main() -> None:
             "step": {"type": "str", "choices": ["inspect", "run", "join", "wait"], "required": True},
             "member": {"type": "dict", "required": True},
             "found": {"type": "dict", "default": {}},
+            "replace": {"type": "str", "default": ""},
             "files": {"type": "list", "elements": "path", "default": []},
         },
         supports_check_mode=True,

@@ -50,14 +50,18 @@ def wipe(cluster: ExampleCluster, server: Server) -> None:
     assert server.ssh(f"systemctl is-active {name}").rc != 0
 
 
-def must_replace_a_member(application: Application) -> None:
-    """The witness loses its data, and a deploy makes it a new member."""
+def must_replace_a_member(application: Application, *, damaged: bool = False) -> None:
+    """The witness's data is lost or damaged, and a deploy makes it a new member."""
     cluster = application.cluster
     witness = cluster.lab["vote1"]
     before = member_ids(cluster, witness)
-    wipe(cluster, witness)
+    options = {"etcd_replace_member": witness.name, "pgha_thorough": "true"} if damaged else {}
+    if damaged:
+        witness.must(f"systemctl stop {unit(cluster)} && truncate -s 9 /var/lib/{unit(cluster)}/data/member/wal/*.wal")
+    else:
+        wipe(cluster, witness)
     wait_until(lambda: "etcd_not_serving" in cluster.finding_codes(), 60, "status reports the member")
-    steps.must_not_interrupt(application, "deploy")
+    steps.must_not_interrupt(application, "deploy", **options)
     after = member_ids(cluster, witness)
     assert ({name for name in before if before[name] != after[name]}, len(after)) == ({"vote1"}, 3)
 

@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..common.endpoint import endpoint
+from ..common.errors import PghaError
 
 SIZE = 3
 PORT, PEER_PORT = 2479, 2480
@@ -40,11 +41,16 @@ def url(address: str, port: int) -> str:
     return f"https://{endpoint(address, port)}"
 
 
-def plan(found: Mapping[str, Mapping[str, Any]]) -> Plan:
+def plan(found: Mapping[str, Mapping[str, Any]], replace: str = "") -> Plan:
     """Keep the cluster whose data a majority has. Any other can never have a quorum again, so a new one is formed.
 
     :param found: for each host, the ``token`` of its data, which is empty without any, and a random ``nonce``.
+    :param replace: a host whose data counts as lost.
     """
+    if replace:
+        if replace not in found:
+            raise PghaError(f"{replace} is not a member of etcd.", next_step=f"name one of: {', '.join(found)}")
+        found = {**found, replace: {**found[replace], "token": ""}}
     tokens = Counter(one["token"] for one in found.values() if one["token"])
     for token, count in tokens.items():
         if 2 * count > len(found):

@@ -34,6 +34,10 @@ argument_specs:
         type: str
         default: ""
         description: Its key, which signs the member's certificate on the controller. It must not be empty.
+      etcd_replace_member:
+        type: str
+        default: ""
+        description: A host whose data is damaged. It is moved aside, and the host joins as a new member. Set it for one run only.
       etcd_tls_renew:
         type: bool
         default: false

@@ -11,6 +11,7 @@
     step: run
     member: "{{ __etcd_member }}"
     found: "{{ __etcd_found }}"
+    replace: "{{ etcd_replace_member }}"
     files: ["{{ __etcd_directory }}/ca.crt", "{{ __etcd_directory }}/member.crt", "{{ __etcd_unit }}"]
   throttle: 1
 
@@ -19,6 +20,7 @@
     step: join
     member: "{{ __etcd_member }}"
     found: "{{ __etcd_found }}"
+    replace: "{{ etcd_replace_member }}"
 
 - name: Wait until the member has a quorum
   pgha.cluster._etcd_member:

@@ -6,6 +6,7 @@
 import json
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.etcd import membership
 from ansible_collections.pgha.cluster.plugins.module_utils.etcd.gateway import Gateway
@@ -72,3 +73,9 @@ def test_a_new_member_starts_without_its_previous_data(tmp_path):
     assert (tmp_path / "data.previous/member/wal").is_dir()
     # Interrupted before etcd has run, it is still no holder.
     assert member.token() == ""
+
+
+def test_a_member_with_damaged_data_is_replaced_on_request():
+    assert membership.plan(found("a", "a", "a"), "v1") == membership.Plan("a", ("n1", "n2"))
+    with pytest.raises(PghaError, match="v2 is not a member"):
+        membership.plan(found("a", "a", "a"), "v2")
