@@ -45,13 +45,14 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.node.config import STATE_DIRECTORY
 from ..module_utils.node.rejoin.ledger import LedgerFile
-from ..module_utils.node.rejoin.plan import HELD
+from ..module_utils.node.rejoin.plan import HELD, Ledger
 
 
 def work(directory: Path, *, check_mode: bool) -> dict[str, Any]:
     """Mark the ledger as held, under its lock."""
     ledger = LedgerFile(directory)
-    if not directory.is_dir() or ledger.read().outcome == HELD:
+    before = ledger.read()
+    if not directory.is_dir() or (isinstance(before, Ledger) and before.outcome == HELD):
         return {"changed": False}
     if not check_mode:
         with ledger.locked():

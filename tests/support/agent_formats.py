@@ -24,12 +24,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     FenceStatus,
     Postgres,
     Snapshot,
+    StateRecord,
     Witness,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.transport import Transport
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import EventLog
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.handlers import Handlers
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag, load_record, store_record
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag, store_record
 from ansible_collections.pgha.cluster.tests.support.agents import FakeNode, settings
 
 FIXTURE = Path(__file__).parents[1] / "fixtures/agent/formats-0.1.0.json"
@@ -54,7 +55,7 @@ class _Node:
         self.path = directory / "record.json"
         config, server = config_of(settings(name=name, peer=peer, tolerance=1)), FakeNode(name)
         self.engine = Engine(
-            config, load_record(self.path), boot="boot-1", session=7, secret=b"secret", store=self.save, now=0.0
+            config, StateRecord(), boot="boot-1", session=7, secret=b"secret", store=self.save, now=0.0
         )
         self.event_log = EventLog(self.write_log, self.hook, clock=scenario.clock, wall=scenario.clock)
         self.scheduler = Scheduler(server, lambda: None, scenario.clock, Flag(directory, "power_owed"))
@@ -70,7 +71,7 @@ class _Node:
         )
 
     def save(self, changed: Any) -> None:
-        store_record(self.path, changed)
+        store_record(self.path, changed, "")
         self.output["state_files"].append(self.path.read_text(encoding="utf-8"))
 
     def write_log(self, level: int, line: str) -> None:

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import config_of
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import ask
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import RefusedError, ask
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     Decision,
@@ -293,6 +293,35 @@ def agents(base: Path, **changes: Any) -> Iterator[list[RunningAgent]]:
     finally:
         for agent in running:
             agent.stop()
+
+
+def holds(answer: Callable[[], bool]) -> bool:
+    """Return the condition, or False if the agent refuses: on a busy machine any heartbeat may be late."""
+    with contextlib.suppress(RefusedError):
+        return answer()
+    return False
+
+
+def has_status(agent: RunningAgent, **requested: Any) -> bool:
+    return holds(lambda: requested.items() <= agent.status().items())
+
+
+def receives_heartbeats(agent: RunningAgent) -> bool:
+    return holds(lambda: bool(agent.status()["peer_state"]["fresh"]))
+
+
+def await_status(agent: RunningAgent, **requested: Any) -> None:
+    wait_until(lambda: has_status(agent, **requested), f"{agent.server.name}: {requested}")
+
+
+def form_cluster(one: RunningAgent, two: RunningAgent) -> None:
+    wait_until(lambda: receives_heartbeats(one) and receives_heartbeats(two), "both receive heartbeats")
+    one.ask("init")
+    await_status(one, role="primary", write=True)
+    wait_until(lambda: (two.status()["peer_state"]["heard"] or {})["role"] == "primary", "n2 knows the primary")
+    wait_until(lambda: holds(lambda: two.ask("join") is not None), "n2 joins the primary")
+    await_status(one, redundant=True)
+    await_status(two, redundant=True, role="standby", eligible=True)
 
 
 def run_one(path: str) -> None:

@@ -20,7 +20,7 @@ NAMES = (
     "config=/etc/postgresql/$version/main; unit=postgresql@$version-main; "
     'owner="runuser -u postgres --"; bin=/usr/lib/postgresql/$version/bin; '
 )
-FORGET = "systemctl stop pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent"
+FORGET = "pgha-agent forget"
 STARTS = (
     "systemctl start $unit",
     "pg_ctlcluster $version main start",

@@ -14,11 +14,13 @@ import os
 import time
 import uuid
 from collections.abc import Callable
-from dataclasses import fields
+from dataclasses import dataclass, fields
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.files import sync
+from ..common.stored import read_object, typed_like
+from ..common.unknown import Unknown
 from ..common.wait import wait_until
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
@@ -40,27 +42,71 @@ def write(path: Path, text: str) -> None:
     sync(path.parent)
 
 
-def load_record(path: Path) -> StateRecord:
-    """Read the state file. Without one, the node has no term and the role ``out``."""
-    try:
-        text = path.read_text(encoding="utf-8")
-    except FileNotFoundError:
-        return StateRecord()
-    try:
-        values = {**dict.fromkeys(ADDED_IN_FORMAT_2, False), **ADDED_IN_FORMAT_10, **json.loads(text)}
-        known = {one.name: values[json_key(one.name)] for one in fields(StateRecord)}
-        return StateRecord(**{**known, "role": Role(known["role"])})
-    except (ValueError, KeyError, TypeError) as error:
-        raise PghaError(
-            f"The pgha-agent state file {path} cannot be read: {error}.",
-            expected="a file written by pgha-agent",
-            next_step="keep a copy of the file, and make this node a standby again with rebuild_standby.yml",
-        ) from error
+@dataclass(frozen=True)
+class Stored:
+    """A state file.
+
+    :ivar owner: the cluster and the node that wrote it; empty before format 12.
+    """
+
+    record: StateRecord
+    owner: str
 
 
-def store_record(path: Path, record: StateRecord) -> None:
-    """Write the state file. A power cut leaves either the old record or the new one."""
-    write(path, json.dumps(to_json_fields(record)))
+def load_record(path: Path) -> Stored | Unknown:
+    """Read a state file."""
+    values = read_object(path)
+    if isinstance(values, Unknown):
+        return values
+    values = {**dict.fromkeys(ADDED_IN_FORMAT_2, False), **ADDED_IN_FORMAT_10, **values}
+    known = {one.name: values.get(json_key(one.name)) for one in fields(StateRecord)}
+    role = next((role for role in Role if role == known["role"]), None)
+    record = typed_like(StateRecord(), {**known, "role": role}, path)
+    return record if isinstance(record, Unknown) else Stored(record, str(values.get("owner", "")))
+
+
+def store_record(path: Path, record: StateRecord, owner: str) -> None:
+    """Write a state file. A power cut leaves either the old record or the new one."""
+    write(path, json.dumps({**to_json_fields(record), "owner": owner}))
+
+
+def current_record(stored: Stored | Unknown, copy: Stored | Unknown, owner: str) -> StateRecord | Unknown:
+    """Choose between the state file and the copy of what the agent last wrote in this boot."""
+    if isinstance(stored, Stored) and not stored.owner:
+        # An earlier release has run since, and did not update the copy.
+        return stored.record
+    if isinstance(copy, Stored):
+        return copy.record
+    if isinstance(stored, Unknown):
+        return stored
+    return stored.record if stored.owner == owner else Unknown(f"the state file belongs to {stored.owner}")
+
+
+class RecordFile:
+    """The state file, with a copy in ``/run``, which no backup or disk snapshot takes back."""
+
+    def __init__(self, state_directory: Path, run_directory: Path, owner: str) -> None:
+        self.path, self._copy, self._owner = state_directory / "record.json", run_directory / "record.json", owner
+
+    def recover(self) -> StateRecord | Unknown:
+        """Return the record to start with, and repair the files."""
+        if not self.path.exists():
+            # A restore and the demotion of a site remove the file in order to end the term.
+            self._copy.unlink(missing_ok=True)
+        record = current_record(load_record(self.path), load_record(self._copy), self._owner)
+        if isinstance(record, StateRecord):
+            # A full disk must not prevent the start.
+            with contextlib.suppress(OSError):
+                self.store(record)
+        return record
+
+    def store(self, record: StateRecord) -> None:
+        """Write both. An agent that dies in between has not acted on the new record, so the old one is still true."""
+        store_record(self.path, record, self._owner)
+        try:
+            store_record(self._copy, record, self._owner)
+        except OSError:
+            self._copy.unlink(missing_ok=True)
 
 
 def next_session(directory: Path, clock: Callable[[], float] = time.time) -> int:

@@ -147,7 +147,9 @@ class Observer:
                 self._view, self._situation = ManagerView(running=True, quorum=True, role=STANDBY), plan.Situation()
                 self._detector.memory.primary, self._detector.memory.redundant = "", None
             else:
-                self._view, self._situation = self._manager.read(resuming=self._ledger.read().unfinished)
+                ledger = self._ledger.read()
+                resuming = isinstance(ledger, plan.Ledger) and ledger.unfinished
+                self._view, self._situation = self._manager.read(resuming=resuming)
             poll.answered = poll.asked
             self._complain("cluster manager", None)
         except (PghaError, OSError) as error:
@@ -201,8 +203,9 @@ class Observer:
         running = self._ledger.is_locked()
         if not running and (state.role == PRIMARY or (state.role == STANDBY and state.service.streaming)):
             self._ledger.clear()
-            done = ledger.outcome == plan.DONE and state.role == STANDBY
-            return RejoinView(plan.DONE, ledger.message, ledger.attempts) if done else RejoinView()
+            if isinstance(ledger, plan.Ledger) and ledger.outcome == plan.DONE and state.role == STANDBY:
+                return RejoinView(plan.DONE, ledger.message, ledger.attempts)
+            return RejoinView()
         situation = self._situation if running or state.service.state == STOPPED else plan.Situation()
         view, due = plan.decide(situation, self._config.rejoin, ledger, time.time(), running=running)
         if due and self._clock() - self._launched_at > LAUNCH_SECONDS:

@@ -40,11 +40,9 @@ AGENT = Advice(
     resume="on each node: pgha-agent resume",
     confirm_off_without_device="on the node to be promoted: pgha-agent failover",
     release_writes="on {primary}: pgha-agent failover --peer-is-off",
-    # Unless it is paused, pgha-agent restarts PostgreSQL. Unless its state file is removed, it reclaims its term.
-    stop_primary="on the node whose commits you can afford to lose: pgha-agent pause && systemctl stop "
-    "'postgresql@*' pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent && pgha-agent "
-    "resume",
-    forget_term="systemctl stop pgha-agent && rm /var/lib/pgha-agent/record.json && systemctl start pgha-agent",
+    # A paused pgha-agent would not stop PostgreSQL.
+    stop_primary="on the node whose commits you can afford to lose: pgha-agent forget --stop && pgha-agent resume",
+    forget_term="pgha-agent forget",
     clear_fence_failure="repair the fence device: pgha-agent retries automatically",
     restore_vip="on {name}: systemctl restart pgha-agent; if the VIP is still missing: journalctl -u pgha-agent",
     isolation_effect="pgha-agent will not promote it",

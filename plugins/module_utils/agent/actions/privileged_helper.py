@@ -52,6 +52,7 @@ MARKERS = Path("/run")
 """Holds a file for each fence device that has stopped a running VM, until that VM is powered on."""
 OWNER = "postgres"
 CLEAN_STATES = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
+STANDBY_STATES = frozenset({State.STANDBY, State.STANDBY_STOPPED})
 SWITCH_SECONDS = 40.0
 """The timeout of one fence agent call, which switches the power and polls until it has changed."""
 OFF_SECONDS = 10.0
@@ -112,6 +113,8 @@ def control(config: Mapping[str, Any], runner: Runner = run) -> dict[str, Any]:
         "running": running,
         "state": found.state.value if found else "",
         "clean": found is not None and found.state in CLEAN_STATES,
+        # A new clone has the control data of its primary.
+        "primary": found is not None and found.state not in STANDBY_STATES and not (data / "standby.signal").exists(),
         "timeline": found.timeline if found else 0,
         "checkpoint": found.checkpoint_lsn.value if found else 0,
     }

@@ -34,6 +34,7 @@ HELP = {
     "resume": "end a pause",
     "switchover": "hand the primary role to the standby (run on the primary)",
     "failover": "make this node the primary; commits that only the peer has are lost",
+    "forget": "give up this node's term and role, so that the peer can be primary; the data is kept",
     "init": "start the first term with this node as primary (used by the deploy playbook)",
     "join": "declare this node's data a copy of the primary (used by playbooks)",
     "leave": "declare that this node is no longer a standby (used by playbooks)",
@@ -62,6 +63,7 @@ def parser() -> argparse.ArgumentParser:
         "--peer-is-off", action="store_true", help="skip fencing: you have verified that the peer is powered off"
     )
     commands["pause"].add_argument("--standby", action="store_true", help="refuse if this node is the primary")
+    commands["forget"].add_argument("--stop", action="store_true", help="also if it is a running primary, which stops")
     subjects = ("all", "agent", "lag", "redundancy", "fencing", "write", "alive")
     commands["check"].add_argument("subject", nargs="?", default="all", choices=subjects, help="what to check")
     for level in ("warning", "critical"):
@@ -178,7 +180,7 @@ def _track(options: argparse.Namespace) -> int:
 
 def _simple_request(options: argparse.Namespace) -> int:
     """Send a request that is complete with its response."""
-    more = {"standby": True} if getattr(options, "standby", False) else {}
+    more = {flag: True for flag in ("standby", "stop") if getattr(options, flag, False)}
     answer = client.ask(options.run_directory, options.verb, **more)
     _print(json.dumps(answer) if options.json else ", ".join(f"{name}: {value}" for name, value in answer.items()))
     return 0

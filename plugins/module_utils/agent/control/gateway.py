@@ -28,16 +28,14 @@ NO_RESPONSE = 4
 """The exit code of ``pgha-agent`` when the daemon does not respond."""
 
 
-def _read(path: Path) -> dict[str, Any]:
+def _read(path: Path, next_step: str = "keep a copy, and find out what changed the file") -> dict[str, Any]:
     """Read a JSON file that this collection wrote; empty if it is missing."""
     try:
         found = json.loads(path.read_text(encoding="utf-8"))
     except FileNotFoundError:
         return {}
     except ValueError as broken:
-        raise PghaError(
-            f"{path} cannot be read: {broken}.", next_step="keep a copy, and find out what changed the file"
-        ) from broken
+        raise PghaError(f"{path} cannot be read: {broken}.", next_step=next_step) from broken
     return found if isinstance(found, dict) else {}
 
 
@@ -77,5 +75,6 @@ def look(run: Runner, name: str = "", program: str = PROGRAM) -> ManagerReport:
     """
     parsed = status(run, program)
     if parsed is None:
-        return stopped(name, _read(STATE / "record.json"), notes(), hardware())
+        record = _read(STATE / "record.json", "run: systemctl restart pgha-agent, which repairs or disregards it")
+        return stopped(name, record, notes(), hardware())
     return view_of(parsed, notes(), hardware())

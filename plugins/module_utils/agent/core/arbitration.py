@@ -14,6 +14,8 @@ from __future__ import annotations
 import enum
 from dataclasses import dataclass, replace
 
+from ...common.unknown import Unknown
+
 
 class Kind(enum.StrEnum):
     """What a node asks for."""
@@ -37,7 +39,7 @@ class Outcome(enum.StrEnum):
     SUPERSEDED = "superseded"
     """Another primary has recorded its term."""
     DISTRUSTED = "distrusted"
-    """The key is missing, has another identity, or is older than this node has seen it."""
+    """The key is missing, has another identity, or is not known to be as new as this node has seen it."""
 
 
 @dataclass(frozen=True)
@@ -99,15 +101,26 @@ class Reply:
     term: int = 0
 
 
-def trusted(store: str, entry: Entry, seen: Seen) -> Key | None:
-    """Return the key, unless the store was wiped, replaced or rolled back."""
+def baseline(store: str, seen: Seen | Unknown, *, in_contact: bool) -> Seen | Unknown:
+    """Return what the key must not be older than.
+
+    A node that remembers nothing of this store cannot detect a rollback. It starts again from the current revision
+    only while its peer responds, because that peer has then won nothing that the key could have forgotten.
+    """
+    if isinstance(seen, Seen) and seen.store == store:
+        return seen
+    return Seen(store) if in_contact else Unknown("this node knows no earlier revision of the key")
+
+
+def trusted(store: str, entry: Entry, seen: Seen | Unknown) -> Key | None:
+    """Return the key, unless the store was wiped or replaced, or may have been rolled back."""
     key = entry.key
     if key is None or (key.store, key.cluster) != (store, entry.cluster):
         return None
-    return None if seen.store == store and entry.revision < seen.revision else key
+    return None if isinstance(seen, Unknown) or entry.revision < seen.revision else key
 
 
-def resolve(request: Request, entry: Entry, seen: Seen) -> tuple[Reply, Key | None]:
+def resolve(request: Request, entry: Entry, seen: Seen | Unknown) -> tuple[Reply, Key | None]:
     """Return the reply, and the value that the key must have before that reply counts; None if any will do."""
     key = trusted(request.store, entry, seen)
     if request.kind is Kind.ENROL:
@@ -132,6 +145,6 @@ def _claim(request: Request, key: Key) -> tuple[Outcome, Key | None]:
     return Outcome.GRANTED, replace(key, dropped=max(key.dropped, request.admission), taken=0)
 
 
-def after_reply(reply: Reply, revision: int, seen: Seen) -> Seen:
+def after_reply(reply: Reply, revision: int, seen: Seen | Unknown) -> Seen | Unknown:
     """Return what this node has seen after a request that has left the key at this revision."""
     return seen if reply.outcome is Outcome.DISTRUSTED else Seen(reply.request.store, revision)

@@ -21,6 +21,7 @@ class Claims:
 
     :param identity: unique for this start of the agent; it names the stores that the agent enrols.
     :ivar request: what the etcd client is to ask now.
+    :ivar in_contact: the peer responds and knows its term, so it would report what it has won.
     """
 
     def __init__(self, name: str, peer: str, identity: str, *, configured: bool) -> None:
@@ -31,6 +32,7 @@ class Claims:
         self._last: Reply | None = None
         self._claim: Request | None = None
         self.request = Request(Kind.READ)
+        self.in_contact = False
 
     def _void_admissions(self, record: StateRecord, peer: PeerState | None, *, granted: bool) -> int:
         """Return the last admission that the standby is known to have given up without a promotion."""
@@ -61,7 +63,8 @@ class Claims:
         if reply is not None and reply.outcome is not Outcome.UNKNOWN:
             self._last = reply
         void = self._void_admissions(record, peer, granted=granted)
-        if fresh or self._claim != self._claim_of(record, void):
+        self.in_contact = fresh and peer is not None and peer.term > 0
+        if self.in_contact or self._claim != self._claim_of(record, void):
             self._claim = None
         asked, last = self._claim or self._routine(record, void), self._last
         outcome = last.outcome if last is not None and last.request == asked else Outcome.UNKNOWN

@@ -4,7 +4,7 @@
 """The failover decision: a pure function of an observation, without clock or I/O.
 
 Anything unknown counts against acting (S3). The rules are in ``docs/adr/failover-agent.md``. The tests check each of
-them against random observations and against simulated histories of two nodes.
+them against random observations and by a search of the histories of two nodes.
 
 This module util is private to the collection.
 """
@@ -53,6 +53,8 @@ def decide(o: Observation) -> Decision:
     """Return what to do now, and why."""
     if o.paused:
         return no_action("paused", "pgha-agent is paused: run pgha-agent resume")
+    if o.record_outdated:
+        return Decision(Action.FORGET, "outdated", "the state file is a standby's, but the data is a primary's")
     newer = _newer_term(o)
     if newer is not None:
         return newer
@@ -64,7 +66,7 @@ def _newer_term(o: Observation) -> Decision | None:
     if peer_state is None or not o.fresh or peer_state.term <= record.term:
         return None
     if peer_state.role is Role.PRIMARY:
-        if not record.term and peer_state.postgres is not Postgres.PRIMARY:
+        if not record.term and (peer_state.postgres is not Postgres.PRIMARY or peer_state.sync_required):
             # The lost state file may have held a newer term, and the peer would trust this node's report.
             return None
         if o.postgres is Postgres.PRIMARY or (record.role is Role.PRIMARY and o.postgres is not Postgres.STOPPED):
@@ -228,9 +230,9 @@ def _release_standby(o: Observation) -> Decision:
     return _fence(o, "standby_lost", "the standby is lost, and commits wait for it")
 
 
-def _drop_standby(o: Observation) -> Decision:
+def _drop_standby(o: Observation, lost: str = "the standby is lost") -> Decision:
     dropped = Decision(Action.DISABLE_SYNC, "dropped", "etcd has recorded that the standby may not take over")
-    return _arbitrate(o, "the standby is lost", dropped)
+    return _arbitrate(o, lost, dropped)
 
 
 def _not_streaming(o: Observation, peer_state: PeerState) -> Decision:
@@ -242,6 +244,11 @@ def _not_streaming(o: Observation, peer_state: PeerState) -> Decision:
         return Decision(Action.REVOKE_TAKEOVER, "not_following", "the standby is not streaming")
     if not peer_state.gave_up_admission:
         return no_action("withdrawing", "waiting for the standby to acknowledge that it may not take over")
+    if o.peer_lost_state and o.record.store:
+        if o.requested in (FAILOVER, FAILOVER_PEER_OFF):
+            return _manual_failover(o)
+        # It may have taken over and forgotten that. Its agent responds and keeps it from writing, so it is not fenced.
+        return _drop_standby(replace(o, fencing=False), "the standby has lost its state file")
     runs = peer_state.role is Role.STANDBY and peer_state.postgres in (Postgres.STANDBY, Postgres.UNKNOWN)
     if runs and o.not_streaming_for <= o.timing.sync_standby_timeout:
         return no_action("patience", "the standby is not streaming, and may only be stalled")
@@ -273,19 +280,25 @@ def _stopped_primary(o: Observation) -> Decision:
     if o.record.offered:
         return _offering(o)
     peer_state, rebooted = o.peer_state, o.record.boot != o.boot
-    peer_lost_state = o.fresh and peer_state is not None and not peer_state.term
-    if o.requested in (FAILOVER, FAILOVER_PEER_OFF) and (peer_lost_state or not o.fresh):
+    if o.requested in (FAILOVER, FAILOVER_PEER_OFF) and (o.peer_lost_state or not o.fresh):
         return _manual_failover(o)
     if rebooted and not o.fresh:
         return no_action(
             "returned", "this node was primary before it rebooted; only the peer can confirm that it still is"
         )
-    if peer_lost_state and (rebooted or o.record.sync_required):
+    if o.peer_lost_state and (rebooted or o.record.sync_required):
         return no_action(
             "forgotten", "the peer has lost its state file and may have been primary since: run failover.yml"
         )
     if o.fresh and peer_state is not None and peer_state.role is Role.PRIMARY:
         return no_action("two_records", "both nodes claim to be primary in the same term: run failover.yml")
+    if rebooted and peer_state is not None and peer_state.eligible and not o.record.sync_required:
+        # The record may be older than the admission, and would turn synchronous replication off.
+        return no_action("withdrawing", "waiting for the standby to acknowledge that it may not take over")
+    return _restart_or_offer(o, rebooted=rebooted)
+
+
+def _restart_or_offer(o: Observation, *, rebooted: bool) -> Decision:
     if o.overtaken:
         return no_action("overtaken", OVERTAKEN)
     if _isolated(o):

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The agent's state machine: the state record, the peer session, and how long each condition has held.
 
-It does no I/O, so the same engine runs on a node and in the simulator.
+It does no I/O, so the same engine runs on a node and in the explorer.
 
 This module util is private to the collection.
 """
@@ -116,6 +116,11 @@ class Engine:
         down = o is None or o.postgres not in (Postgres.PRIMARY, Postgres.STANDBY)
         return record.offered or (down and (record.role is Role.PRIMARY or record.eligible))
 
+    @property
+    def rebooted_standby(self) -> bool:
+        """Whether the record must be compared with the data directory before the peer may rely on it."""
+        return self.record.role is Role.STANDBY and self.record.boot != self._boot
+
     def receive(self, datagram: bytes, now: float) -> bool:
         """Process a datagram; return whether it was accepted."""
         try:
@@ -226,6 +231,23 @@ class Engine:
         else:
             raise PghaError(f"Unknown command {name}.")
 
+    def forget(self, *, stop: bool) -> None:
+        """Give up the term and the role for the operator. The data then counts as unverified.
+
+        :param stop: also if PostgreSQL is running. The next tick stops a primary.
+        :raises PghaError: it is running, or it is replicating with the peer.
+        """
+        o = self.observation
+        if o is not None and o.streaming:
+            raise PghaError("The nodes are replicating, so their terms do not conflict.", next_step="pgha-agent status")
+        if not stop and (o is None or o.postgres is not Postgres.STOPPED):
+            raise PghaError(
+                "PostgreSQL is running on this node.",
+                next_step="if you give up the commits that only this node has: pgha-agent forget --stop",
+            )
+        self._save(StateRecord())
+        self._revoke_takeover()
+
     def _track_isolation(self, snapshot: Snapshot, now: float) -> None:
         """Track whether this node was isolated or suspended."""
         if now - self._ticked_at > self._settings.timing.isolation_timeout:
@@ -325,4 +347,5 @@ class Engine:
             was_isolated=self._was_isolated,
             etcd=etcd,
             won_for=durations.track("won", etcd.won, now),
+            ran_as_primary=snapshot.ran_as_primary,
         )

@@ -97,6 +97,8 @@ class Action(enum.StrEnum):
     PROMOTE = "promote"
     ADOPT_TERM = "follow"
     """Adopt the peer's newer term."""
+    FORGET = "forget"
+    """Discard a state record that the data directory contradicts."""
 
 
 class Proof(enum.StrEnum):
@@ -120,7 +122,7 @@ class Proof(enum.StrEnum):
 class StateRecord:
     """The content of the state file. It is durable before the agent acts on it or reports it.
 
-    :ivar term: the latest term that this node knows.
+    :ivar term: the latest term that this node knows; 0 if its past is unknown.
     :ivar boot: the boot in which the record was written.
     :ivar sync_required: on a primary: the standby may take over, or may still believe so; commits must wait for it.
     :ivar eligible: on a standby: the primary of this term waits for this node. Valid only in the boot in which it was
@@ -283,6 +285,7 @@ class Snapshot:
     polled: bool = True
     slow: bool = False
     reply: Reply | None = None
+    ran_as_primary: bool = False
 
 
 @dataclass(frozen=True)
@@ -315,6 +318,7 @@ class Observation:
     :ivar was_isolated: since the last heartbeat this node has lost the witness too, or was suspended. Only the peer can
         report what it did meanwhile, because a fence device may misreport.
     :ivar won_for: for how long etcd has given the admission to this node.
+    :ivar ran_as_primary: PostgreSQL is stopped, and its data directory is known to be a primary's.
     """
 
     strict: bool
@@ -347,12 +351,29 @@ class Observation:
     off_means_no_power: bool = False
     etcd: Arbitration = Arbitration()
     won_for: float = 0.0
+    ran_as_primary: bool = False
     timing: Timing = field(default_factory=Timing)
 
     @property
     def fresh(self) -> bool:
         """Whether the peer's last heartbeat is recent enough to count as its current state."""
         return self.peer_state is not None and self.silent_for <= self.timing.message_max_age
+
+    @property
+    def peer_lost_state(self) -> bool:
+        """Whether the peer last reported no term. It then cannot know whether it has taken over."""
+        return self.peer_state is not None and not self.peer_state.term
+
+    @property
+    def record_outdated(self) -> bool:
+        """Whether this node was promoted after it wrote the record that it has found at boot."""
+        handed_over = self.record.yielded and self.clean
+        return (
+            self.record.role is Role.STANDBY
+            and self.record.boot != self.boot
+            and self.ran_as_primary
+            and not handed_over
+        )
 
     @property
     def may_take_over(self) -> bool:
@@ -362,7 +383,7 @@ class Observation:
     @property
     def overtaken(self) -> bool:
         """Whether etcd shows that the silent peer of this primary has taken over."""
-        silent = self.was_isolated or not self.fresh
+        silent = self.was_isolated or not self.fresh or self.peer_lost_state
         taken = self.etcd.outcome is Outcome.LOST and self.record.sync_required and not self.streaming
         return self.record.role is Role.PRIMARY and silent and (taken or self.etcd.outcome is Outcome.SUPERSEDED)
 

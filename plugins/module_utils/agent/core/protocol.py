@@ -52,7 +52,8 @@ def verify(datagram: bytes, secret: bytes) -> dict[str, Any] | None:
 
 def _parse(payload: dict[str, Any]) -> PeerState:
     """Parse a payload. Another version of the agent may send more or fewer keys."""
-    known: dict[str, Any] = {}
+    # Every version sends this one, and its default would acknowledge a revocation.
+    known: dict[str, Any] = {"eligible": payload["eligible"]}
     for one in fields(PeerState):
         key = json_key(one.name)
         if key in payload and one.name != "revocation_acked":

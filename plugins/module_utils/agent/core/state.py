@@ -27,10 +27,14 @@ def after_heartbeat(record: StateRecord, peer_state: PeerState, boot: str) -> St
 
 def after_decision(record: StateRecord, decision: Decision, o: Observation) -> StateRecord:
     """Return the record after a decision. The store outlasts the term, so that a new primary can record its own."""
+    if decision.action is Action.FORGET:
+        return StateRecord()
     if decision.action is Action.ADOPT_STORE:
         return replace(record, store=o.etcd.store)
-    if decision.action is Action.GRANT_TAKEOVER and record.store:
-        return replace(record, admission=record.admission + 1)
+    if decision.action is Action.GRANT_TAKEOVER:
+        # A reverted record must not reuse a number that counts as given up, even if it has no store yet.
+        last = max(record.admission, o.peer_state.admission if o.peer_state else 0)
+        return replace(record, admission=last + 1 if record.store else last)
     return replace(_after_decision(record, decision, o), store=record.store)
 
 

@@ -73,6 +73,7 @@ class StateCollector:
             caught_up=local.caught_up,
             received=local.received,
             clean=local.clean,
+            ran_as_primary=local.ran_as_primary,
             answers=self.probes.answers,
             witness=self.probes.witness,
             polled=local is not NOT_POLLED,

@@ -120,6 +120,7 @@ class LocalState:
     behind: int | None = None
     problem: str = ""
     slow: bool = False
+    ran_as_primary: bool = False
 
 
 class Progress:

@@ -48,7 +48,12 @@ def of_control(text: str) -> LocalState:
     found = json.loads(text)
     if found["running"]:
         return LocalState(Postgres.UNKNOWN, healthy=False, problem="a PostgreSQL process still uses the data directory")
-    return LocalState(Postgres.STOPPED, received=int(found["checkpoint"]), clean=bool(found["clean"]))
+    return LocalState(
+        Postgres.STOPPED,
+        received=int(found["checkpoint"]),
+        clean=bool(found["clean"]),
+        ran_as_primary=found.get("primary") is True,
+    )
 
 
 def of_startup_response(response: StartupResponse, message: str) -> LocalState:

@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
+from ...common.stored import read_object, typed_like
 from ...etcd.gateway import Gateway, Value
 from .. import state_files
 from ..core import arbitration
@@ -43,9 +44,7 @@ class EtcdClient:
 
     def __init__(self, gateway: Gateway, secret: bytes, memory: Path) -> None:
         self._gateway, self._secret, self._memory = gateway, secret, memory
-        self._seen = self._saved = Seen()
-        with contextlib.suppress(FileNotFoundError, ValueError, TypeError):
-            self._seen = self._saved = Seen(**json.loads(memory.read_text(encoding="utf-8")))
+        self._seen = self._saved = typed_like(Seen(), read_object(memory), memory)
         self._pool = ThreadPoolExecutor(len(gateway.members), thread_name_prefix="etcd")
         self._reads: dict[str, Future[tuple[str, Entry]]] = {}
         self._serving = dict.fromkeys(gateway.members, False)
@@ -65,7 +64,7 @@ class EtcdClient:
         self._changed.set()
 
     def ask(self, request: Request, *, urgent: bool) -> None:
-        """Set the request. It is ``urgent`` while the peer is silent."""
+        """Set the request. It is ``urgent`` while the peer is silent or has lost its state."""
         if self._asked != (request, urgent):
             self._asked = (request, urgent)
             self._changed.set()
@@ -79,12 +78,12 @@ class EtcdClient:
         while not self._stopped and self._asked is not None:
             self._changed.clear()
             (request, urgent), before = self._asked, self.reply
-            self.reply = self.execute(request)
+            self.reply = self.execute(request, in_contact=not urgent)
             if self.reply != before:
                 wake()
             # Only now: a failover must not wait for this disk. And a full one must not disable it.
             with contextlib.suppress(OSError):
-                if self._seen != self._saved:
+                if isinstance(self._seen, Seen) and self._seen != self._saved:
                     state_files.write(self._memory, json.dumps(asdict(self._seen)))
                     self._saved = self._seen
             if self.reply.outcome is Outcome.UNKNOWN:
@@ -112,11 +111,12 @@ class EtcdClient:
                 return read.result()
         raise PghaError("It has no quorum, or is unreachable.")
 
-    def execute(self, request: Request) -> Reply:
+    def execute(self, request: Request, *, in_contact: bool = False) -> Reply:
         """Run a request once, and wait for its outcome."""
         try:
             member, entry = self._first_answer()
-            reply, wanted = arbitration.resolve(request, entry, self._seen)
+            seen = arbitration.baseline(request.store, self._seen, in_contact=in_contact)
+            reply, wanted = arbitration.resolve(request, entry, seen)
             revision, now = entry.revision, time.monotonic()
             if wanted is not None and (wanted != entry.key or now - self._wrote_at > REFRESH_SECONDS):
                 revision = self._gateway.swap(member, NAME, entry.revision, sign(asdict(wanted), self._secret))

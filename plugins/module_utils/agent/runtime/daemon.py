@@ -16,6 +16,7 @@ from pathlib import Path
 from ...common.runner import Runner
 from ...common.runner import run as run_command
 from ...common.sd_notify import SystemdNotifier
+from ...common.unknown import Unknown
 from .. import state_files
 from ..actions.executor import ActionExecutor
 from ..actions.hooks import Alerts
@@ -31,7 +32,7 @@ from ..monitor.postgres_monitor import PostgresMonitor
 from ..monitor.probes import Probes
 from ..monitor.processes import Processes, require_visible_processes
 from ..monitor.sessions import connector, pid_file_of
-from .events import INFO, WARNING, EventLog, JournalWriter, format_line
+from .events import ERROR, INFO, WARNING, EventLog, JournalWriter, format_line
 from .loop import Collector, Service, VipPlacement
 
 STACK_BYTES = 512 * 1024
@@ -81,25 +82,27 @@ def build(
 ) -> Service:
     """Return one node's agent, ready to run."""
     state, writer = Path(config.state_directory), write_line or JournalWriter()
-    path = state / "record.json"
+    file = state_files.RecordFile(state, Path(config.run_directory), f"{config.cluster}/{config.name}")
     session = state_files.next_session(state)
     boot = state_files.boot_id(Path(config.run_directory))
-
-    def store(changed: StateRecord) -> None:
-        state_files.store_record(path, changed)
-
     alerts = Alerts(
         config.hooks, config.name, lambda text: writer(WARNING, format_line("hook", text, {})), cluster=config.cluster
     )
     event_log = EventLog(writer, alerts)
-    known = state_files.load_record(path)
+    known = file.recover()
+    if isinstance(known, Unknown):
+        if file.path.exists():
+            text = f"{known.reason}; this node has no term and takes no writes: run the status playbook"
+            event_log.log("failed", text, level=ERROR, alert=True, what="record")
+        # Term 0 tells the peer that this node's past is unknown.
+        known = StateRecord()
     engine = Engine(
         config,
         known,
         boot=boot,
         session=session,
         secret=config.secret.encode(),
-        store=store,
+        store=file.store,
         now=time.monotonic(),
     )
     event_log.log("started", "pgha-agent started", session=session, role=known.role.value, reign=known.term)

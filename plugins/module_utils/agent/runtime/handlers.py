@@ -82,6 +82,7 @@ class Handlers:
             "failover": lambda request: self._request(
                 FAILOVER_PEER_OFF if request.get("seen_off") is True else FAILOVER, request
             ),
+            "forget": self._forget,
             "cancel": lambda _request: self._clear_request("it was cancelled"),
             **{verb: self._command(name) for verb, name in COMMANDS.items()},
         }
@@ -213,6 +214,14 @@ class Handlers:
         number = self._event_log.number
         self._event_log.log("asked", f"the operator requested a {requested}", alert=True, wanted=requested)
         return {"since": number, "at": self._clock(), "reign": self._engine.record.term}
+
+    def _forget(self, request: dict[str, Any]) -> Answer:
+        before = self._engine.record
+        self._engine.forget(stop=request.get("stop") is True)
+        text = f"the operator discarded the role {before.role.value} in term {before.term}"
+        self._event_log.log("commanded", text, alert=True, command="forget")
+        self.changed += 1
+        return {"role": self._engine.record.role.value, "reign": self._engine.record.term}
 
     def _command(self, name: str) -> Verb:
         def execute(_request: dict[str, Any]) -> Answer:

@@ -251,8 +251,8 @@ class Service:
             decision = self._engine.tick(self._snapshot(now), now)
             self._event_log.decided(decision, self._engine.observation)
             self._start_action(decision)
-            if self._etcd and self._engine.observation is not None:
-                self._etcd.ask(self._engine.claims.request, urgent=not self._engine.observation.fresh)
+            if self._etcd:
+                self._etcd.ask(self._engine.claims.request, urgent=not self._engine.claims.in_contact)
             if decision.action is not Action.FENCE and not self._pause.on:
                 self._scheduler.restore_peer_power()
             self.handlers.ticked(now)
@@ -264,6 +264,8 @@ class Service:
         self._notifier.status(self.handlers.headline())
 
     def _send_heartbeat(self, now: float) -> None:
+        if self._engine.rebooted_standby and not self._polled:
+            return
         before, self._heartbeats_stopped = self._heartbeats_stopped, self._engine.stuck
         if not self._heartbeats_stopped:
             self._transport.send(self._engine.message(now))

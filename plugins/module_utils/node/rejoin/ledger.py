@@ -18,8 +18,10 @@ from dataclasses import asdict
 from pathlib import Path
 
 from ...common.files import write_atomically
+from ...common.stored import read_object, typed_like
+from ...common.unknown import Unknown
 from ..config import STATE_DIRECTORY
-from .plan import HELD, Ledger
+from .plan import Ledger
 
 
 class LedgerFile:
@@ -28,14 +30,12 @@ class LedgerFile:
     def __init__(self, directory: Path = STATE_DIRECTORY) -> None:
         self._path, self._lock = directory / "rejoin.json", directory / "rejoin.lock"
 
-    def read(self) -> Ledger:
-        """Return the ledger. One that cannot be parsed leaves the node to the operator."""
-        try:
-            return Ledger(**json.loads(self._path.read_text(encoding="utf-8")))
-        except FileNotFoundError:
+    def read(self) -> Ledger | Unknown:
+        """Return the ledger. A working member has none."""
+        values = read_object(self._path)
+        if isinstance(values, Unknown) and not self._path.exists():
             return Ledger()
-        except (ValueError, TypeError):
-            return Ledger(outcome=HELD)
+        return typed_like(Ledger(), values, self._path)
 
     def write(self, attempts: int, outcome: str, message: str = "") -> None:
         """Replace the ledger durably."""

@@ -8,8 +8,9 @@ Pure. This module util is private to the collection.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from ...common.unknown import Unknown
 from ..snapshot import RejoinView
 
 IDLE = "idle"
@@ -80,13 +81,16 @@ def _for_operator(situation: Situation, mode: str, ledger: Ledger) -> str:
 
 
 def decide(
-    situation: Situation, mode: str, ledger: Ledger, now: float, *, running: bool = False
+    situation: Situation, mode: str, ledger: Ledger | Unknown, now: float, *, running: bool = False
 ) -> tuple[RejoinView, bool]:
     """Return the state of the rejoin, and whether a run is due.
 
     :param mode: the value of ``pgha_rejoin``.
     :param running: a run is in progress.
     """
+    if isinstance(ledger, Unknown):
+        # It may have held the node for a playbook, or counted the last attempt.
+        return decide(replace(situation, doubt=situation.doubt or ledger.reason), mode, Ledger(), now)
 
     def view(state: str, reason: str = "") -> RejoinView:
         return RejoinView(state, reason, ledger.attempts)

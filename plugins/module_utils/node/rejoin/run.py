@@ -15,6 +15,7 @@ from concurrent.futures import BrokenExecutor
 from typing import Any
 
 from ...common.errors import PghaError
+from ...common.unknown import Unknown
 from ...common.users import as_owner
 from ..config import NodeConfig, load
 from ..manager import Manager, manager_of
@@ -34,6 +35,9 @@ def attempt(
     """Rejoin, if that is still due once this process has the lock; return False after a failure."""
     with ledger.locked():
         before = ledger.read()
+        if isinstance(before, Unknown):
+            LOG.error("%s; %s", before.reason, plan.REBUILD)
+            return False
         _view, situation = manager.read(resuming=before.unfinished)
         if not plan.decide(situation, config.rejoin, before, time.time())[1]:
             return True

@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files imp
 from ansible_collections.pgha.cluster.tests.support.agent_formats import FIXTURE, KINDS, record_formats
 
 RELEASED = json.loads(FIXTURE.read_text(encoding="utf-8"))
-ADDED = r'"(?:forced|switchover|was_primary|may_rejoin|switched_over|etcd|store|admission)": ?(?:true|false|""|0)'
+ADDED = r'"(?:forced|switchover|was_primary|may_rejoin|switched_over|etcd|store|admission|owner)": ?(?:true|false|""|0)'
 
 
 def as_format_1(text):
@@ -32,6 +32,6 @@ def test_a_released_state_file_is_read_and_written_back_with_the_same_values(tmp
     path = tmp_path / "record.json"
     for content in RELEASED["state_files"]:
         path.write_text(content, encoding="utf-8")
-        store_record(path, load_record(path))
+        store_record(path, load_record(path).record, "")
         assert as_format_1(path.read_text(encoding="utf-8")) == content
-        assert not load_record(path).may_rejoin
+        assert not load_record(path).record.may_rejoin

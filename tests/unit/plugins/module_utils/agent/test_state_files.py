@@ -14,27 +14,36 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent import state_fi
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Role, StateRecord
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag, boot_id, next_session, write
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 
 
 def test_a_record_is_read_as_it_was_written(tmp_path: Path) -> None:
     path = tmp_path / "record.json"
-    assert state_files.load_record(path) == StateRecord()
+    assert isinstance(state_files.load_record(path), Unknown)
     for record in (
         StateRecord(3, Role.PRIMARY, "b", sync_required=True, offered=True),
         StateRecord(3, Role.STANDBY, "b", eligible=True),
         StateRecord(4, Role.OUT, "b", yielded=True),
     ):
-        state_files.store_record(path, record)
-        assert state_files.load_record(path) == record
+        state_files.store_record(path, record, "demo/n1")
+        assert state_files.load_record(path) == state_files.Stored(record, "demo/n1")
     assert [one.name for one in tmp_path.iterdir()] == ["record.json"]
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[]", '{"reign": 1, "role": "king"}'])
-def test_a_corrupt_state_file_is_an_error(tmp_path: Path, text: str) -> None:
+def test_a_corrupt_state_file_is_unknown(tmp_path: Path, text: str) -> None:
     path = tmp_path / "record.json"
     path.write_text(text, encoding="utf-8")
-    with pytest.raises(PghaError, match="cannot be read"):
-        state_files.load_record(path)
+    assert isinstance(state_files.load_record(path), Unknown)
+
+
+def test_a_copy_that_cannot_be_updated_is_not_left_behind(tmp_path: Path) -> None:
+    (run := tmp_path / "run").mkdir()
+    file = state_files.RecordFile(tmp_path, run, "demo/n1")
+    file.store(StateRecord(1))
+    (run / ".record.json.new").mkdir()
+    file.store(StateRecord(2))
+    assert file.recover() == StateRecord(2)
 
 
 def test_each_start_has_a_higher_number(tmp_path: Path) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node's view of running agents. The simulation tests the proof for the rejoin."""
+"""A node's view of running agents. The explorer tests the proof for the rejoin."""
 
 from __future__ import annotations
 

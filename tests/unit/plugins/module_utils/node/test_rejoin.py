@@ -79,9 +79,16 @@ def test_waiting_for_the_operator_changes_nothing_and_costs_no_attempt(tmp_path)
     assert (steps, ledger.attempts, ledger.outcome) == ([("check", 0)], 0, plan.WAITING)
 
 
-def test_a_damaged_ledger_leaves_the_node_to_the_operator(tmp_path):
-    (tmp_path / "rejoin.json").write_text("{")
-    assert attempt(tmp_path)[0] == []
+@pytest.mark.parametrize("content", ["", "{", "{}", "[]", '{"attempts": "5"}', None])
+def test_an_unreadable_ledger_leaves_the_node_to_the_operator_and_says_so(tmp_path, content):
+    if content is None:
+        (tmp_path / "rejoin.json").mkdir()
+    else:
+        (tmp_path / "rejoin.json").write_text(content)
+    steps, ledger = attempt(tmp_path)
+    view, due = plan.decide(NEEDED, "rewind", ledger, 1000)
+    assert (steps, view.state, due) == ([], plan.WAITING, False)
+    assert "rejoin.json cannot be read" in view.reason
 
 
 def test_no_earlier_copy_is_deleted_whatever_the_playbooks_keep(monkeypatch, tmp_path):

@@ -105,7 +105,14 @@ def test_control_reports_a_stopped_server(config: dict[str, Any], version: str, 
 
 
 def test_missing_control_data_is_not_a_clean_shutdown(config: dict[str, Any]) -> None:
-    assert control(config) == {"running": False, "state": "", "clean": False, "timeline": 0, "checkpoint": 0}
+    assert control(config) == {
+        "running": False,
+        "state": "",
+        "clean": False,
+        "primary": False,
+        "timeline": 0,
+        "checkpoint": 0,
+    }
 
 
 def test_control_reports_only_that_a_running_server_runs(

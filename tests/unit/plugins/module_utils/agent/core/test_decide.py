@@ -309,7 +309,8 @@ def change(o: Observation, **values: Any) -> Observation:
         # Unverified data.
         (ON_STANDBY, {"record_role": Role.OUT}, Action.NOTHING, "out"),
         (LOST, {"record_role": Role.OUT}, Action.NOTHING, "out"),
-        (ON_STANDBY, {"record": StateRecord()}, Action.ADOPT_TERM, "newer_reign"),
+        (ON_STANDBY, {"record": StateRecord()}, Action.NOTHING, "out"),
+        (ON_STANDBY, {"record": StateRecord(), "peer_state_sync_required": False}, Action.ADOPT_TERM, "newer_reign"),
         (ON_STANDBY, {"record": StateRecord(), "peer_state_postgres": Postgres.STOPPED}, Action.NOTHING, "out"),
         (ON_STANDBY, {"record_role": Role.OUT, "postgres": Postgres.PRIMARY}, Action.STOP, "not_proven"),
         (ON_STANDBY, {"record_role": Role.OUT, "requested": "failover"}, Action.NOTHING, "not_needed"),

@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     Witness,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.tests.support.simulation import Settings
+from ansible_collections.pgha.cluster.tests.explorer.agent_process import Settings
 
 ON_PRIMARY = Snapshot(Postgres.PRIMARY, streaming=True, sync_active=True, caught_up=True, witness=Witness.GONE)
 ON_STANDBY = Snapshot(Postgres.STANDBY, streaming=True, witness=Witness.GONE)
@@ -294,3 +294,14 @@ def test_a_silent_standby_loses_its_grant_long_before_the_tolerance_ends(pair: P
     assert engine.observation is not None
     assert not engine.observation.takeover_granted
     assert engine.record.sync_required
+
+
+@pytest.mark.parametrize("running", ["n1", "n2"])
+def test_ten_stalls_within_the_tolerance_have_no_consequence(pair: Pair, running: str) -> None:
+    both = {"n1": ON_PRIMARY, "n2": ON_STANDBY}
+    stall = [{running: replace(both[running], streaming=False)}] * 19
+    for views in (stall + [both] * 12) * 10:
+        pair.turn(views)
+        actions = {engine.decision.action for engine in pair.engines.values()}
+        assert actions <= {Action.NOTHING, Action.CHECK_POWER, Action.GRANT_TAKEOVER}
+    assert pair.disk["n2"].eligible

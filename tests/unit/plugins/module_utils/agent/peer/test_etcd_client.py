@@ -27,8 +27,10 @@ def gateway(tmp_path):
 
 @pytest.fixture
 def ask(gateway, tmp_path):
-    """Each request comes from a new process of the agent."""
-    return lambda request, secret=b"secret": EtcdClient(gateway, secret, tmp_path / "seen").execute(request).outcome
+    """Each request comes from a new process of the agent, whose peer responds."""
+    return lambda request, secret=b"secret": (
+        EtcdClient(gateway, secret, tmp_path / "seen").execute(request, in_contact=True).outcome
+    )
 
 
 @pytest.mark.parametrize(("first", "second"), [(DROP, TAKE), (TAKE, DROP)])
@@ -68,8 +70,19 @@ def test_a_restored_snapshot_is_distrusted_even_after_a_restart_of_the_agent(gat
         assert etcd.facts() == {"members": {"lost": False, "one": True}, "problem": ""}
     with running(gateway, tmp_path / "snapshot"):
         assert ask(TAKE) is Outcome.DISTRUSTED
-        (tmp_path / "seen").unlink()
-        assert ask(TAKE) is Outcome.GRANTED
+
+
+def test_a_node_that_remembers_no_revision_trusts_the_key_only_after_hearing_its_peer(gateway, tmp_path):
+    memory = tmp_path / "seen"
+    with running(gateway, tmp_path / "data"):
+        EtcdClient(gateway, b"secret", memory).execute(ENROL)
+        for content in (None, "", "{}", '{"store": "store"}', '{"store": "another", "revision": 1}'):
+            if content is not None:
+                memory.write_text(content)
+            etcd = EtcdClient(gateway, b"secret", memory)
+            assert [etcd.execute(request).outcome for request in (READ, TAKE)] == ["distrusted"] * 2
+            etcd.execute(READ, in_contact=True)
+            assert etcd.execute(TAKE).outcome is Outcome.GRANTED
 
 
 def test_a_server_of_another_authority_is_not_trusted(gateway, tmp_path):

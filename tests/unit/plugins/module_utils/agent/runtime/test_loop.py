@@ -8,10 +8,9 @@ from __future__ import annotations
 import contextlib
 import re
 import socket
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import RefusedError
@@ -27,40 +26,15 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import 
 from ansible_collections.pgha.cluster.tests.support.agents import (
     RunningAgent,
     agents,
+    await_status,
     fake_pair,
+    form_cluster,
+    has_status,
     pair_settings,
+    receives_heartbeats,
     start_agent,
     wait_until,
 )
-
-
-def holds(answer: Callable[[], bool]) -> bool:
-    """Return the condition, or False if the agent refuses: on a busy machine any heartbeat may be late."""
-    with contextlib.suppress(RefusedError):
-        return answer()
-    return False
-
-
-def has_status(agent: RunningAgent, **requested: Any) -> bool:
-    return holds(lambda: requested.items() <= agent.status().items())
-
-
-def receives_heartbeats(agent: RunningAgent) -> bool:
-    return holds(lambda: bool(agent.status()["peer_state"]["fresh"]))
-
-
-def await_status(agent: RunningAgent, **requested: Any) -> None:
-    wait_until(lambda: has_status(agent, **requested), f"{agent.server.name}: {requested}")
-
-
-def form_cluster(one: RunningAgent, two: RunningAgent) -> None:
-    wait_until(lambda: receives_heartbeats(one) and receives_heartbeats(two), "both receive heartbeats")
-    one.ask("init")
-    await_status(one, role="primary", write=True)
-    wait_until(lambda: (two.status()["peer_state"]["heard"] or {})["role"] == "primary", "n2 knows the primary")
-    wait_until(lambda: holds(lambda: two.ask("join") is not None), "n2 joins the primary")
-    await_status(one, redundant=True)
-    await_status(two, redundant=True, role="standby", eligible=True)
 
 
 def test_two_agents_form_a_cluster_and_switch_over(tmp_path: Path) -> None:
