@@ -10,8 +10,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common import detache
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import subscriptions
 from ansible_collections.pgha.cluster.plugins.modules import _subscriptions
+from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
-from ansible_collections.pgha.cluster.tests.support.local_publisher import REPORTED, STATE, publisher_of
+from ansible_collections.pgha.cluster.tests.support.local_publisher import NAME, REPORTED, STATE, publisher_of
 
 
 def test_they_are_disabled_at_the_promotion_without_the_playbook_or_a_standby(tmp_path):
@@ -30,3 +31,20 @@ def test_they_are_disabled_at_the_promotion_without_the_playbook_or_a_standby(tm
         assert detached.wait_for_end(job, 60)
         assert standby.sql(STATE) == "f|10"
         assert REPORTED in _subscriptions.work("disabled", standby.login, job, check=False)["lines"][0]
+
+
+def test_with_synchronous_commit_an_ordinary_failover_skips_no_row():
+    with local_postgres() as primary, publisher_of(primary) as publisher:
+        primary.sql(f"ALTER SUBSCRIPTION {NAME} SET (synchronous_commit = on)")
+        standby = primary.standby()
+        standby.stop()
+        primary.stop()
+        primary.start("synchronous_standby_names = 'n2'")
+        publisher.insert()
+        waiting = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+        wait_until(lambda: primary.sql(waiting) == "1", 60, "the apply worker waits for the standby")
+        primary.must("pg_ctl", "stop", "-D", primary.data, "-m", "immediate")
+        standby.start()
+        standby.sql("SELECT pg_promote()")
+        publisher.deliver()
+        assert standby.sql(STATE) == "t|30"
