@@ -3,8 +3,10 @@
 # Proves failover on your own cluster. It writes to a scratch database through the write VIP, injects each fault, waits until the
 # cluster is redundant again, and checks every acknowledged commit. It writes a JSON and an HTML report, and fails if a commit
 # was lost or two nodes accepted writes. Your clients are interrupted as in a real failover. With --check it only shows the plan.
+# On a standby cluster it rehearses a takeover on one node instead, and interrupts no client of the source.
 #
 #   ansible-playbook -i <inventory> playbooks/drill.yml [-e pgha_confirm=<cluster>] [-e pgha_drill_faults=switchover,kill]
+#   ansible-playbook -i <standby cluster> playbooks/drill.yml [-e pgha_drill_hold=true] [-e pgha_target=n2]
 - name: Validate the inventory
   ansible.builtin.import_playbook: validate.yml
 
@@ -25,6 +27,8 @@
         faults: "{{ pgha_config.drill_faults }}"
         accept: "{{ pgha_config.accept }}"
         client: "{{ pgha_config.drill_client }}"
+        target: "{{ pgha_config.target }}"
+        hold: "{{ pgha_config.drill_hold }}"
       register: pgha_drill
 
     - name: Check that the client is known
@@ -76,6 +80,40 @@
         __pgha_drill_password: "{{ lookup('ansible.builtin.password', '/dev/null', length=32, chars=['ascii_letters', 'digits']) }}"
       no_log: true
 
+- name: Rehearse the takeover of a standby cluster
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  tasks:
+    - name: Skip the other nodes
+      ansible.builtin.meta: end_host
+      when: inventory_hostname != hostvars['localhost']['pgha_drill']['node'] | default('')
+
+    - name: Take over in private
+      pgha.cluster._site:
+        state: "{{ 'held' if pgha_config.drill_hold else 'rehearsed' }}"
+        force: "{{ pgha_config.rebuild != 'cheapest' }}"
+        accept: "{{ pgha_config.accept }}"
+        token: "{{ now(utc=true).isoformat() }}"
+      register: __pgha_drill_site
+      # A failure has no such key.
+      until: __pgha_drill_site.finished | default(true)
+      retries: 1000000
+      delay: 0
+
+    - name: Load the PostgreSQL paths of this platform
+      ansible.builtin.include_role:
+        name: pgha.cluster.postgresql
+        tasks_from: platform
+        public: true
+
+    - name: Guard the copy against a start by hand
+      ansible.builtin.include_role:
+        name: pgha.cluster.common_site
+        tasks_from: guard
+
 - name: Run the drill
   hosts: pgha_database
   any_errors_fatal: true
@@ -83,9 +121,9 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Stop in check mode
+    - name: Stop in check mode, and on a standby cluster
       ansible.builtin.meta: end_play
-      when: ansible_check_mode
+      when: ansible_check_mode or 'node' in hostvars['localhost']['pgha_drill']
 
     - name: Run the faults
       block:
@@ -134,9 +172,9 @@
   vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
-    - name: Stop in check mode
+    - name: Stop in check mode, and on a standby cluster
       ansible.builtin.meta: end_play
-      when: ansible_check_mode
+      when: ansible_check_mode or 'node' in hostvars['localhost']['pgha_drill']
 
     - name: Read the events of the node
       pgha.cluster.drill_wait:
@@ -161,7 +199,8 @@
       pgha.cluster.cluster_drill_report:
         expected: "{{ pgha_config.expected }}"
         faults: "{{ pgha_drill.faults }}"
-        figures: "{{ hostvars[groups['pgha_database'] | first]['__pgha_drill_traffic']['figures'] }}"
+        takeover: "{{ hostvars[pgha_drill.node]['__pgha_drill_site']['takeover'] if 'node' in pgha_drill else omit }}"
+        figures: "{{ {} if 'node' in pgha_drill else hostvars[groups['pgha_database'] | first]['__pgha_drill_traffic']['figures'] }}"
         events: "{{ groups['pgha_database'] | map('extract', hostvars, ['__pgha_drill_log', 'events']) | select('defined') | flatten }}"
         error: "{{ groups['pgha_database'] | map('extract', hostvars, '__pgha_drill_error') | select('defined') | unique | join('; ') }}"
         directory: "{{ pgha_config.output_path }}"

@@ -6,6 +6,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/promote_cluster.yml [-e pgha_confirm=<cluster>] [-e pgha_target=n2]
 #   ansible-playbook -i <inventory> playbooks/promote_cluster.yml -e pgha_accept=source_down,data_loss
+#   ansible-playbook -i <inventory> playbooks/promote_cluster.yml -e pgha_accept=peer_data_loss    # both sites have taken writes
 - name: Read the inventory
   ansible.builtin.import_playbook: _resolve.yml
 
@@ -44,6 +45,7 @@
       pgha.cluster._site:
         state: assessed
         accept: "{{ pgha_config.accept }}"
+        control_data: "{{ __pgha_control_data }}"
       register: __pgha_assessed
       when: __pgha_promotion.halt
 
@@ -78,6 +80,7 @@
       pgha.cluster._site:
         state: promoted
         accept: "{{ pgha_config.accept }}"
+        control_data: "{{ __pgha_control_data }}"
         token: "{{ now(utc=true).isoformat() }}"
       register: __pgha_taken_over
       # A failure has no such key.
@@ -96,6 +99,7 @@
       pgha.cluster._site:
         state: promoted
         accept: "{{ pgha_config.accept }}"
+        control_data: "{{ __pgha_control_data }}"
         token: "{{ now(utc=true).isoformat() }}"
       register: __pgha_after_stop
       until: __pgha_after_stop.finished | default(true)

@@ -24,10 +24,11 @@ options:
     description:
       - V(following) copies the source unless the node has a copy, and V(rebuilt) also rewinds or replaces one.
       - V(assessed) checks that the node can be promoted, and V(promoted) promotes it.
+      - V(held) makes it the test copy of a drill, and V(rehearsed) also lets it follow again.
       - V(managed) leaves it to the cluster manager, and V(alone) drops the replication slots of a former peer.
     type: str
     required: true
-    choices: [following, rebuilt, assessed, promoted, managed, alone]
+    choices: [following, rebuilt, assessed, promoted, held, rehearsed, managed, alone]
   force:
     description: Copy all data.
     type: bool
@@ -37,6 +38,10 @@ options:
     type: list
     elements: str
     default: []
+  control_data:
+    description: The output of C(pg_controldata) on a foreign source that has stopped.
+    type: str
+    default: ""
   token:
     description: A value of this run alone.
     type: str
@@ -62,6 +67,10 @@ awaits_operator:
   description: The promotion has caught up, and waits for a foreign source to be stopped.
   returned: while the work goes on
   type: bool
+takeover:
+  description: The figures of the drill.
+  returned: when a drill is finished or held
+  type: dict
 lines:
   description: The plan, or what was done.
   returned: when the work is finished
@@ -72,6 +81,7 @@ lines:
 import contextlib
 import json
 import time
+from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -80,27 +90,37 @@ from ..module_utils.common import detached
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.progress import ProgressFile, last_line
 from ..module_utils.common.site_state import Phase
+from ..module_utils.model.site import SiteView
+from ..module_utils.node import site_view
 from ..module_utils.postgres import pgdata
 from ..module_utils.site import config as site_config
 from ..module_utils.site import text_indexes
 from ..module_utils.site.config import SiteConfig
 from ..module_utils.site.copy import check_copy, copy, manage
 from ..module_utils.site.managers import manager_of
-from ..module_utils.site.promotion import STOP_THE_SOURCE, Promotion, assess
+from ..module_utils.site.promotion import STOP_THE_SOURCE, Promotion
+from ..module_utils.site.rehearsal import Rehearsal
 from ..module_utils.site.standby import Standby
 from ..module_utils.site.survey import Survey
 
+DRILLS = ("held", "rehearsed")
 WAIT_SECONDS = 5.0
 ABSENT_SECONDS = 30.0
 """A playbook that has not asked for the result for this long was interrupted."""
 
 
-def _promotion(config: SiteConfig) -> Promotion:
+def _promotion(params: dict[str, Any], config: SiteConfig) -> Promotion:
     def attended() -> bool:
         return time.time() - config.file("attended").stat().st_mtime < ABSENT_SECONDS
 
     progress = ProgressFile(config.file("progress"))
-    return Promotion(config, Standby(config), manager_of(config), Survey(config.peer), progress, attended)
+    return Promotion(
+        config, Standby(config), manager_of(config), Survey(config.peer), progress, attended, params["control_data"]
+    )
+
+
+def _rehearsal(params: dict[str, Any], config: SiteConfig) -> Rehearsal:
+    return Rehearsal(config, Standby(config), ProgressFile(config.file("progress")), params["accept"], params["force"])
 
 
 def _answers(config: SiteConfig) -> bool:
@@ -114,20 +134,27 @@ def _long_work(params: dict[str, Any], config: SiteConfig, *, keeps_copy: bool) 
 
     def job() -> dict[str, Any]:
         if promotes:
-            return {"changed": True, "lines": _promotion(config).run(params["accept"])}
+            return {"changed": True, "lines": _promotion(params, config).run(params["accept"])}
+        if params["state"] in DRILLS:
+            view, hold = SiteView.of(site_view.read()), params["state"] == "held"
+            record = _rehearsal(params, config).run(view.lag_bytes, view.lag_seconds, hold=hold)
+            return {"changed": True, "lines": [], "takeover": asdict(record)}
         accept = "collation_mismatch" in params["accept"]
         if keeps_copy:
             new = config.state().unchecked or not _answers(config)
             warnings = check_copy(config, Standby(config), accept_collations=accept, new=new)
             return {"changed": False, "lines": [], "warnings": warnings}
-        return copy(config, Standby(config), force=params["force"], accept_collations=accept)
+        loss = "data_loss" in params["accept"]
+        return copy(config, Standby(config), force=params["force"], accept_collations=accept, accept_loss=loss)
 
     if promotes:
         config.file("attended").touch()
-    key = json.dumps([params[name] for name in ("state", "force", "accept")])
+    key = json.dumps([params[name] for name in ("state", "force", "accept", "control_data")])
     if (found := detached.follow(config.file("job"), key, job, WAIT_SECONDS, params["token"])) is not None:
         return {**found, "finished": True}
     progress = last_line(config.file("progress") if promotes else pgdata.beside(config.data, "progress"))
+    if params["state"] in DRILLS:
+        progress = last_line(config.file("progress")) or progress
     if not promotes:
         progress = last_line(config.file(text_indexes.PROGRESS)) or progress
     return {"changed": True, "finished": False, "progress": progress, "awaits_operator": STOP_THE_SOURCE in progress}
@@ -137,10 +164,11 @@ def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str
     """Bring the node into a state."""
     state, phase, unchanged = params["state"], config.state().phase, {"changed": False, "finished": True, "lines": []}
     if state == "assessed":
-        promotion = _promotion(config)
-        with contextlib.closing(promotion.survey) as survey:
-            lines = assess(config, survey.answers(), promotion.local(), params["accept"])
-        return {**unchanged, "lines": lines + text_indexes.before_promotion(config, params["accept"])}
+        promotion = _promotion(params, config)
+        with contextlib.closing(promotion.survey):
+            return {**unchanged, "lines": promotion.assess(params["accept"])}
+    if state in DRILLS and check:
+        _rehearsal(params, config).assess()
     if state == "managed":
         return {**unchanged, "changed": phase is not Phase.MANAGED if check else manage(config, Standby(config))}
     if state == "alone":
@@ -155,12 +183,13 @@ def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str
 
 def main() -> None:
     """Entry point."""
-    states = ["following", "rebuilt", "assessed", "promoted", "managed", "alone"]
+    states = ["following", "rebuilt", "assessed", "promoted", "held", "rehearsed", "managed", "alone"]
     module = AnsibleModule(
         argument_spec={
             "state": {"type": "str", "required": True, "choices": states},
             "force": {"type": "bool", "default": False},
             "accept": {"type": "list", "elements": "str", "default": []},
+            "control_data": {"type": "str", "default": ""},
             "token": {"type": "str", "default": "", "no_log": False},
         },
         supports_check_mode=True,

@@ -42,6 +42,16 @@ options:
     description: The host that writes during the drill.
     type: str
     default: localhost
+  target:
+    description: The node of a standby cluster that becomes the test copy; empty to choose one.
+    type: str
+    default: ""
+    version_added: 0.4.0
+  hold:
+    description: That copy stays writable. Refused on any other cluster.
+    type: bool
+    default: false
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""
@@ -57,6 +67,11 @@ faults:
   returned: success
   type: list
   elements: str
+node:
+  description: The node that becomes the test copy, or is it.
+  returned: on a standby cluster
+  type: str
+  version_added: 0.4.0
 lines:
   description: What will happen, as text.
   returned: success
@@ -71,7 +86,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.verdict import Value
-from ..module_utils.operations.drill import DATA_LOSS, drill_plan
+from ..module_utils.operations.drill import DATA_LOSS, drill_plan, takeover_plan
 from ..module_utils.operations.reasons import SEE_STATUS
 from ..module_utils.operations.switchover import ACCEPTABLE
 from ..module_utils.stacks.registry import read_observed
@@ -81,6 +96,11 @@ from ..module_utils.status.report import assess
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     status = assess(read_observed(params["servers"], params["expected"]))
+    if status.cluster.follows:
+        node, lines = takeover_plan(status, params["faults"], params["target"], hold=params["hold"])
+        return {"changed": False, "faults": [], "node": node, "lines": lines}
+    if params.get("hold"):
+        raise PghaError("pgha_drill_hold is for a standby cluster, and this one is in production. Nothing was changed.")
     plan = drill_plan(status, params["faults"], params["accept"], params["client"])
     if plan.verdict.blocks:
         codes = sorted({one.code for one in plan.verdict.reasons if one.value is not Value.SAFE})
@@ -101,6 +121,8 @@ ARGUMENTS: dict[str, Any] = {
     "faults": {"type": "list", "elements": "str", "default": []},
     "accept": {"type": "list", "elements": "str", "default": []},
     "client": {"type": "str", "default": "localhost"},
+    "target": {"type": "str", "default": ""},
+    "hold": {"type": "bool", "default": False},
 }
 
 

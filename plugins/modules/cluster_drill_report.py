@@ -41,6 +41,10 @@ options:
     description: Why the drill was aborted; empty if it was not.
     type: str
     default: ""
+  takeover:
+    description: On a standby cluster, what its node has recorded. The report is then of that alone.
+    type: dict
+    version_added: 0.4.0
   directory:
     description: An existing directory that receives the files.
     type: path
@@ -70,6 +74,11 @@ report:
     problems: {description: Why it did not pass., type: list, elements: str}
     acknowledged: {description: The number of acknowledged commits., type: int}
     lost: {description: How many of them were lost; null if that could not be checked., type: int}
+    takeover:
+      description: On a standby cluster, the C(node), its C(lag_bytes) and C(lag_seconds), the C(takeover_seconds) until
+        it had committed in all C(databases), and the C(return_seconds) until it followed again.
+      type: dict
+      version_added: 0.4.0
     faults:
       description: The faults that ran.
       type: list
@@ -110,6 +119,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.drill import verdict
 from ..module_utils.drill.html import as_html
+from ..module_utils.site.takeover import Takeover
 from ..module_utils.status.text import table
 
 
@@ -117,14 +127,18 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Write the files and return the result."""
     now, about = time.gmtime(), {key: params["expected"][key] for key in ("cluster", "stack", "mode")}
     about["finished"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", now)
-    report = verdict.report(about, params["faults"], params["figures"], params["events"], params["error"])
+    if params.get("takeover"):
+        takeover = Takeover(**params["takeover"])
+        report, html, lines = takeover.report(about), takeover.as_html(about), takeover.lines()
+    else:
+        report = verdict.report(about, params["faults"], params["figures"], params["events"], params["error"])
+        html, lines = as_html(report), [verdict.headline(report), *report["problems"][1:], ""]
+        lines += table([verdict.COLUMNS, *map(verdict.row, report["faults"])])
     stem = Path(params["directory"]) / f"drill-{about['cluster']}-{time.strftime('%Y%m%dT%H%M%SZ', now)}"
-    files = {f"{stem}.json": json.dumps(report, indent=2) + "\n", f"{stem}.html": as_html(report)}
+    files = {f"{stem}.json": json.dumps(report, indent=2) + "\n", f"{stem}.html": html}
     for path, text in files.items():
         Path(path).write_text(text, encoding="utf-8")
-    lines = [verdict.headline(report), *report["problems"][1:], ""]
-    lines += [*table([verdict.COLUMNS, *map(verdict.row, report["faults"])]), "", *files]
-    return {"changed": True, "report": report, "files": list(files), "lines": lines}
+    return {"changed": True, "report": report, "files": list(files), "lines": [*lines, "", *files]}
 
 
 ARGUMENTS: dict[str, Any] = {
@@ -133,6 +147,7 @@ ARGUMENTS: dict[str, Any] = {
     "figures": {"type": "dict", "default": {}},
     "events": {"type": "list", "elements": "dict", "default": []},
     "error": {"type": "str", "default": ""},
+    "takeover": {"type": "dict"},
     "directory": {"type": "path", "required": True},
 }
 

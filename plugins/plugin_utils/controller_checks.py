@@ -30,7 +30,7 @@ from .controller_files import read_text
 OTHER_GROUPS = ("pgha_vote", "pgha_proxy", "pgha_backup")
 FOR_STANDBY_CLUSTERS = (
     "_preflight_check", "_promotion_check", "_removal_check", "cluster_access_check", "cluster_data_plan",
-    "cluster_deploy_check", "cluster_rebuild_check", "cluster_status",
+    "cluster_deploy_check", "cluster_drill_check", "cluster_rebuild_check", "cluster_status",
 )  # fmt: skip
 """The checks that know a standby cluster. Every other operation is refused there."""
 

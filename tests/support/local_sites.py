@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import json
 import multiprocessing
+import secrets
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -16,7 +17,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.site import copy, managers
-from ansible_collections.pgha.cluster.plugins.module_utils.site.config import CLUSTER, Peer, SiteConfig
+from ansible_collections.pgha.cluster.plugins.module_utils.site.config import (
+    CLUSTER,
+    POSTGRESQL,
+    REPOSITORY,
+    Peer,
+    SiteConfig,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.site.daemon import Site
 from ansible_collections.pgha.cluster.plugins.module_utils.site.promotion import Promotion
 from ansible_collections.pgha.cluster.plugins.module_utils.site.standby import Standby
@@ -27,6 +34,8 @@ from .local_postgres import LocalPostgres, local_postgres
 
 SETTINGS = ("max_slot_wal_keep_size = 1GB", "wal_keep_size = 64MB", "wal_retrieve_retry_interval = 100ms")
 ROLES = "CREATE ROLE replicator LOGIN REPLICATION", "CREATE ROLE rewinder LOGIN SUPERUSER", "CREATE TABLE t (n int)"
+FOREIGN = {"kind": POSTGRESQL, "catalog_user": ""}
+INSERT = "INSERT INTO t SELECT generate_series(1, 10)"
 
 
 @dataclass
@@ -39,6 +48,9 @@ class LocalSite:
     def runner(self, argv: Sequence[str], **options: Any) -> Completed:
         """Run a command, with pg_ctl for systemctl."""
         server = self.server
+        if argv[0] == "systemd-run":
+            self.config.file("rewind-requested").touch()
+            return Completed(0, "", "")
         if argv[0] != "systemctl":
             return run(argv, **options)
         if argv[1] == "start":
@@ -104,6 +116,30 @@ class LocalSite:
         """Return a run of the promotion."""
         return Promotion(self.config, self.standby, self, Survey(self.config.peer), lambda _text: None, lambda: True)
 
+    def must_publish(self, key: str) -> Any:
+        """Wait until a value of its view is true, and return it."""
+        wait_until(lambda: self.view.get(key), 60, f"{self.config.cluster} publishes {key}")
+        return self.view[key]
+
+    def must_follow(self, source: LocalSite) -> None:
+        """Copy a source of ours, and wait until it streams."""
+        wait_until(lambda: source.view.get("followers") is not None, 30, "the source announces itself")
+        self.copy()
+        self.must_publish("streaming")
+
+    def new_timeline(self) -> None:
+        """Stop the primary unless it is stopped, and promote it again, as a failover would."""
+        if self.standby.runs():
+            self.server.stop()
+        self.server.must("/bin/touch", self.server.data / "standby.signal")
+        self.server.start()
+        self.server.sql("SELECT pg_promote()")
+
+    def cut_off(self) -> None:
+        """End its stream, while pgha-site does not run."""
+        self.standby.configure(self.config.state(), "")
+        wait_until(lambda: self.server.sql("SELECT count(*) FROM pg_stat_wal_receiver") == "0", 30, "the link is down")
+
     def must_have(self, rows: int) -> None:
         """Wait until its table has this many rows."""
 
@@ -144,3 +180,30 @@ def local_sites(**peer: Any) -> Iterator[tuple[LocalSite, LocalSite]]:
 
         a, b = _site(first, "a", peer_at("b", second)), _site(second, "b", replace(peer_at("a", first), **peer))
         yield a, b
+
+
+@contextlib.contextmanager
+def foreign_on_tcp(*settings: str) -> Iterator[tuple[LocalSite, LocalSite, str]]:
+    """Provide a foreign source on a loopback address of its own, the empty ``b``, and the source's listen_addresses."""
+    address = "127." + ".".join(str(1 + secrets.randbelow(254)) for _ in range(3))
+    with local_sites(**FOREIGN, hosts=[address]) as (a, b):
+        a.server.stop()
+        a.server.start(listen := f"listen_addresses = '{address}'", *settings)
+        yield a, b, listen
+
+
+@contextlib.contextmanager
+def with_repository() -> Iterator[tuple[LocalSite, LocalSite, list[str]]]:
+    """Provide ``a`` with an empty stanza, ``b`` with that as its source, and the pgBackRest command of ``a``."""
+    with local_sites(kind=REPOSITORY, hosts=[], catalog_user="") as (a, b):
+        directory, options = a.server.directory, a.server.directory / "pgbackrest.conf"
+        places = f"repo1-path={directory}/repository\nlock-path={directory}/lock\nlog-level-file=off\nstart-fast=y"
+        own = f"pg1-path={a.server.data}\npg1-socket-path={directory}"
+        options.write_text(f"[global]\n{places}\ncompress-type=lz4\n[a]\n{own}\n")
+        (directory / "reader.conf").write_text(f"[global]\n{places}\n[a]\npg1-path={b.server.data}\n")
+        b.config = replace(b.config, peer=replace(b.config.peer, pgbackrest_config=str(directory / "reader.conf")))
+        pgbackrest = ["/usr/bin/pgbackrest", f"--config={options}", "--stanza=a"]
+        a.server.stop()
+        a.server.start("archive_mode = on", f"archive_command = '{' '.join(pgbackrest)} archive-push %p'")
+        a.server.must(*pgbackrest, "stanza-create")
+        yield a, b, pgbackrest

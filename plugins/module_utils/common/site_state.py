@@ -17,6 +17,7 @@ from pathlib import Path
 
 from .errors import PghaError
 from .files import write_atomically
+from .unknown import Unknown
 
 DIRECTORY = Path("/var/lib/pgha-site")
 NAME = "state.json"
@@ -35,6 +36,8 @@ class Phase(enum.StrEnum):
     """The data directory is being cloned or rewound."""
     FOLLOWING = "following"
     """PostgreSQL is a plain standby of the source."""
+    DRILL = "drill"
+    """The data is a writable test copy. It is never promoted, and follows again only when that is undone."""
     PROMOTING = "promoting"
     """The same, while a promotion collects its proof. It can still be abandoned."""
     FINISHING = "finishing"
@@ -58,8 +61,8 @@ class SiteState:
     """The content of the state file.
 
     :ivar term: that of the last promotion of a cluster that this node's data has seen.
-    :ivar timeline: with ``end``, where the WAL ended when the node was released, or when its promotion was proven.
-    :ivar superseded: the release is not a handover.
+    :ivar timeline: with ``end``, where the WAL ended when the node was released, or began a promotion or a drill.
+    :ivar superseded: the release is not a handover; or, while copying, the data must be moved aside.
     :ivar unchecked: the copy has yet to be compared with what this node offers.
     :ivar lossless: the promotion has proven that the node has all of the source's WAL.
     """
@@ -73,17 +76,27 @@ class SiteState:
     lossless: bool = False
 
 
-def read(directory: Path | None = None) -> SiteState:
-    """Return the state. A node without the file is managed."""
-    path = (directory or DIRECTORY) / NAME
+def load(directory: Path) -> SiteState | Unknown | None:
+    """Return the content of the file; None without one."""
+    path = directory / NAME
     try:
         data = json.loads(path.read_text(encoding="utf-8"))
-        known = {one.name: data[one.name] for one in fields(SiteState) if one.name in data}
-        return SiteState(**{**known, "phase": Phase(data["phase"])})
+        known = {one.name: data.get(one.name, one.default) for one in fields(SiteState)} | {
+            "phase": Phase(data["phase"])
+        }
     except FileNotFoundError:
-        return SiteState()
-    except (ValueError, KeyError, TypeError) as error:
-        raise PghaError(f"{path} cannot be read: {error}.", next_step="see docs/runbooks/site_lost.md") from error
+        return None
+    except (OSError, ValueError, KeyError, AttributeError) as error:
+        return Unknown(f"{path} cannot be read: {error}")
+    wrong = [one.name for one in fields(SiteState) if type(known[one.name]) is not type(one.default)]
+    return Unknown(f"{path} cannot be read: {wrong[0]} has the wrong type") if wrong else SiteState(**known)
+
+
+def read(directory: Path | None = None) -> SiteState:
+    """Return the state. A node without the file is managed, unless pgha-site finds otherwise and writes it."""
+    if isinstance(state := load(directory or DIRECTORY), Unknown):
+        raise PghaError(f"{state.reason}.", next_step="run `systemctl restart pgha-site`, which rebuilds it")
+    return state or SiteState()
 
 
 def write(state: SiteState, directory: Path | None = None) -> None:

@@ -679,7 +679,7 @@ _RUN = {
         "str",
         Scope.RUN,
         "The node to promote, rebuild, add or remove, or to verify a backup on. `switchover`, `rebuild_standby`, "
-        "`promote_cluster` and `verify_backup` can choose one themselves. `rolling_restart` refuses it.",
+        "`promote_cluster`, `drill` and `verify_backup` can choose one themselves. `rolling_restart` refuses it.",
         readers.node,
         default="",
         playbooks=(
@@ -689,6 +689,7 @@ _RUN = {
             "add_standby",
             "remove_standby",
             "promote_cluster",
+            "drill",
             "verify_backup",
         ),
     ),
@@ -709,14 +710,15 @@ _RUN = {
             "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
             "data_damaged": "A node with known damage becomes the primary.",
             "proxy_outage": "The only proxy host reboots.",
-            "data_loss": "The latest commits may be lost: in a drill in `async` mode, or when a standby "
-            "cluster is promoted without its source.",
+            "data_loss": "The latest commits may be lost: in a drill in `async` mode, when a standby cluster is "
+            "promoted without its source, or when a diverged site is rewound and not moved aside.",
             "source_down": "The source of a standby cluster is down, and stays down during the promotion.",
-            "node_down": "An unreachable node of a standby cluster is powered off.",
+            "node_down": "An unreachable node of a standby cluster is powered off, or a broken one is given up.",
+            "peer_data_loss": "Both sites have taken writes, and this one is kept.",
             "collation_mismatch": "An upgrade or a copy proceeds although text indexes have other collation rules.",
             "subscription_reset": "After an upgrade from before 17, subscriptions must copy their tables again.",
         },
-        playbooks=("deploy", "switchover", "rolling_restart", "drill", "upgrade", "promote_cluster"),
+        playbooks=("deploy", "switchover", "rolling_restart", "drill", "upgrade", "promote_cluster", "rebuild_standby"),
     ),
     "accept_loss": Variable(
         "str",
@@ -761,7 +763,7 @@ _RUN = {
             "clone": "Copy all data from the primary.",
             "backup": "Restore the latest backup, and fetch only the files that differ from the existing data.",
         },
-        playbooks=("rebuild_standby", "add_standby", "deploy"),
+        playbooks=("rebuild_standby", "add_standby", "deploy", "drill"),
     ),
     "backup_type": Variable(
         "str",
@@ -936,6 +938,22 @@ _RUN = {
             "isolate_primary": "Likewise the primary, from which the standby takes over.",
         },
         playbooks=("drill",),
+    ),
+    "drill_hold": Variable(
+        "bool",
+        Scope.RUN,
+        "On a standby cluster, leave the test copy writable until the next run.",
+        spellings.boolean,
+        default=False,
+        playbooks=("drill",),
+    ),
+    "source_control_data": Variable(
+        "path",
+        Scope.RUN,
+        "A file on the controller with the output of `LC_ALL=C pg_controldata` on a foreign source that has stopped.",
+        spellings.text,
+        default="",
+        playbooks=("promote_cluster",),
     ),
     "drill_client": Variable(
         "str",

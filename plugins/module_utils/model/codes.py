@@ -124,6 +124,8 @@ class Code(enum.Enum):
     STANDBY_CLUSTER_LAGGING = (Topic.SITE, _PROBLEM, "A standby cluster is 5 minutes behind, beyond its apply delay.")
     STANDBY_CLUSTER_ABSENT = (Topic.SITE, _WARNING, "No node of the standby cluster streams from this primary.")
     PEER_ACCEPTS_WRITES = (Topic.SITE, _CRITICAL, "The former source of a promoted cluster accepts writes too.")
+    SITES_DIVERGED = (Topic.SITE, _PROBLEM, "Each site may have commits that the other lacks.")
+    TEST_COPY_HELD = (Topic.SITE, _PROBLEM, "A node of a standby cluster is the test copy of a drill.")
     PROMOTION_INCOMPLETE = (Topic.SITE, _PROBLEM, "promote_cluster.yml runs, was interrupted, or has missed a node.")
     HBA_BYPASSED = (Topic.ACCESS, _PROBLEM, "The clients of a proxy can bypass a rule of postgresql_hba.")
     HBA_BYPASS_ACCEPTED = (Topic.ACCESS, _WARNING, "The same, with pgha_accept_hba_bypass.")

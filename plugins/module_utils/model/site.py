@@ -10,7 +10,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, fields
 from typing import Any
 
@@ -22,11 +22,18 @@ from .replication import SLOT_PREFIX
 
 LAG_SECONDS = 300
 SITE_PREFIX = f"{SLOT_PREFIX}site_"
+DISASTER = ("source_down", "data_loss")
+KEEP_THIS_SITE = "peer_data_loss"
 _NOT_STREAMING = {
-    Phase.SUPERSEDED: "was stopped because {source} has been promoted, and may have commits that {source} lacks",
+    Phase.SUPERSEDED: "was stopped because {source} has been promoted",
     Phase.COPYING: "is being copied from {source}, or that was interrupted",
     Phase.FOLLOWING: "gets no WAL from {source}",
 }
+
+
+def accepts_loss(accept: Collection[str]) -> bool:
+    """Return whether the user has given both flags, without which no promotion goes ahead without the source."""
+    return set(DISASTER) <= set(accept)
 
 
 def site_slot(cluster: str, number: int) -> str:
@@ -41,12 +48,14 @@ class SiteView:
     :ivar source: the name of the peer, for display; empty if the node has none.
     :ivar upstream: the host that it streams from.
     :ivar streaming: it gets the source's WAL, or can read the source's repository.
-    :ivar received: the end of its WAL, as a number, on the timeline ``timeline``.
+    :ivar received: the end of its WAL, as a number, on the timeline ``timeline``; 0 if it is unknown.
     :ivar lag_bytes: the WAL of the source that it has not replayed; None while the source does not answer.
     :ivar lag_seconds: how long ago the source was where this node's replay is now.
     :ivar problem: why it does not stream.
     :ivar rival: a host of the peer that accepts writes, although this cluster does too.
     :ivar followers: on a primary whose peer is a cluster of ours, how many of its nodes stream.
+    :ivar diverged: what each site alone has, if that may include commits.
+    :ivar contained: the source's primary is proven to have all of this node's commits.
     """
 
     phase: Phase = Phase.MANAGED
@@ -61,6 +70,8 @@ class SiteView:
     problem: str = ""
     rival: str = ""
     followers: int | None = None
+    diverged: str = ""
+    contained: bool = False
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> SiteView:
@@ -73,6 +84,11 @@ class SiteView:
         """Whether the replay is further behind than the apply delay explains."""
         return (self.lag_seconds or 0) > self.apply_delay_seconds + LAG_SECONDS
 
+    @property
+    def undecided(self) -> bool:
+        """Whether it may have commits that the other site lacks, so that the operator has to choose."""
+        return bool(self.diverged) or (self.phase is Phase.SUPERSEDED and not self.contained)
+
     def describe_lag(self) -> str:
         """Return the lag for display."""
         size = "unknown bytes" if self.lag_bytes is None else f"{self.lag_bytes} bytes"
@@ -82,9 +98,16 @@ class SiteView:
         """Yield what is wrong on the node of that name."""
         if self.phase in _NOT_STREAMING and not self.streaming:
             what = _NOT_STREAMING[self.phase].format(source=self.source)
+            what += f", and may have commits that {self.source} lacks" * (self.undecided and not self.diverged)
             yield Finding(Code.SOURCE_NOT_STREAMING, f"{node} {what}" + f": {self.problem}" * bool(self.problem))
         elif self.lagging:
             yield Finding(Code.STANDBY_CLUSTER_LAGGING, f"{node} is {age(self.lag_seconds or 0)} behind {self.source}")
+        if self.phase is Phase.DRILL:
+            yield Finding(
+                Code.TEST_COPY_HELD, f"{node} is the test copy of a drill, and gets no WAL from {self.source}"
+            )
+        if self.diverged:
+            yield Finding(Code.SITES_DIVERGED, f"as seen from {node}, {self.diverged}")
         if self.rival:
             yield Finding(Code.PEER_ACCEPTS_WRITES, f"{self.rival} of {self.source} accepts writes too")
         if self.followers == 0:

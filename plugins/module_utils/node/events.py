@@ -71,7 +71,9 @@ class Kind(enum.Enum):
     STANDBY_CLUSTER_LAGGING = ("warning", "A node of a standby cluster is 5 minutes behind, beyond its apply delay.")
     STANDBY_CLUSTER_ABSENT = ("warning", "No node of the standby cluster streams from this primary.")
     PEER_ACCEPTS_WRITES = ("critical", "The former source of a promoted cluster accepts writes too.")
-    PROBLEM_ENDED = ("info", "One of the last ten has ended.")
+    SITES_DIVERGED = ("critical", "Each site may have commits that the other lacks.")
+    TEST_COPY_HELD = ("warning", "A node of a standby cluster is the test copy of a drill.")
+    PROBLEM_ENDED = ("info", "One of the last twelve has ended.")
 
 
 @dataclass(frozen=True)

@@ -19,6 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..common import site_state
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner
@@ -111,7 +112,8 @@ class Removal:
     def stop_standby(self, instance: Instance) -> None:
         """Stop a node for good. It keeps its start guard."""
         promoted = PghaError("This node has been promoted in the meantime.", next_step="run the status playbook")
-        was_running = pgdata.in_use(instance.data)
+        # A drill's test copy is writable, and holds nothing to keep.
+        was_running = pgdata.in_use(instance.data) and site_state.read().phase is not site_state.Phase.DRILL
         if was_running and self._state(instance) not in _STANDBY:
             raise promoted
         self._stop(instance)

@@ -27,12 +27,12 @@ def read(path: Path = PATH, directory: Path | None = None) -> dict[str, Any]:
     phase = site_state.read(directory).phase
     try:
         data = json.loads(path.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        data = {}
-    fresh = "at" in data and time.monotonic() - data["at"] <= STALE_SECONDS
-    if fresh and data["phase"] == phase:
-        return asdict(SiteView.of(data))
+        view, fresh = SiteView.of(data), 0 <= time.monotonic() - data["at"] <= STALE_SECONDS
+    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        view, fresh = SiteView(source="the source"), False
+    if fresh and view.phase is phase:
+        return asdict(view)
     if phase is Phase.MANAGED:
         return {}
     problem = "" if fresh else "pgha-site publishes no state"
-    return asdict(SiteView(phase, data.get("source", "the source"), problem=problem))
+    return asdict(SiteView(phase, view.source, problem=problem))

@@ -13,13 +13,15 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
+from ..common.errors import PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unsafe
 from ..drill.faults import BY_CODE, Fault
 from ..model.cluster import ClusterState
 from ..model.config import Mode
 from ..model.findings import problems
 from ..status.report import Health, Status
-from .reasons import no_postgresql
+from .reasons import SEE_STATUS, no_postgresql
+from .standby_cluster import UNCHANGED, held, promotion_plan
 from .switchover import choose, switchover_verdict
 
 DATA_LOSS = "data_loss"
@@ -59,6 +61,22 @@ def _fault_reasons(cluster: ClusterState, faults: Sequence[Fault], accepted: Col
         # What a switchover would interrupt or leave behind, a failover would too.
         target = choose(cluster) or cluster.others(cluster.primary.name)[0].name
         yield from switchover_verdict(cluster, target, accepted).reasons
+
+
+def takeover_plan(status: Status, faults: Sequence[str], target: str, *, hold: bool) -> tuple[str, list[str]]:
+    """Return the node of a standby cluster that becomes the test copy or is it, and the plan as text."""
+    cluster = status.cluster
+    if faults:
+        raise PghaError(f"This is a standby cluster, whose drill takes no pgha_drill_faults. {UNCHANGED}")
+    end = "It stays so until the next drill.yml." if hold else "Its writes are then discarded, and it follows again."
+    if node := held(cluster):
+        return node, [f"{node} is the test copy of an earlier run.", end]
+    if status.health is not Health.OK or not status.redundant:
+        found = "; ".join(problems(status.findings)) or "no other node would keep following"
+        raise PghaError(f"The drill is refused: {found}. {UNCHANGED}", next_step=SEE_STATUS)
+    node = promotion_plan(cluster, target, "", ()).node
+    others = " and ".join(other.name for other in cluster.others(node))
+    return node, [f"{node} becomes a writable test copy without a network, and {others} will keep following.", end]
 
 
 def drill_plan(status: Status, wanted: Sequence[str], accepted: Collection[str], client: str) -> Plan:

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from ..common.errors import PghaError
 from ..common.site_state import Phase
 from ..model.cluster import ClusterState, NodeState
+from ..model.site import KEEP_THIS_SITE, accepts_loss
 from .data_plan import Action, Step
 from .reasons import SEE_STATUS, no_such_node
 
@@ -32,6 +33,16 @@ def refuse_operation(cluster: ClusterState, target: str = "") -> None:
         raise PghaError(f"{target} has been released by the cluster manager.", next_step=f"{SEE_STATUS}. {UNCHANGED}")
 
 
+def held(cluster: ClusterState) -> str:
+    """Return the node that is the test copy of a drill; empty if none is."""
+    return next((node.name for node in cluster.nodes if node.site.phase is Phase.DRILL), "")
+
+
+def _refuse_during_drill(cluster: ClusterState) -> None:
+    if name := held(cluster):
+        raise PghaError(f"{name} is the test copy of a drill.", next_step=f"run drill.yml to end that. {UNCHANGED}")
+
+
 def deploy_steps(cluster: ClusterState, *, has_peer: bool, starts_as_standby: bool) -> list[Step] | None:
     """Return the steps for a standby cluster; None for any other. What the nodes have stored outranks the inventory."""
     for node in cluster.nodes:
@@ -40,6 +51,7 @@ def deploy_steps(cluster: ClusterState, *, has_peer: bool, starts_as_standby: bo
             raise PghaError(
                 f"A promotion is not complete: {node.name} is {phase}.", next_step=f"{SEE_STATUS}. {UNCHANGED}"
             )
+    _refuse_during_drill(cluster)
     if cluster.follows and not has_peer:
         raise PghaError(
             "This is a standby cluster, but the inventory names no peer.",
@@ -59,7 +71,8 @@ def deploy_steps(cluster: ClusterState, *, has_peer: bool, starts_as_standby: bo
 def to_rebuild(cluster: ClusterState, target: str) -> list[str]:
     """Return the nodes of a standby cluster to rebuild: the named one, or else those that get no WAL."""
     nodes = [node for node in cluster.nodes if node.reached and node.site.phase.unmanaged]
-    chosen = [node.name for node in nodes if (node.name.lower() == target if target else not node.site.streaming)]
+    stuck = [node.name for node in nodes if not node.site.streaming and node.site.phase is not Phase.DRILL]
+    chosen = [node.name for node in nodes if node.name.lower() == target] if target else stuck
     if target and not chosen:
         raise PghaError(f"{target} is not a reachable node with a copy of the source.", next_step=SEE_STATUS)
     return chosen
@@ -83,9 +96,36 @@ class PromotionPlan:
     complete: bool = False
 
 
-def _candidate(cluster: ClusterState, target: str, preferred: str, *, disaster: bool) -> NodeState:
-    usable = [node for node in cluster.nodes if node.site.phase in (Phase.FOLLOWING, Phase.PROMOTING)]
-    usable = [node for node in usable if node.is_standby and node.site.received]
+def _contenders(cluster: ClusterState, accept: Collection[str]) -> list[NodeState]:
+    """Return the nodes that have the data which the operator wants to keep."""
+    following = [node for node in cluster.nodes if node.site.phase in (Phase.FOLLOWING, Phase.PROMOTING)]
+    apart = [node for node in cluster.nodes if node.site.phase is Phase.SUPERSEDED or node.site.diverged]
+    if KEEP_THIS_SITE in accept:
+        if not apart:
+            raise PghaError("The sites have not diverged.", next_step=f"omit {KEEP_THIS_SITE}. {UNCHANGED}")
+        return apart
+    if apart and not (following and accepts_loss(accept)):
+        raise PghaError(
+            f"{apart[0].name} does not follow {apart[0].site.source}, and may have commits of its own.",
+            next_step=f"{SEE_STATUS}; to keep this site, add {KEEP_THIS_SITE} to pgha_accept. {UNCHANGED}",
+        )
+    if not accepts_loss(accept):
+        _refuse_during_drill(cluster)
+        return following
+    for node in following:
+        # The candidate's own stream may come from a standby, which it checks itself.
+        if node.site.phase is Phase.FOLLOWING and node.site.streaming and node.site.upstream:
+            raise PghaError(
+                f"The source is not down: {node.name} streams from {node.site.upstream}.",
+                next_step="run this without pgha_accept; or, to test this site, run drill.yml; or, if the source was "
+                f"lost in the last 30 s, run this again. {UNCHANGED}",
+            )
+    return following
+
+
+def _candidate(cluster: ClusterState, target: str, preferred: str, accept: Collection[str]) -> NodeState:
+    contenders, keeps = _contenders(cluster, accept), KEEP_THIS_SITE in accept
+    usable = [node for node in contenders if (keeps or node.is_standby) and node.site.received]
     named = next((node for node in cluster.nodes if node.name.lower() == target), None)
     if target and named is None:
         raise PghaError(no_such_node(cluster, target).message)
@@ -99,9 +139,15 @@ def _candidate(cluster: ClusterState, target: str, preferred: str, *, disaster: 
         begun, sound = node.site.phase is Phase.PROMOTING, node.name not in cluster.damaged
         return begun, node.site.streaming, sound, bool(node.member.priority), node.name.lower() == preferred
 
-    if not disaster and any(node.site.streaming for node in usable):
+    if not accepts_loss(accept) and any(node.site.streaming for node in usable):
         return named or max(usable, key=suitability)
     newest = max(usable, key=lambda node: (newness(node), suitability(node)))
+    doubtful = [node for node in contenders if not node.site.received or newness(node) > newness(newest)]
+    if doubtful and "node_down" not in accept:
+        raise PghaError(
+            f"{doubtful[0].name} cannot be promoted now, and may have more WAL than {newest.name}.",
+            next_step=f"{SEE_STATUS}; or, to give its WAL up, add node_down to pgha_accept. {UNCHANGED}",
+        )
     if named and newness(named) < newness(newest):
         raise PghaError(f"{newest.name} has more WAL than {named.name}.", next_step=f"omit pgha_target. {UNCHANGED}")
     return named or newest
@@ -133,7 +179,7 @@ def promotion_plan(cluster: ClusterState, target: str, preferred: str, accept: C
     if not cluster.follows or begun:
         raise PghaError("This is not a standby cluster.", next_step=f"{SEE_STATUS}. {UNCHANGED}")
     _refuse_unready(cluster, accept)
-    node = _candidate(cluster, target, preferred, disaster="source_down" in accept)
+    node = _candidate(cluster, target, preferred, accept)
     if node.name in cluster.damaged and "data_damaged" not in accept:
         raise PghaError(f"{node.name} has damaged data.", next_step=f"add data_damaged to pgha_accept. {UNCHANGED}")
     return PromotionPlan(node.name, halt=True, promote=True)

@@ -260,6 +260,12 @@ def checkpoint(parameters: dict[str, Any]) -> None:
         session.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
 
 
+def checkpoint_timeline(parameters: dict[str, Any]) -> int:
+    """Return the timeline of the latest checkpoint."""
+    with contextlib.closing(Session(**parameters)) as session:
+        return int(session.ask("SELECT timeline_id FROM pg_control_checkpoint()")[0][0])
+
+
 def flushed(parameters: dict[str, Any]) -> Lsn:
     """Return the position before which a primary's WAL files no longer change."""
     with contextlib.closing(Session(**parameters)) as session:

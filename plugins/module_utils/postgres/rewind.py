@@ -103,9 +103,9 @@ class Rewinder:
             return f"the primary no longer has the WAL from {divergence.lsn} on: {gone}"
         if not self._same_wal(control, divergence, source):
             return f"its WAL before {divergence} is not provably the primary's"
-        return self._check_files()
+        return self.check_files()
 
-    def _check_files(self) -> str:
+    def check_files(self) -> str:
         """Return what rules out only a rewind: a clone copies nothing that lies beside the live data in a tablespace.
 
         :raises InaccessibleFileError: one that would fail both.
@@ -226,15 +226,14 @@ class Rewinder:
             wal_supply.install(name, wal, segment_bytes, fetch) for fetch in sources
         )
 
-    def _common_wal(self, control: Control, history: History, divergence: Lsn) -> list[str]:
+    def _common_wal(self, control: Control, history: History, point: Position) -> list[str]:
         """Complete pg_wal back to the last common checkpoint; return the segments before that of the divergence point.
 
         A checkpoint after the divergence point, such as that of a clean shutdown, removes this WAL on a busy server.
 
         :raises WalGoneError: a segment no longer exists.
         """
-        size = control.segment_bytes
-        timeline = control.reached_timeline
+        size, timeline, divergence = control.segment_bytes, point.timeline, point.lsn
         own = History(timeline, tuple(switch for switch in history.switches if switch.timeline < timeline))
         redo = control.redo_lsn if control.checkpoint_lsn < divergence else None
         start, names = Lsn(divergence.value - 1).segment_start(size), list[str]()
@@ -276,20 +275,24 @@ class Rewinder:
         finally:
             shutil.rmtree(aside)
 
-    def rewind(self, control: Control, history: History, stamp: str, progress: TextIO) -> dict[str, Any]:
+    def rewind(
+        self, control: Control, history: History, stamp: str, progress: TextIO, promoted_at: Position | None = None
+    ) -> dict[str, Any]:
         """Undo the changes after the divergence point; return the module result.
 
         :param control: the control data before crash recovery.
         :param history: the primary's history.
+        :param promoted_at: where this data has left that history, if it was promoted and the primary was not.
         :raises PghaError: the rewind failed. A directory marked as half rewound must not be started.
         """
-        divergence = history.switch_point(control.reached_timeline)
+        divergence = promoted_at or history.switch_point(control.reached_timeline)
         if divergence is None:
             raise PghaError("The timeline of the data directory is not an ancestor of the primary's.")
         if control.state not in CLEAN_SHUTDOWN:
             self.recover()
-        common = self._common_wal(control, history, divergence.lsn)
-        gateway.checkpoint(dict(self.login))
+        common = self._common_wal(control, history, divergence)
+        if promoted_at is None or gateway.checkpoint_timeline(dict(self.login)) != history.timeline:
+            gateway.checkpoint(dict(self.login))
         kept = self.keep_diverged(control, divergence, stamp)
         self._keep_logs(kept)
         journal = pgdata.beside(self.data, "rewind.json")

@@ -122,10 +122,16 @@ class SiteConfig:
         site_state.write(state, Path(self.state_directory))
 
     @contextlib.contextmanager
-    def locked(self) -> Iterator[SiteState]:
-        """Yield the state. Meanwhile no other process changes it, or starts or stops the standby."""
+    def exclusive(self) -> Iterator[None]:
+        """Meanwhile no other process changes the state, or starts or stops the standby."""
         with self.file("lock").open("a", encoding="utf-8") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
+            yield
+
+    @contextlib.contextmanager
+    def locked(self) -> Iterator[SiteState]:
+        """Yield the state, under :meth:`exclusive`."""
+        with self.exclusive():
             yield self.state()
 
 

@@ -19,12 +19,14 @@ from ..common.errors import PghaError
 from ..common.identity import acting_as
 from ..common.progress import ProgressFile
 from ..common.site_state import Phase, SiteState
+from ..common.unknown import Unknown
 from ..common.users import as_owner
 from ..common.wait import wait_until
-from ..postgres import auto_conf, pgdata, standby
+from ..postgres import auto_conf, gateway, pgdata, standby
 from ..postgres.model import State
+from ..postgres.rewind import RewindRefusedError
 from ..postgres.shutdown import text_of
-from . import compatibility, text_indexes, traits
+from . import compatibility, divergence, received, text_indexes, traits, writable_copy
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Answer, incomplete, primary_of
 from .repository import Repository
@@ -35,7 +37,7 @@ STALLED_SECONDS = 120.0
 NOT_COPIED = "correct this, and run the playbook again. Nothing was copied."
 
 
-def _source(config: SiteConfig) -> Answer:
+def source_of(config: SiteConfig) -> Answer:
     """Return the source's primary, if following it cannot harm it."""
     peer, survey = config.peer, Survey(config.peer)
     answers = survey.answers()
@@ -156,13 +158,47 @@ def _replaying(data: Path) -> str:
     return next((title for title in titles if "startup recovering" in title), "")
 
 
+def _overwrite(config: SiteConfig) -> str:
+    return Repository(config).overwrite()
+
+
+def _end_drill(config: SiteConfig, host: str, *, force: bool) -> tuple[str, bool]:
+    """Discard the writes of a drill; return what was done, and whether a full copy is still needed."""
+    writable_copy.stop(config, state := config.state())
+    if force:
+        return "", True
+    try:
+        return as_owner(writable_copy.undo, config, state, host) if host else as_owner(_overwrite, config), False
+    except RewindRefusedError as refused:
+        return f"not rewound: {refused.message}", True
+
+
+def _must_move_aside(config: SiteConfig, state: SiteState, host: str, *, accept_loss: bool) -> bool:
+    """Return whether a rewind could undo commits that exist nowhere else (S4), or would mix two histories."""
+    if state.superseded and not accept_loss:
+        return pgdata.backup(config.data) is None
+    if isinstance(wal := received.measure(config), Unknown):
+        return not accept_loss and not (config.data / "backup_label").exists()
+    source = gateway.source(config.peer.login(host))
+    if (point := divergence.point_of(wal, state, source)) is None:
+        return False
+    return wal.history == source.history or not (accept_loss or divergence.examine(config, wal, point).harmless)
+
+
 def copy(
-    config: SiteConfig, server: Standby, *, force: bool = False, clone: bool = True, accept_collations: bool = False
+    config: SiteConfig,
+    server: Standby,
+    *,
+    force: bool = False,
+    clone: bool = True,
+    accept_collations: bool = False,
+    accept_loss: bool = False,
 ) -> dict[str, Any]:
     """Check the source, get its data by the cheapest way, and wait until the node follows.
 
     :param force: copy everything.
     :param clone: that is allowed.
+    :param accept_loss: commits that only this node has may be rewound, which keeps only their WAL.
     """
     peer, fresh = config.peer, not pgdata.has_data(config.data)
     if not fresh and config.state().term and not config.state().phase.forbids_start:
@@ -171,31 +207,39 @@ def copy(
         )
     host, warnings, complete = "", list[str](), not (fresh or config.state().unchecked)
     if peer.kind != REPOSITORY:
-        host = _source(config).host
+        host = source_of(config).host
         if fresh:
             warnings, complete = as_owner(_compare, config, peer.login(host), accept_collations, False)
+    drilled, aside = config.state().phase is Phase.DRILL, False
+    undone, force = _end_drill(config, host, force=force) if drilled else ("", force)
     with config.locked() as before:
         if before.phase in (Phase.RELEASING, Phase.PROMOTING, Phase.FINISHING, Phase.PROMOTED):
             raise PghaError(f"A promotion is in progress ({before.phase}).", next_step="run promote_cluster.yml again")
         server.stop()
         if pgdata.in_use(config.data):
             raise PghaError(f"Another PostgreSQL runs in {config.data}.", next_step=f"stop it; {NOT_COPIED}")
-        config.store(state := SiteState(Phase.COPYING, before.term, unchecked=not complete))
+        if host and not (force or fresh or drilled):
+            force = aside = _must_move_aside(config, before, host, accept_loss=accept_loss)
+        config.store(state := SiteState(Phase.COPYING, before.term, superseded=aside, unchecked=not complete))
         server.configure(state, "")
     try:
         if peer.kind == CLUSTER and not force:
             _shut_down_cleanly(config, server)
-        done = as_owner(_from_server, config, host, force, clone) if host else as_owner(_from_repository, config)
+        done = as_owner(_from_server, config, host, force, clone) if host else ""
+        if not host and (force or not drilled):
+            done = as_owner(_from_repository, config)
     except standby.CloneNotAllowedError:
         with config.locked():
-            config.store(replace(state, phase=Phase.COPYING if pgdata.half_rewound(config.data) else before.phase))
+            config.store(state if pgdata.half_rewound(config.data) else before)
         raise
     with config.locked():
         if peer.kind != CLUSTER:
             # It may set the source's archive_command, or whatever else only works there.
             with acting_as(config.owner):
                 auto_conf.replace(config.data, "")
-        config.store(replace(state, phase=Phase.FOLLOWING))
+        config.store(replace(state, phase=Phase.FOLLOWING, superseded=False))
+    if undone:
+        done = f"{undone}; {done}" if force or done.startswith("clone") else undone
     warnings += check_copy(config, server, accept_collations=accept_collations)
     return {"changed": True, "lines": [done], "warnings": list(dict.fromkeys(warnings))}
 
@@ -228,6 +272,8 @@ def manage(config: SiteConfig, server: Standby) -> bool:
             raise PghaError("This node is being promoted.", next_step="run promote_cluster.yml again")
         if state.phase is Phase.MANAGED:
             return False
+        if state.phase is Phase.DRILL:
+            writable_copy.stop(config, state)
         server.stop()
         config.store(SiteState(Phase.MANAGED, state.term))
     return True

@@ -14,11 +14,9 @@ from __future__ import annotations
 import contextlib
 import json
 import logging
-import math
 import os
 import time
 from collections.abc import Callable, Sequence
-from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import asdict, replace
 from pathlib import Path
 
@@ -29,29 +27,27 @@ from ..common.sd_notify import SystemdNotifier
 from ..common.site_state import Phase, SiteState
 from ..model.site import SITE_PREFIX, SiteView
 from ..node import site_view, snapshot
-from ..postgres import gateway, pgdata
-from ..postgres.model import Lsn, Position
-from . import protocol
-from .config import CLUSTER, REPOSITORY, SiteConfig, load
+from ..postgres import gateway, pgdata, wal_extent
+from ..postgres.model import Lsn
+from . import divergence, protocol
+from .config import CLUSTER, SiteConfig, load
 from .copy import copy
-from .lag import Lag
-from .managers import Manager, manager_of
+from .divergence import Divergence
+from .follower import LOG, Follower, Schedule
+from .managers import Manager, manager_of, shut_down
 from .protocol import Answer
 from .release import release
-from .repository import Repository
 from .standby import LONG_SECONDS, Local, Standby
-from .survey import Survey, brief
+from .state_repair import repair
+from .survey import PATIENCE_SECONDS, Survey
 
-LOG = logging.getLogger("pgha-site")
-PROGRAM = "/usr/local/sbin/pgha-site"
 TICK_SECONDS = 0.5
-INTERVALS = {"survey": 1.0, "slots": 10.0, "start": 3.0, "repository": 30.0, "divergence": 10.0, "rewind": 600.0}
 MANAGED = """
 SELECT set_config('application_name', %s, false),
-       EXISTS (SELECT FROM pg_stat_activity WHERE application_name = %s AND usename = %s),
+       ARRAY(SELECT application_name FROM pg_stat_activity WHERE usename = %s),
        (SELECT count(*) FROM pg_stat_replication WHERE starts_with(application_name, %s) AND state = 'streaming')
 """
-DIVERGED = "it has WAL that the source's primary lacks"
+WRITTEN = "SELECT (pg_current_wal_flush_lsn() - '0/0')::bigint, pg_snapshot_xmax(pg_current_snapshot())::text::bigint"
 
 
 def is_ready() -> bool:
@@ -72,137 +68,69 @@ class Site:
         ready: Callable[[], bool] = is_ready,
         published: Path = site_view.PATH,
     ) -> None:
-        self._config, self._manager, self._run, self._ready, self._published = config, manager, runner, ready, published
-        self._standby, self._survey, self._lag = Standby(config, runner), Survey(config.peer), Lag()
-        self._last = dict.fromkeys(INTERVALS, -math.inf)
+        self._config, self._manager, self._ready, self._published = config, manager, ready, published
+        self._standby, self._survey, self._schedule = Standby(config, runner), Survey(config.peer), Schedule()
+        self._follower = Follower(config, self._standby, self._survey, runner)
         self._answers: list[Answer] = []
-        self._surveyed_at, self._upstream, self._error, self._diverged = 0.0, "", "", False
+        self._surveyed_at, self._error = 0.0, ""
         self._phase, self._identifier = Phase.MANAGED, ""
-        self._pool = ThreadPoolExecutor(1)
-        self._archive: tuple[int | None, str] = (None, "the repository has not been read yet")
-        self._reading: Future[None] | None = None
-
-    def _due(self, what: str) -> bool:
-        due = time.monotonic() - self._last[what] >= INTERVALS[what]
-        if due:
-            self._last[what] = time.monotonic()
-        return due
 
     def _own_identifier(self, local: Local | None) -> str:
+        """Empty while it cannot be read, which matches no server."""
         control = None if local or self._identifier else pgdata.control(self._config.data, self._config.binaries)
         found = local or control
         self._identifier = found.system_identifier if found else self._identifier
         return self._identifier
 
-    def _managed(self, state: SiteState, local: Local | None) -> SiteView:
-        config, peer, identifier = self._config, self._config.peer, self._own_identifier(local)
-        rival = protocol.primary_of(self._answers, identifier) if local and local.primary else None
-        view = SiteView(state.phase, peer.name, rival=rival.host if rival else "")
-        if peer.kind != CLUSTER:
-            return view
-        if protocol.supersedes(self._answers, identifier, state.term):
-            LOG.error("%s was promoted after this cluster: stopping PostgreSQL", peer.name)
-            config.store(SiteState(Phase.RELEASING, state.term, superseded=True))
-        elif local:
-            ready = state.phase is Phase.MANAGED and self._ready()
-            own = replace(self._standby.announcement(state), state=protocol.READY if ready else protocol.BUSY, end=None)
-            values = f"{protocol.APPLICATION}{own}", protocol.request(config.cluster), peer.user, SITE_PREFIX
-            ((_name, requested, followers),) = self._standby.link.ask(MANAGED, *values)
-            if requested:
-                LOG.warning("handing over to %s", peer.name)
-                config.store(SiteState(Phase.RELEASING, state.term))
-            return replace(view, followers=followers if local.primary else None)
+    def _describe(self, found: Divergence | None) -> str:
+        """Describe what only the peer has, and what only this primary has."""
+        config = self._config
+        return found.describe(config.peer.name, config.cluster, *self._standby.link.ask(WRITTEN)[0]) if found else ""
+
+    def _against(self, rival: Answer, state: SiteState, local: Local) -> SiteView:
+        """Compare this primary with another that nothing stops."""
+        config, view = self._config, SiteView(state.phase, self._config.peer.name, rival=rival.host)
+        end = Lsn(self._standby.link.ask(WRITTEN)[0][0])
+        wal = wal_extent.unsearched(config.data, local.timeline, end, wrote=True)
+        with contextlib.suppress(PghaError):
+            source = gateway.source(config.peer.login(rival.host), seconds=PATIENCE_SECONDS)
+            if wal and (point := divergence.point_of(wal, state, source)):
+                return replace(view, diverged=self._describe(Divergence(point, source.position.value - point.value)))
         return view
 
-    def _read_archive(self, replayed: int) -> None:
-        try:
-            self._archive = Repository(self._config).end(replayed), ""
-        except PghaError as error:
-            self._archive = None, brief(error)
-
-    def _from_repository(self, local: Local | None) -> tuple[int | None, str]:
-        """A repository may take minutes to answer."""
-        if local and (self._reading is None or self._reading.done()) and self._due("repository"):
-            self._reading = self._pool.submit(self._read_archive, local.replayed)
-        return self._archive
-
-    def _from_servers(self, state: SiteState, local: Local | None) -> tuple[int | None, str]:
-        """Choose the upstream; return the source's position, and why this node would get no WAL."""
-        config, answers = self._config, self._answers
-        upstream = primary = protocol.primary_of(answers, self._own_identifier(local))
-        end, host = protocol.furthest(answers)
-        if primary is None and state.phase is Phase.PROMOTING and local and end > local.received:
-            upstream = next(one for one in answers if one.host == host)
-        if upstream is None:
-            states = (one.summary for one in answers)
-            return None, f"the source has not exactly one primary with this data ({'; '.join(states)})"
-        if upstream.primary and upstream.would_wait_for(config.slot):
-            self._standby.configure(state, "")
-            return upstream.position, f"synchronous_standby_names on {upstream.host} would match this node"
-        if self._due("slots") or upstream.host != self._upstream:
-            for answer in (one for one in answers if one.system_identifier == self._identifier and not one.released):
-                with contextlib.suppress(PghaError):
-                    self._survey.keep_slot(answer, config.slot, local.received if local else 0)
-            if local and local.streaming and primary and state.phase is Phase.FOLLOWING:
-                self._standby.drop_slots()
-        if upstream.host != self._upstream:
-            LOG.warning("streaming from %s", upstream.host)
-        self._upstream = upstream.host
-        self._standby.configure(state, upstream.host, slot=upstream.primary and upstream.bounded)
-        if local and local.streaming:
-            self._diverged, self._last["divergence"] = False, time.monotonic()
-            return upstream.position, ""
-        if local and primary and state.phase is Phase.FOLLOWING and self._due("divergence"):
-            self._check_divergence(primary, local)
-        return upstream.position, DIVERGED if self._diverged else "".join(self._standby.log().splitlines()[-1:])
-
-    def _check_divergence(self, primary: Answer, local: Local) -> None:
-        """A lost primary may have sent this node WAL that its own standby never got, and no client saw committed."""
-        config = self._config
-        history = gateway.source(config.peer.login(primary.host)).history
-        self._diverged = not history.contains(Position(local.timeline, Lsn(local.replayed)))
-        if self._diverged and config.rewinds and config.peer.kind == CLUSTER and self._due("rewind"):
-            LOG.warning("%s: rewinding", DIVERGED)
-            self._run(["systemd-run", "--quiet", "--collect", "--unit=pgha-site-rewind", PROGRAM, "rewind"], timeout=30)
-
-    def _following(self, state: SiteState, local: Local | None) -> SiteView:
-        config, standby = self._config, self._standby
-        if local and local.primary:
-            LOG.error("PostgreSQL was promoted outside promote_cluster.yml: stopping it")
-            config.store(SiteState(Phase.SUPERSEDED, state.term))
-            standby.stop()
-            return SiteView(Phase.SUPERSEDED, config.peer.name)
-        standby.configure(state)
-        if not standby.runs() and self._due("start"):
-            standby.start()
-        archived = config.peer.kind == REPOSITORY
-        end, problem = self._from_repository(local) if archived else self._from_servers(state, local)
-        view = SiteView(state.phase, config.peer.name, self._upstream, apply_delay_seconds=config.apply_delay_seconds)
-        if local is None:
-            return replace(view, problem=f"PostgreSQL is {'starting' if standby.runs() else 'not running'}")
-        now = time.monotonic()
-        if end is not None:
-            self._lag.note(now if archived else self._surveyed_at, end)
-        seconds = 0.0 if end is not None and end <= local.replayed else self._lag.seconds(now, local.replayed)
-        seconds = local.commit_age if seconds is None else seconds
-        streaming = end is not None and (archived or local.streaming)
-        return replace(
-            view,
-            streaming=streaming,
-            timeline=local.timeline,
-            received=local.received,
-            lag_bytes=None if end is None else max(end - local.replayed, 0),
-            lag_seconds=None if seconds is None else round(max(seconds, 0), 1),
-            problem="" if streaming else problem,
+    def _managed(self, state: SiteState, local: Local | None) -> SiteView:
+        config, peer, identifier = self._config, self._config.peer, self._own_identifier(local)
+        view = SiteView(state.phase, peer.name)
+        if peer.kind == CLUSTER and protocol.supersedes(self._answers, identifier, state.term):
+            LOG.error("%s was promoted after this cluster: stopping PostgreSQL", peer.name)
+            config.store(SiteState(Phase.RELEASING, state.term, superseded=True))
+            return view
+        if local and local.primary and (rival := protocol.primary_of(self._answers, identifier)):
+            view = self._against(rival, state, local)
+        if peer.kind != CLUSTER or local is None:
+            return view
+        ready = state.phase is Phase.MANAGED and self._ready()
+        own = replace(self._standby.announcement(state), state=protocol.READY if ready else protocol.BUSY, end=None)
+        ((_name, sessions, followers),) = self._standby.link.ask(
+            MANAGED, f"{protocol.APPLICATION}{own}", peer.user, SITE_PREFIX
         )
+        if protocol.request(config.cluster) in sessions:
+            LOG.warning("handing over to %s", peer.name)
+            config.store(SiteState(Phase.RELEASING, state.term))
+        if not local.primary:
+            return view
+        told = max(filter(None, map(Divergence.parse, sessions)), key=lambda found: found.size, default=None)
+        return replace(view, followers=followers, diverged=view.diverged or self._describe(told))
+
+    def _enter(self, state: SiteState) -> None:
+        if state.phase is not self._phase:
+            self._phase, self._identifier = state.phase, ""
+            self._follower.reset()
 
     def _act(self, state: SiteState) -> SiteView:
-        config = self._config
-        if state.phase is not self._phase:
-            # Whatever was due in the last phase is due again.
-            self._phase, self._identifier, self._upstream = state.phase, "", ""
-            self._last["start"], self._last["divergence"] = -math.inf, time.monotonic()
-        local = self._standby.local() if state.phase is not Phase.COPYING else None
+        config, standby = self._config, self._standby
+        self._enter(state)
+        local = None if state.phase in (Phase.COPYING, Phase.DRILL) else standby.local()
         if local and local.term > state.term:
             config.store(state := replace(state, term=local.term))
         if state.phase in (Phase.MANAGED, Phase.PROMOTED):
@@ -210,17 +138,27 @@ class Site:
             if (state := config.state()).phase is not Phase.RELEASING:
                 return view
         if state.phase is Phase.RELEASING:
-            config.store(state := release(config, state, self._standby, self._manager))
-            self._standby.configure(state, "")
-            self._last["start"], local = -math.inf, None
+            config.store(state := release(config, state, standby, self._manager))
+            standby.configure(state, "")
+            local = None
+        if local and local.primary and state.phase in (Phase.FOLLOWING, Phase.PROMOTING):
+            LOG.error("PostgreSQL was promoted outside promote_cluster.yml: stopping it")
+            config.store(state := SiteState(Phase.SUPERSEDED, state.term))
+            standby.stop()
+        self._enter(state)
+        if state.phase is Phase.SUPERSEDED:
+            shut_down(config)
+            return self._follower.superseded(state, protocol.primary_of(self._answers, self._own_identifier(local)))
         if state.phase in (Phase.FOLLOWING, Phase.PROMOTING):
-            return self._following(state, local)
+            return self._follower.follow(state, local, self._answers, self._surveyed_at, self._own_identifier(local))
         return SiteView(state.phase, config.peer.name)
 
     def step(self) -> None:
         """Query the peer if that is due, act, and publish the result."""
-        if self._due("survey"):
+        if self._schedule.due("survey"):
             self._surveyed_at, self._answers = time.monotonic(), self._survey.answers()
+        if repaired := repair(self._config, self._standby):
+            LOG.error("%s", repaired)
         with self._config.locked() as state:
             try:
                 view, self._error = self._act(state), ""

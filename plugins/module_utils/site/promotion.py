@@ -11,27 +11,27 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import socket
 import time
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 
 from ..common.errors import PghaError
 from ..common.site_state import Phase, SiteState
+from ..common.unknown import Unknown
+from ..model.site import KEEP_THIS_SITE, accepts_loss
 from ..postgres import gateway
 from ..postgres.model import Lsn
 from ..postgres.shutdown import text_of
 from ..postgres.switchover import MAX_REPLAY_LAG_BYTES
 from ..postgres.wal_extent import Extent
-from . import protocol, received, text_indexes
+from . import assessment, protocol, received, source_stop
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .managers import Manager
 from .protocol import Answer
 from .repository import Repository
 from .standby import DISABLED, Local, Standby
-from .survey import Link, Survey
+from .survey import Link, Survey, brief
 
-DISASTER = ("source_down", "data_loss")
 POLL_SECONDS = 0.1
 STALLED_SECONDS = 60.0
 RELEASE_SECONDS = 900.0
@@ -40,80 +40,8 @@ STOP_THE_SOURCE = "stop the source now"
 AGAIN = "fix the cause, and run promote_cluster.yml again"
 
 
-def _accepts_loss(accept: Collection[str]) -> bool:
-    """Whether the user has given both flags, without which no promotion may lose a commit."""
-    return set(DISASTER) <= set(accept)
-
-
-def _planned_blocker(config: SiteConfig, answers: Sequence[Answer], local: Local) -> str:
-    peer, primary = config.peer, protocol.primary_of(answers, local.system_identifier)
-    if peer.kind == REPOSITORY:
-        return "a repository cannot prove that the source has stopped"
-    if peer.kind == CLUSTER and (why := protocol.not_ready(answers, peer.name)):
-        return why
-    if primary is not None:
-        return "" if local.streaming else f"{config.name} does not stream from {primary.host}"
-    if any(one.primary for one in answers):
-        return "the source has two primaries, or another database"
-    if peer.kind == CLUSTER:
-        return protocol.not_released(answers, peer.name)
-    return _not_stopped(config, answers) or _no_shutdown(config, received.extent(config))
-
-
-def _refuses(host: str, port: int) -> bool:
-    try:
-        socket.create_connection((host, port), timeout=3).close()
-    except OSError as error:
-        return isinstance(error, ConnectionRefusedError)
-    return False
-
-
-def _not_stopped(config: SiteConfig, answers: Sequence[Answer]) -> str:
-    """A host that is silent may have been started again, and the checkpoint that has arrived would be an old one."""
-    running = (one.host for one in answers if not (one.error and _refuses(one.host, config.peer.port)))
-    return next((f"PostgreSQL on {host} still runs, or the host is unreachable" for host in running), "")
-
-
-def _no_shutdown(config: SiteConfig, wal: Extent) -> str:
-    found = received.has_shutdown_checkpoint(config, wal)
-    return "" if found else f"the WAL ends at {wal} without the source's shutdown checkpoint"
-
-
-def assess(config: SiteConfig, answers: Sequence[Answer], local: Local, accept: Collection[str]) -> list[str]:
-    """Return the plan.
-
-    :raises PghaError: a precondition fails.
-    """
-    peer, flags = config.peer, f"-e pgha_accept={','.join(DISASTER)}"
-    if config.state().unchecked:
-        raise PghaError(
-            f"The deploy has not confirmed that {config.name} can run this data.",
-            next_step="run the deploy playbook, which names what is missing. Nothing was changed.",
-        )
-    writable = next((one for one in answers if one.primary), None)
-    if _accepts_loss(accept):
-        if writable:
-            raise PghaError(
-                f"The source is not down: {writable.host} accepts writes.",
-                next_step="run this without pgha_accept for a planned promotion. Nothing was changed.",
-            )
-        end, host = protocol.furthest(answers)
-        more = [f"{host} is a standby with WAL up to {Lsn(end)}, which is fetched first."] * (end > local.received)
-        return [received.last_commit(config), *more, f"Later commits of {peer.name} are lost."]
-    if why := _planned_blocker(config, answers, local):
-        lost = f"{received.last_commit(config)} If {peer.name} is down and stays down, and you accept the loss of "
-        raise PghaError(
-            f"A planned promotion is refused: {why}.",
-            next_step=("fix that." if writable else f"{lost}later commits, add {flags}.") + " Nothing was changed.",
-        )
-    if writable and writable.logical_slots and "slot_left_behind" not in accept:
-        raise PghaError(
-            f"The logical replication slots {', '.join(writable.logical_slots)} would stay behind on {writable.host}.",
-            next_step="drop them, or add -e pgha_accept=slot_left_behind. Nothing was changed.",
-        )
-    if peer.kind == CLUSTER:
-        return [f"{peer.name} stops its writes, and becomes the standby cluster. No commit is lost."]
-    return [f"When asked, stop PostgreSQL on {', '.join(peer.hosts)}, and keep it from starting. No commit is lost."]
+class StalledError(PghaError):
+    """A wait has made no progress."""
 
 
 @dataclass
@@ -121,6 +49,7 @@ class Promotion:
     """One run.
 
     :ivar attended: whether a playbook still waits for the result. Nothing is begun without one.
+    :ivar control_data: the output of pg_controldata on a foreign source that has already stopped.
     """
 
     config: SiteConfig
@@ -129,13 +58,26 @@ class Promotion:
     survey: Survey
     progress: Callable[[str], None]
     attended: Callable[[], bool]
+    control_data: str = ""
 
     def local(self) -> Local:
-        """Query this node's standby."""
-        local = self.standby.local()
+        """Query this node's standby. pgha-site restarts it when its replay needs higher limits."""
+        deadline = time.monotonic() + STALLED_SECONDS
+        while (local := self.standby.local()) is None and time.monotonic() < deadline:
+            time.sleep(POLL_SECONDS)
         if local is None or local.primary:
             raise PghaError(f"PostgreSQL on {self.config.name} is not a running standby.", said=self.standby.log())
         return local
+
+    def assess(self, accept: Collection[str]) -> list[str]:
+        """Return the plan.
+
+        :raises PghaError: a precondition fails.
+        """
+        if KEEP_THIS_SITE in accept:
+            return assessment.of_diverged(self.config, self.survey.answers(), accept)
+        local, accepted = self.local(), assessment.of_data(self.config, accept)
+        return assessment.of_follower(self.config, self.survey.answers(), local, accept, self.control_data) + accepted
 
     def _wait(self, blocker: Callable[[], str], seconds: float, *, begun: bool = False) -> None:
         """Wait until there is no blocker. The time starts again whenever its text changes."""
@@ -144,7 +86,9 @@ class Promotion:
             if text != last:
                 last, since = text, time.monotonic()
             self.progress(f"waiting: {text}")
-            if time.monotonic() - since > seconds or not (begun or self.attended()):
+            if time.monotonic() - since > seconds:
+                raise StalledError(f"Not promoted: {text}.", next_step=AGAIN)
+            if not (begun or self.attended()):
                 raise PghaError(f"Not promoted: {text}.", next_step=AGAIN)
             time.sleep(POLL_SECONDS)
 
@@ -164,6 +108,11 @@ class Promotion:
                 if peer.catalog_user and not checkpointed:
                     self.progress(f"checkpoint on {primary.host}")
                     gateway.checkpoint({**peer.login(primary.host), "user": peer.catalog_user})
+        if primary:
+            self._wait(
+                lambda: "PostgreSQL does not stream yet" * (self.standby.receiver.runs() or not self.local().streaming),
+                STALLED_SECONDS,
+            )
         self.standby.link.ask("CHECKPOINT", seconds=gateway.CHECKPOINT_SECONDS)
 
     def _release(self, hosts: Sequence[str]) -> None:
@@ -180,10 +129,10 @@ class Promotion:
 
             self._wait(kept, RELEASE_SECONDS, begun=True)
 
-    def _take_over(self) -> Sequence[Answer]:
+    def _take_over(self, obstacle: Callable[[Sequence[Answer], str], str]) -> Sequence[Answer]:
         """Release the standbys first, so that none takes over from the primary."""
         name, answers = self.config.peer.name, self.survey.answers()
-        if why := protocol.not_ready(answers, name) or "the playbook was interrupted" * (not self.attended()):
+        if why := obstacle(answers, name) or "the playbook was interrupted" * (not self.attended()):
             raise PghaError(f"Not promoted: {why}.", next_step=AGAIN)
         for primaries in (False, True):
             if hosts := [one.host for one in answers if one.primary == primaries and not one.released]:
@@ -192,76 +141,118 @@ class Promotion:
         answers = self.survey.answers()
         if why := protocol.not_released(answers, name):
             raise PghaError(f"Not promoted: {why}.", next_step=AGAIN)
-        self._replay(protocol.furthest(answers)[0], begun=True)
         return answers
 
-    def _await_operator(self) -> None:
+    def _await_operator(self, shutdown: source_stop.Shutdown) -> None:
         def running() -> str:
-            return STOP_THE_SOURCE * bool(_not_stopped(self.config, self.survey.answers()))
+            return "" if shutdown.watch(self.local().sender, self.survey.answers()) else STOP_THE_SOURCE
 
         self._wait(running, OPERATOR_SECONDS)
         self._wait(lambda: "the stream has not ended" * self.local().streaming, STALLED_SECONDS)
 
-    def _fetch_the_rest(self) -> None:
-        """After a disaster, take what a surviving standby or the repository has."""
-        end = protocol.furthest(self.survey.answers())[0]
+    def _fetch_the_rest(self, identifier: str) -> list[str]:
+        """After a disaster, take what a surviving standby or the repository has; return what that has left behind."""
+        end, holder = protocol.furthest(self.survey.answers(), identifier)
         if self.config.peer.kind == REPOSITORY:
-            with contextlib.suppress(PghaError):
-                end = Repository(self.config).end(self.local().replayed) + 1
+            try:
+                end, holder = Repository(self.config).end(self.local().replayed) + 1, "The repository"
+            except PghaError as error:
+                return [f"The repository cannot be read, so any further WAL in it is lost: {brief(error)}"]
 
         def behind() -> str:
             left = end - self.local().received
             return f"{left} bytes of WAL have not arrived yet" if left > 0 else ""
 
-        self._wait(behind, STALLED_SECONDS)
+        try:
+            self._wait(behind, STALLED_SECONDS)
+        except StalledError:
+            lost = f"{end - self.local().received} bytes of it could not be fetched, and are lost"
+            return [f"{holder} has WAL up to {Lsn(end)}. {lost}. Keep its data, to recover rows from it."]
+        return []
 
-    def _prove(self, accept: Collection[str]) -> SiteState:
-        """Return the state ``finishing``, which is stored, with the standby stopped."""
-        config, disaster = self.config, _accepts_loss(accept)
-        # The last line of an abandoned run asks the operator to stop the source.
-        self.progress("checking the source")
+    def _begin(self) -> None:
+        """Announce the promotion, and replay what a pause, the apply delay or too low a limit has held back."""
+        config, standby = self.config, self.standby
+        # PostgreSQL exits if it had paused for a limit, and pgha-site starts it with a higher one.
+        with contextlib.suppress(PghaError):
+            standby.link.ask("SELECT pg_wal_replay_resume()")
         with config.locked() as state:
             config.store(state := replace(state, phase=Phase.PROMOTING))
-            self.standby.configure(state)
+            standby.configure(state)
         # If both clusters are promoted at once, at least one sees that the other is no longer released.
-        announced = str(self.standby.announcement(state))
+        announced = str(standby.announcement(state))
         self._wait(lambda: "PostgreSQL has not reloaded" * (self.local().announced != announced), STALLED_SECONDS)
-        self.standby.link.ask("SELECT pg_wal_replay_resume()")
-        assess(config, self.survey.answers(), self.local(), accept)
-        self._catch_up()
+        if not isinstance(wal := received.measure(config), Unknown):
+            # The end of recovery replays the rest.
+            with contextlib.suppress(StalledError):
+                self._replay(wal.end.value)
+
+    def _finish(self, wal: Extent, *terms: int, lossless: bool) -> None:
+        """Store that the proof is complete, with a term above all that are known."""
+        term = max(self.config.state().term + 1, int(time.time()), *(term + 1 for term in terms))
+        self.config.store(SiteState(Phase.FINISHING, term, wal.history.timeline, wal.end.value, lossless=lossless))
+
+    def _prove(self, accept: Collection[str]) -> list[str]:
+        """Reach the phase ``finishing``, with the standby stopped; return what is lost."""
+        config, disaster, identifier = self.config, accepts_loss(accept), self.local().system_identifier
+        shutdown = source_stop.Shutdown(config, identifier, self.control_data)
+        self._begin()
+        lost = self._fetch_the_rest(identifier) if disaster else []
+        if not disaster:
+            self._catch_up()
         self.standby.reserve_slots()
         answers: Sequence[Answer] = ()
         if disaster:
-            self._fetch_the_rest()
+            assessment.refuse_living(config, self.survey.answers(), self.local().sender)
         elif config.peer.kind == CLUSTER:
-            answers = self._take_over()
+            answers = self._take_over(protocol.not_ready)
+            self._replay(protocol.furthest(answers, identifier)[0], begun=True)
         else:
-            self._await_operator()
-        term = max(self.local().term + 1, state.term + 1, int(time.time()))
+            self._await_operator(shutdown)
+        term = self.local().term
         with config.locked():
             self.standby.stop()
-            wal = received.extent(config)
-            planned = not disaster and config.peer.kind != CLUSTER
-            if why := _no_shutdown(config, wal) if planned else protocol.lacking(answers, wal.history, wal.end):
+            wal, foreign = received.extent(config), not disaster and config.peer.kind != CLUSTER
+            if foreign and (why := shutdown.unproven(wal) or source_stop.not_stopped(config, self.survey.answers())):
+                raise PghaError(f"Not promoted: {why}.", next_step=source_stop.PROVE_IT)
+            if why := protocol.lacking(answers, wal.history, wal.end):
                 raise PghaError(f"Not promoted: {why}.", next_step="see docs/runbooks/site_lost.md")
-            state = SiteState(Phase.FINISHING, term, wal.history.timeline, wal.end.value, lossless=not disaster)
-            config.store(state)
-        return state
+            self._finish(wal, term, lossless=not disaster)
+        return [received.last_commit(config), *lost] if disaster else []
+
+    def _keep_this_site(self, accept: Collection[str]) -> list[str]:
+        """Reach the phase ``finishing`` without the peer's WAL; return what becomes of that."""
+        config, standby = self.config, self.standby
+        # A stopped node answers no query, so the peer cannot be promoted meanwhile.
+        with config.locked() as state:
+            config.store(state := SiteState(Phase.SUPERSEDED, state.term))
+            standby.stop()
+            standby.configure(state, "")
+            standby.prepare()
+        wal = received.extent(config)
+        answers = self.survey.answers() if accepts_loss(accept) else self._take_over(protocol.incomplete)
+        with config.locked():
+            self._finish(wal, *(answer.term for answer in answers), lossless=False)
+        step = f"Run rebuild_standby.yml on {config.peer.name}, which moves its data aside, and lets it follow."
+        return [received.last_commit(config), *[step] * (config.peer.kind == CLUSTER)]
 
     def run(self, accept: Collection[str]) -> list[str]:
         """Promote the node, or complete its promotion; return what was done."""
-        config, state, lines = self.config, self.config.state(), []
-        if state.phase in (Phase.FOLLOWING, Phase.PROMOTING):
+        config, lines, keeps = self.config, [], KEEP_THIS_SITE in accept
+        if config.state().phase in (Phase.FOLLOWING, Phase.PROMOTING, *[Phase.SUPERSEDED] * keeps):
             try:
-                self.local()
-                lines += text_indexes.before_promotion(config, accept)
-                state = self._prove(accept)
+                # The last line of an abandoned run asks the operator to stop the source.
+                self.progress("checking the source")
+                self.assess(accept)
+                lines = (
+                    self._keep_this_site(accept) if keeps else assessment.of_data(config, accept) + self._prove(accept)
+                )
             finally:
                 self.survey.close()
                 with config.locked() as left:
                     if left.phase is Phase.PROMOTING:
                         config.store(replace(left, phase=Phase.FOLLOWING))
-            lines += [received.last_commit(config)] if _accepts_loss(accept) else []
+        state = config.state()
         if state.phase is Phase.FINISHING:
             self.progress("ending recovery")
             self.standby.end_recovery(state)

@@ -76,6 +76,7 @@ class Answer:
     :ivar position: the end of its WAL.
     :ivar bounded: ``max_slot_wal_keep_size`` limits what a slot retains.
     :ivar logical_slots: those that are not copies.
+    :ivar receives: its WAL receiver is connected.
     """
 
     host: str
@@ -88,6 +89,8 @@ class Answer:
     term: int = 0
     announcement: Announcement | None = None
     logical_slots: tuple[str, ...] = ()
+    receives: bool = False
+    next_xid: int = 0
 
     @property
     def summary(self) -> str:
@@ -109,10 +112,16 @@ class Answer:
         return bool({"*", application_name} & set(re.findall(r"[\w.*-]+", self.synchronous_names.lower())))
 
 
-def primary_of(answers: Iterable[Answer], system_identifier: str = "") -> Answer | None:
-    """Return the only primary with this data; None while there are two."""
-    found = [one for one in answers if one.primary and system_identifier in ("", one.system_identifier)]
+def primary_of(answers: Iterable[Answer], system_identifier: str | None = None) -> Answer | None:
+    """Return the only primary with this data, or with any; None while there are two."""
+    found = [one for one in answers if one.primary and system_identifier in (None, one.system_identifier)]
     return found[0] if len(found) == 1 else None
+
+
+def strangers(answers: Iterable[Answer], system_identifier: str) -> str:
+    """Return which host has other data, and so says nothing about the source; empty if none has."""
+    others = (one for one in answers if not one.error and one.system_identifier != system_identifier)
+    return next((f"{one.host} has another database (system identifier {one.system_identifier})" for one in others), "")
 
 
 def supersedes(answers: Iterable[Answer], system_identifier: str, term: int) -> bool:
@@ -153,12 +162,12 @@ def not_released(answers: Sequence[Answer], cluster: str) -> str:
     return incomplete(answers, cluster) or next(kept, "")
 
 
-def furthest(answers: Iterable[Answer]) -> tuple[int, str]:
+def furthest(answers: Iterable[Answer], system_identifier: str) -> tuple[int, str]:
     """Return the highest end of WAL, and its host. A released node may not have replayed all of its own yet."""
     ends = (
         (max(one.position, one.announcement.end.lsn.value if one.announcement and one.announcement.end else 0), one)
         for one in answers
-        if not one.error
+        if not one.error and one.system_identifier == system_identifier
     )
     return max(((end, one.host) for end, one in ends), default=(0, ""))
 

@@ -9,12 +9,14 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import re
+from typing import NamedTuple
 
 from ..common.errors import PghaError
 from ..common.runner import run
+from ..common.unknown import Unknown
 from ..postgres import pgdata, wal_extent
-from ..postgres.model import Lsn
-from ..postgres.switchover import ends_in_shutdown
+from ..postgres.model import Control, Lsn
+from ..postgres.switchover import RECORD, ends_in_shutdown
 from ..postgres.wal_extent import READ_SECONDS, Extent
 from ..postgres.wal_files import waldump
 from .config import SiteConfig
@@ -24,21 +26,46 @@ RECORD_BYTES = 512
 _COMMIT = re.compile(r"tx: +(\d+), .*desc: COMMIT(?:_PREPARED (\d+):)? (\S+ \S+) UTC")
 
 
-def extent(config: SiteConfig, *, search: bool = False) -> Extent:
-    """Read the end of the WAL from the files, so that what is not replayed yet counts too."""
-    control = pgdata.control(config.data, config.binaries)
-    found = wal_extent.read(config.data, config.binaries, control, search=search) if control else None
-    if found is None:
-        raise PghaError("The end of this node's WAL cannot be read.", next_step="choose another with pgha_target")
+class Commit(NamedTuple):
+    """A commit record. The time is in UTC, by the clock of the server that wrote it."""
+
+    xid: int
+    time: str
+
+
+def control(config: SiteConfig) -> Control:
+    """Read the control data."""
+    if (found := pgdata.control(config.data, config.binaries)) is None:
+        raise PghaError(f"The control data of {config.name} cannot be read.", next_step="run rebuild_standby.yml")
     return found
 
 
-def _dump(config: SiteConfig, wal: Extent, start: Lsn, *options: str) -> str:
-    control = pgdata.control(config.data, config.binaries)
-    size = control.segment_bytes if control else 0
-    argv = waldump(config.binaries, config.data, wal.history.timeline, start, wal.end, segment_bytes=size)
-    # pg_waldump exits with an error at the end of the WAL.
-    return run([*argv, *options], timeout=READ_SECONDS, env={"TZ": "UTC"}).stdout
+def measure(config: SiteConfig, *, search: bool = False) -> Extent | Unknown:
+    """Read the end of the WAL from the files, so that what is not replayed yet counts too."""
+    try:
+        found = wal_extent.read(config.data, config.binaries, control(config), search=search)
+    except PghaError:
+        found = None
+    return found or Unknown(f"the end of the WAL of {config.name} cannot be read")
+
+
+def extent(config: SiteConfig, *, search: bool = False) -> Extent:
+    """Return what :func:`measure` finds, to a caller that cannot continue without it."""
+    if isinstance(found := measure(config, search=search), Unknown):
+        raise PghaError(f"Refused: {found.reason}.", next_step="choose another node, or run rebuild_standby.yml")
+    return found
+
+
+def dump(config: SiteConfig, timeline: int, start: Lsn, end: Lsn, *options: str, seconds: float = READ_SECONDS) -> str:
+    """Return the output of pg_waldump, which exits with an error at the end of the WAL."""
+    argv = waldump(config.binaries, config.data, timeline, start, end, segment_bytes=control(config).segment_bytes)
+    return run([*argv, *options], timeout=seconds, env={"TZ": "UTC"}).stdout
+
+
+def commit_from(config: SiteConfig, timeline: int, start: Lsn, end: Lsn) -> Commit | None:
+    """Return the first commit from a position on."""
+    found = _COMMIT.search(dump(config, timeline, start, end, "--rmgr=Transaction", "--limit=100"))
+    return Commit(int(found[2] or found[1]), found[3]) if found else None
 
 
 def last_commit(config: SiteConfig) -> str:
@@ -47,16 +74,16 @@ def last_commit(config: SiteConfig) -> str:
     ends = f"{config.name} has the WAL up to {wal}."
     if wal.last_commit is None:
         return f"{ends} It holds no commit after {wal.searched_from}."
-    found = _COMMIT.search(_dump(config, wal, wal.last_commit, "--limit=1"))
-    what = f"transaction {found[2] or found[1]}, committed at {found[3]} UTC" if found else "a prepared transaction"
+    found = commit_from(config, wal.history.timeline, wal.last_commit, wal.end)
+    what = f"transaction {found.xid}, committed at {found.time} UTC" if found else "a prepared transaction"
     return f"{ends} The last commit received is {what}, at LSN {wal.last_commit}."
 
 
-def has_shutdown_checkpoint(config: SiteConfig, wal: Extent) -> bool:
-    """Return whether the last record is a shutdown checkpoint."""
-    control = pgdata.control(config.data, config.binaries)
-    if control is None:
-        return False
+def shutdown_checkpoint(config: SiteConfig, wal: Extent) -> Lsn | None:
+    """Return where the last record begins, if it is a shutdown checkpoint."""
+    segment = Lsn(wal.end.value - 1).segment_start(control(config).segment_bytes)
     # With archiving, it is the first record of a segment, and the rest of the one before is padding.
-    starts = Lsn(max(wal.end.value - RECORD_BYTES, 0)), Lsn(wal.end.value - 1).segment_start(control.segment_bytes)
-    return any(ends_in_shutdown(_dump(config, wal, start), wal.end) for start in starts)
+    for start in (Lsn(max(wal.end.value - RECORD_BYTES, 0)), segment):
+        if ends_in_shutdown(text := dump(config, wal.history.timeline, start, wal.end), wal.end):
+            return max(Lsn.parse(found[1]) for line in text.splitlines() if (found := RECORD.match(line)))
+    return None

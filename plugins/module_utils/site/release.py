@@ -15,9 +15,10 @@ from ..common.errors import PghaError
 from ..common.site_state import Phase, SiteState
 from ..common.wait import wait_until
 from ..model.site import SITE_PREFIX
-from ..postgres import pgdata, wal_extent
+from ..postgres import pgdata
 from ..postgres.gateway import CHECKPOINT_SECONDS
 from ..postgres.shutdown import Shutdown
+from . import received
 from .config import SiteConfig
 from .managers import STOP_SECONDS, Manager, shut_down
 from .standby import Standby
@@ -51,8 +52,5 @@ def release(config: SiteConfig, state: SiteState, standby: Standby, manager: Man
     manager.stopped()
     if state.superseded:
         return SiteState(Phase.SUPERSEDED, state.term)
-    control = pgdata.control(config.data, config.binaries)
-    extent = wal_extent.read(config.data, config.binaries, control, search=False) if control else None
-    if extent is None:
-        raise PghaError("The end of this node's WAL cannot be read, so the peer could not prove that it has all.")
+    extent = received.extent(config)
     return SiteState(Phase.FOLLOWING, state.term, extent.history.timeline, extent.end.value)

@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import os
+import shutil
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, TextIO
@@ -21,9 +22,10 @@ from ..backup.scratch import Scratch
 from ..backup.staging import move_wal, staged, wal_directory_of
 from ..backup.target import Target
 from ..common.errors import PghaError
+from ..common.progress import ProgressFile
 from ..common.runner import Completed, run
 from ..postgres import pgdata
-from ..postgres.clone import locked, seal, utc_stamp
+from ..postgres.clone import links, locked, seal, utc_stamp
 from ..postgres.model import Lsn
 from ..postgres.pgdata_swap import drop_older, put_in_place, relink
 from ..postgres.wal_files import start_of
@@ -75,7 +77,8 @@ class Repository(PgBackRest):
         for oid, path in links.items():
             relink(scratch.place / "pg_tblspc" / oid, Path(path))
 
-    def _restore(self, origin: Mapping[str, str], log: TextIO) -> str:
+    def _latest(self) -> tuple[BackupConfig, BackupSet, int]:
+        """Return this node's directories, the latest backup, and the timeline to recover along."""
         config = self._config
         places = config.data_directory, config.bin_directory, config.config_directory, config.wal_directory
         own = BackupConfig(self.stanza, *places, tablespaces=config.tablespaces)
@@ -83,14 +86,31 @@ class Repository(PgBackRest):
         backup = planned.backups[0]
         if backup.damaged:
             raise PghaError(f"{backup.label} has pages with bad checksums.", next_step="take a sound backup")
+        return own, backup, planned.timeline
 
-        def progress(text: str) -> None:
-            log.truncate(0)
-            log.write(f"{text}\n")
-            log.flush()
+    def overwrite(self) -> str:
+        """Turn a drill's test copy into the latest backup, fetching only the files that differ. Repeatable."""
+        data, (own, backup, timeline) = self._config.data, self._latest()
+        wal, tablespaces = wal_directory_of(own), tablespace_links(self.manifest(backup))
+        with locked(data) as log:
+            # pgBackRest removes the links that the backup lacks, but not what they lead to.
+            for target in (target for link, target in links(data).items() if link.name not in tablespaces):
+                for directory in pgdata.version_directories(target, pgdata.data_version(data)):
+                    shutil.rmtree(directory)
+            for file in (*wal.glob("[0-9A-F]" * 8 + "*"), *wal.glob("archive_status/*")) if wal else ():
+                file.unlink()
+            words = ["restore", "--delta", f"--set={backup.label}", f"--target-timeline={timeline}", "--type=standby"]
+            self.copy([*words, f"--pg1-path={data}"], f"restoring {backup.label}", ProgressFile(Path(log.name)))
+            if wal:
+                shutil.rmtree(data / "pg_wal")
+                (data / "pg_wal").symlink_to(wal)
+        os.sync()
+        return f"restored the files that differ from {backup.label}"
 
-        with staged(own, self, backup, progress) as scratch:
-            self._restore_files(scratch, backup, planned.timeline)
+    def _restore(self, origin: Mapping[str, str], log: TextIO) -> str:
+        config, (own, backup, timeline) = self._config, self._latest()
+        with staged(own, self, backup, ProgressFile(Path(log.name))) as scratch:
+            self._restore_files(scratch, backup, timeline)
             move_wal(scratch)
         os.sync()
         seal(config.data, origin, wal_directory_of(own))

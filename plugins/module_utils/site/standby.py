@@ -15,7 +15,7 @@ import contextlib
 import shlex
 import signal
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -35,8 +35,10 @@ from ..postgres.pgdata_swap import mark_standby
 from ..postgres.rewind import ALL_WAL
 from ..postgres.shutdown import send_signal
 from ..postgres.switchover import SLOT
+from . import received
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Announcement, term_comment, term_of
+from .receiver import Receiver
 from .survey import Link
 
 UNIT = "pgha-standby.service"
@@ -48,7 +50,8 @@ TIMEOUT = "15s"
 STATE = """
 SELECT NOT pg_is_in_recovery(), coalesce(pg_last_wal_replay_lsn() - '0/0', 0)::bigint,
        coalesce(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0', 0)::bigint,
-       coalesce((SELECT status = 'streaming' FROM pg_stat_wal_receiver), false),
+       coalesce((SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'), ''),
+       coalesce((SELECT max(wait_event) FROM pg_stat_activity WHERE backend_type = 'startup'), ''),
        greatest((SELECT received_tli FROM pg_stat_wal_receiver),
                 (SELECT min_recovery_end_timeline FROM pg_control_recovery()),
                 (SELECT timeline_id FROM pg_control_checkpoint())),
@@ -67,18 +70,27 @@ WHERE NOT active AND slot_type = 'physical' AND (slot_name = ANY (%s::text[]) OR
 class Local:
     """The state of this node's PostgreSQL.
 
+    :ivar received: too low while PostgreSQL itself does not stream, and has WAL left to replay.
+    :ivar sender: the host that it streams from; empty if none.
+    :ivar waits_for: the wait event of its startup process.
     :ivar commit_age: the seconds since the last replayed commit, across both clocks.
     """
 
     primary: bool
     replayed: int
     received: int
-    streaming: bool
+    sender: str
+    waits_for: str
     timeline: int
     commit_age: float | None
     system_identifier: str
     term: int
     announced: str
+
+    @property
+    def streaming(self) -> bool:
+        """Whether it gets WAL from a server."""
+        return bool(self.sender)
 
 
 def _is_overridden(name: str) -> bool:
@@ -92,6 +104,7 @@ class Standby:
         self._config, self._run = config, runner
         self.link = Link({**config.local, "owner": config.owner})
         self.conf = config.file("postgresql.conf")
+        self.receiver = Receiver(config)
 
     def runs(self) -> bool:
         """Return whether there is a postmaster."""
@@ -106,7 +119,8 @@ class Standby:
         except PghaError:
             return None
         values += [term_of(comment), announced or ""]
-        return Local(*values)
+        local = Local(*values)
+        return replace(local, sender=local.sender or self.receiver.sender())
 
     def announcement(self, state: SiteState) -> Announcement:
         """Return what it tells the peer."""
@@ -130,6 +144,9 @@ class Standby:
         }
         if (pgdata.data_version(config.data) or 0) >= 17:
             settings["sync_replication_slots"] = "off"
+        if config.apply_delay_seconds:
+            # A recycled segment could replace one that pg_receivewal has just begun.
+            settings["wal_recycle"] = "off"
         if state.phase is Phase.COPYING:
             settings["wal_keep_size"] = str(ALL_WAL)
         elif peer.kind == REPOSITORY:
@@ -137,6 +154,11 @@ class Standby:
             settings["restore_command"] = shlex.join(get).replace("%", "%%") + ' %f "%p"'
             settings["wal_retrieve_retry_interval"] = "5s"
         return settings
+
+    def stream_login(self, host: str) -> dict[str, Any]:
+        """Return libpq's parameters for the stream from a host."""
+        own = {"application_name": self._config.slot, "options": f"-c wal_sender_timeout={TIMEOUT}"}
+        return {**self._config.peer.login(host), **own, "connect_timeout": 5}
 
     def configure(self, state: SiteState, upstream: str | None = None, *, slot: bool = True) -> None:
         """Write its configuration, and have it reloaded if that has changed.
@@ -146,14 +168,14 @@ class Standby:
         config, own = self._config, self._config.file("upstream.conf")
         texts = {self.conf: auto_conf.assigned("", {**self._settings(state), "include_if_exists": str(own)})}
         if upstream is not None:
-            more: dict[str, Any] = {"application_name": config.slot, "connect_timeout": 5}
-            more["options"] = f"-c wal_sender_timeout={TIMEOUT}"
             wanted = {
-                "primary_conninfo": conninfo(config.peer.login(upstream) | more) if upstream else "",
+                "primary_conninfo": conninfo(self.stream_login(upstream)) if upstream else "",
                 "primary_slot_name": config.slot if upstream and slot else "",
             }
             texts[own] = auto_conf.assigned("", wanted)
         stale = [path for path, text in texts.items() if not path.exists() or path.read_text(encoding="utf-8") != text]
+        if own in stale:
+            self.receiver.stop()
         for path in stale:
             write_atomically(path, texts[path], 0o644)
         if stale and (pid := pgdata.postmaster_pid(config.data)):
@@ -164,18 +186,40 @@ class Standby:
         if (done := self._run(argv, timeout=LONG_SECONDS)).rc != 0:
             raise PghaError(f"{UNIT} did not {verb}.", ran=argv, said=done.stderr)
 
-    def start(self) -> None:
-        """Start it, always as a standby (S2)."""
+    def as_owner(self, program: str, *words: str) -> list[str]:
+        """Return the command that runs one of PostgreSQL's programs on the data directory."""
+        config = self._config
+        switch = ["runuser", "-u", config.owner, "--", "env", "--chdir=/"]
+        return [*switch, str(config.binaries / program), *words, "-D", str(config.data)]
+
+    def lacking_limits(self) -> dict[str, str]:
+        """Return the limits that the source has raised above this node's. A hot standby pauses or fails on them."""
+        lacking = {}
+        for name, needed in received.control(self._config).settings.items():
+            own = self._run(self.as_owner("postgres", "-C", name, "-c", f"config_file={self.conf}"), timeout=60)
+            # A broken configuration fails the start, with its own message.
+            if own.rc == 0 and int(own.stdout) < needed:
+                lacking[name] = str(needed)
+        return lacking
+
+    def prepare(self) -> None:
+        """Make the stopped data directory a standby's (S2) that can replay its WAL."""
         data = self._config.data
-        if pgdata.in_use(data):
-            return
         if pgdata.half_rewound(data) or not pgdata.has_data(data):
             raise PghaError(f"{data} holds no usable data.", next_step="run rebuild_standby.yml")
+        # As if by ALTER SYSTEM, because a cluster manager needs them too when it starts this node as a standby.
+        limits = self.lacking_limits()
         with acting_as(self._config.owner):
             mark_standby(data)
-            auto_conf.replace(data, auto_conf.without(auto_conf.read(data), _is_overridden))
+            auto_conf.replace(data, auto_conf.assigned(auto_conf.without(auto_conf.read(data), _is_overridden), limits))
             for name in ("recovery.signal", "postmaster.pid"):
                 (data / name).unlink(missing_ok=True)
+
+    def start(self) -> None:
+        """Start it, always as a standby."""
+        if pgdata.in_use(self._config.data):
+            return
+        self.prepare()
         self._systemctl("start")
         with contextlib.suppress(PghaError):
             wait_until(self.runs, time.monotonic() + 3, "PostgreSQL has started", 0.02)
@@ -184,6 +228,7 @@ class Standby:
         """Shut it down cleanly."""
         self.link.close()
         self._systemctl("stop")
+        self.receiver.stop()
 
     def log(self) -> str:
         """Return the last errors in its server log."""
@@ -209,7 +254,7 @@ class Standby:
         for name in names:
             self.link.ask(SLOT, name, name)
 
-    def end_recovery(self, state: SiteState) -> None:
+    def end_recovery(self, state: SiteState, **further: str) -> None:
         """Begin a new timeline, record the term in the data, and shut down, all without a client. Repeatable.
 
         Unless the state is ``lossless``, the subscriptions are disabled too.
@@ -226,11 +271,11 @@ class Standby:
             "recovery_min_apply_delay": 0,
             "default_transaction_read_only": "off",
             "exit_on_error": "on",
+            "hot_standby": "off",
             "search_path": "pg_catalog",
         }
-        argv = ["runuser", "-u", config.owner, "--"]
-        argv += ["env", "--chdir=/", str(config.binaries / "postgres"), "--single", "-D", str(data)]
-        argv += [*(word for name, value in settings.items() for word in ("-c", f"{name}={value}")), "postgres"]
+        options = (word for name, value in {**settings, **further}.items() for word in ("-c", f"{name}={value}"))
+        argv = [*self.as_owner("postgres", "--single", *options), "postgres"]
         role = config.peer.user.replace('"', '""')
         comment = f"COMMENT ON ROLE \"{role}\" IS '{term_comment(state.term)}'\n" * (config.peer.kind == CLUSTER)
         script = comment + subscriptions.SCRIPT * (not state.lossless)

@@ -31,7 +31,8 @@ SELECT NOT pg_is_in_recovery(),
        coalesce(current_setting('pgha.site', true), (SELECT max(application_name) FROM pg_stat_activity
                 WHERE usename = 'postgres' AND starts_with(application_name, %s))),
        ARRAY(SELECT slot_name::text FROM pg_replication_slots
-             WHERE slot_type = 'logical' AND NOT temporary AND NOT pg_is_in_recovery() ORDER BY 1)
+             WHERE slot_type = 'logical' AND NOT temporary AND NOT pg_is_in_recovery() ORDER BY 1),
+       EXISTS (SELECT FROM pg_stat_wal_receiver), pg_snapshot_xmax(pg_current_snapshot())::text::bigint
 """
 DROP_UNUSABLE = """
 SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
@@ -85,11 +86,9 @@ class Survey:
             (row,) = self.links[host].ask(STATE, APPLICATION, seconds=PATIENCE_SECONDS)
         except PghaError as error:
             return Answer(host, brief(error))
-        primary, position, identifier, names, bounded, comment, announced, slots = row
-        announcement = Announcement.parse(announced)
-        return Answer(
-            host, "", primary, position or 0, identifier, names, bounded, term_of(comment), announcement, tuple(slots)
-        )
+        primary, position, identifier, names, bounded, comment, announced, slots, receives, next_xid = row
+        more = term_of(comment), Announcement.parse(announced), tuple(slots), receives, next_xid
+        return Answer(host, "", primary, position or 0, identifier, names, bounded, *more)
 
     def answers(self) -> list[Answer]:
         """Query all at once."""

@@ -14,6 +14,7 @@ from ..common.site_state import Phase
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
 from ..model.findings import Finding
+from ..model.site import KEEP_THIS_SITE
 
 _PROMOTING = (Phase.PROMOTING, Phase.FINISHING, Phase.PROMOTED)
 
@@ -48,15 +49,34 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             yield Finding(Code.MANAGER_NOT_RUNNING, message, f"{play('deploy')} -e pgha_thorough=true")
 
 
+def _choice(cluster: ClusterState) -> str:
+    """Name both ways and prefer neither (S8): nothing here tells production's commits from a test's."""
+    play, own, peer, keep = (
+        cluster.config.play,
+        cluster.config.name,
+        source_of(cluster),
+        f"-e pgha_accept={KEEP_THIS_SITE}",
+    )
+    decide = 'decide which site to keep (docs/runbooks/site_lost.md, "Both sites have taken writes")'
+    if cluster.follows:
+        return f"{decide}; to keep {own}: {play('promote_cluster')} {keep}; to keep {peer}: {play('rebuild_standby')}"
+    if any(node.site.rival for node in cluster.nodes):
+        return f"stop the clients of one site at once, and {decide}"
+    return f"{decide}; the status of {peer} has both commands"
+
+
 def action(cluster: ClusterState, node: NodeState, code: Code) -> str:
     """Return what to do about a problem of a node's :class:`..model.site.SiteView`."""
     rebuild, source = cluster.config.play("rebuild_standby", node.name), node.site.source
+    undecided = code is Code.SOURCE_NOT_STREAMING and any(other.site.undecided for other in cluster.nodes)
+    if undecided or code in (Code.SITES_DIVERGED, Code.PEER_ACCEPTS_WRITES):
+        return _choice(cluster)
     if code is Code.SOURCE_NOT_STREAMING and node.site.phase is not Phase.FOLLOWING:
         return rebuild
     return {
         Code.SOURCE_NOT_STREAMING: f"if {source} is lost: docs/runbooks/site_lost.md; or, if it is up: {rebuild}",
         Code.STANDBY_CLUSTER_LAGGING: f"check the bandwidth to {source}, and the load on {node.name}",
-        Code.PEER_ACCEPTS_WRITES: f"stop PostgreSQL on {node.site.rival}: docs/runbooks/site_lost.md",
+        Code.TEST_COPY_HELD: f"to end the drill: {cluster.config.play('drill')}",
     }.get(code, "")
 
 

@@ -18,9 +18,5 @@
     msg: "{{ __common_site_copy.lines }}"
   when: __common_site_copy.lines | length > 0
 
-# The copy may have a postgresql.conf of the source.
-- name: Allow only the cluster manager to start the copy as a primary
-  pgha.cluster.postgres_start_guard:
-    config_directory: "{{ postgresql_config_directory }}"
-    data_directory: "{{ postgresql_data_directory }}"
-    bound: false
+- name: Guard the copy against a start by hand
+  ansible.builtin.import_tasks: guard.yml

@@ -12,6 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import SiteView
 from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import Vitals
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.drill import takeover_plan
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.standby_cluster import (
     PromotionPlan,
     deploy_steps,
@@ -70,6 +71,7 @@ def test_what_the_nodes_have_stored_outranks_the_inventory():
     ("found", "has_peer", "why"),
     [
         (FOLLOWING, False, "names no peer"),
+        (cluster(node("n1", "drill", "stopped"), node("n2")), True, "test copy"),
         (HALF_RELEASED, True, "n2 is following"),
         (cluster(node("n1", "finishing", "stopped"), node("n2")), True, "n1 is finishing"),
     ],
@@ -90,7 +92,7 @@ def test_after_a_disaster_the_node_with_the_most_wal_is_promoted():
 def test_an_unreachable_node_must_be_given_up():
     with pytest.raises(PghaError, match="n2 is unreachable"):
         promotion_plan(cluster(node("n1"), LOST), "", "", DISASTER)
-    assert promotion_plan(cluster(node("n1"), LOST), "", "", [*DISASTER, "node_down"]).halt
+    assert promotion_plan(cluster(node("n1", streaming=False), LOST), "", "", [*DISASTER, "node_down"]).halt
 
 
 @pytest.mark.parametrize(
@@ -132,7 +134,8 @@ def test_the_status_shows_the_lag():
     ("second", "code", "action"),
     [
         (node("n2", streaming=False), "source_not_streaming", "site_lost.md"),
-        (node("n2", "superseded", "stopped"), "source_not_streaming", "rebuild_standby"),
+        (node("n2", "drill", "stopped"), "test_copy_held", "drill"),
+        (node("n2", "superseded", "stopped", contained=True), "source_not_streaming", "rebuild_standby"),
         (node("n2", lag_seconds=301), "standby_cluster_lagging", "bandwidth"),
         (node("n2", "finishing", "stopped"), "promotion_incomplete", "promote_cluster"),
         (replace(node("n2"), manager_running=False), "manager_not_running", "deploy"),
@@ -143,3 +146,42 @@ def test_findings(second, code, action):
     report = as_json(assess(cluster(node("n1", lag_seconds=3700, apply_delay_seconds=3600), second)))
     (finding,) = report["findings"]
     assert (report["state"], finding["code"]) == ("degraded", code) and action in finding["action"]
+
+
+@pytest.mark.parametrize(
+    ("second", "accept", "why"),
+    [
+        (node("n2", received=1), DISASTER, "not down: n2 streams"),
+        (node("n2", role="stopped", streaming=False, received=101), DISASTER, "n2 .* may have more WAL"),
+        (node("n2", streaming=False, received=0), DISASTER, "n2 .* may have more WAL"),
+        (node("n2", streaming=False, diverged="only b has 1 commits"), [], "n2 .* may have commits of its own"),
+        (node("n2", "drill", "stopped"), [], "test copy"),
+        (node("n2", "drill", "stopped"), ["peer_data_loss"], "have not diverged"),
+    ],
+)
+def test_what_the_other_node_shows_can_refuse_a_promotion(second, accept, why):
+    with pytest.raises(PghaError, match=why):
+        promotion_plan(cluster(node("n1", streaming=False), second), "", "", accept)
+
+
+def test_a_test_copy_is_neither_promoted_nor_rebuilt_unasked():
+    found = cluster(node("n1", "drill", "primary", timeline=102), node("n2", streaming=False))
+    assert promotion_plan(found, "", "n1", DISASTER).node == "n2" and to_rebuild(found, "") == ["n2"]
+    assert takeover_plan(assess(found), [], "", hold=False)[0] == "n1"
+
+
+def test_a_drill_needs_another_node_that_follows():
+    assert takeover_plan(assess(FOLLOWING), [], "n2", hold=True)[0] == "n2"
+    with pytest.raises(PghaError, match="n2 gets no WAL"):
+        takeover_plan(assess(cluster(node("n1"), node("n2", streaming=False))), [], "", hold=False)
+    with pytest.raises(PghaError, match="no pgha_drill_faults"):
+        takeover_plan(assess(FOLLOWING), ["kill"], "", hold=False)
+
+
+def test_a_superseded_site_gets_both_ways_and_can_be_kept():
+    found = cluster(node("n1", "superseded", "stopped"), node("n2", "superseded", "stopped", received=101))
+    (step,) = as_json(assess(found))["next"]
+    assert step.startswith("decide which site") and "peer_data_loss" in step and "rebuild_standby" in step
+    assert promotion_plan(found, "", "n1", ["peer_data_loss"]).node == "n2"
+    with pytest.raises(PghaError, match="commits of its own"):
+        promotion_plan(found, "", "", DISASTER)

@@ -8,10 +8,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import site_state
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase, SiteState
-from ansible_collections.pgha.cluster.plugins.module_utils.node import site_view
+from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, Position
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     config,
@@ -28,10 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.site import (
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.site.protocol import Announcement, Answer
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_sites import local_sites
-
-FOREIGN = {"kind": config.POSTGRESQL, "catalog_user": ""}
-INSERT = "INSERT INTO t SELECT generate_series(1, 10)"
+from ansible_collections.pgha.cluster.tests.support.local_sites import FOREIGN, INSERT, local_sites, with_repository
 
 
 @pytest.fixture
@@ -46,17 +42,11 @@ def foreign():
         yield sites
 
 
-def must_follow(a, b):
-    wait_until(lambda: a.view.get("followers") is not None, 30, "the source announces itself")
-    b.copy()
-    wait_until(lambda: b.view.get("streaming"), 30, "it streams")
-
-
 def test_there_and_back_with_an_apply_delay_and_a_failure_after_the_proof(monkeypatch):
     with local_sites() as (a, b):
         b.config = replace(b.config, apply_delay_seconds=3600)
         with a.service(), b.service():
-            must_follow(a, b)
+            b.must_follow(a)
             a.server.sql(INSERT)
             wait_until(lambda: b.view["lag_bytes"] and (b.view["lag_seconds"] or 0) > 1, 30, "it holds them back")
             assert b.server.sql("SELECT count(*) FROM t") == "0"
@@ -80,9 +70,9 @@ def test_there_and_back_with_an_apply_delay_and_a_failure_after_the_proof(monkey
 def test_wal_that_has_not_arrived_blocks_the_promotion(ours, monkeypatch):
     a, b = ours
     with a.service(), b.service():
-        must_follow(a, b)
+        b.must_follow(a)
         elsewhere = Answer("a1", announcement=Announcement("a", 1, 1, "following", Position(2, Lsn(1))))
-        monkeypatch.setattr(promotion.Promotion, "_take_over", lambda _run: [elsewhere])
+        monkeypatch.setattr(promotion.Promotion, "_take_over", lambda *_arguments: [elsewhere])
         with pytest.raises(PghaError, match="the WAL of a1 ends at 0/1 on timeline 2"):
             b.promotion().run([])
         a.server.sql(INSERT)
@@ -93,7 +83,7 @@ def test_wal_that_has_not_arrived_blocks_the_promotion(ours, monkeypatch):
 def test_a_released_source_can_be_promoted_again(ours, monkeypatch):
     a, b = ours
     with a.service(), b.service():
-        must_follow(a, b)
+        b.must_follow(a)
         with monkeypatch.context() as patch:
             patch.setattr(promotion.protocol, "lacking", lambda *_arguments: "it has failed")
             with pytest.raises(PghaError, match="it has failed"):
@@ -116,7 +106,7 @@ def test_a_source_that_crashes_during_its_release_sends_the_rest_as_a_standby(mo
 
         monkeypatch.setattr(a, "let_go", commit_unseen_and_crash)
         with a.service(), b.service():
-            must_follow(a, b)
+            b.must_follow(a)
             b.promotion().run([])
         assert b.server.sql("SELECT count(*), pg_is_in_recovery() FROM t") == "10|f"
 
@@ -124,54 +114,30 @@ def test_a_source_that_crashes_during_its_release_sends_the_rest_as_a_standby(mo
 def test_a_lost_source_is_stopped_when_it_returns_and_rewound():
     with local_sites() as (a, b):
         with a.service(), b.service():
-            must_follow(a, b)
+            b.must_follow(a)
             last = a.server.sql(f"{INSERT}; SELECT pg_current_xact_id()")
             b.must_have(10)
-        b.standby.configure(b.config.state(), "")
-        wait_until(lambda: a.server.sql("SELECT count(*) FROM pg_stat_replication") == "0", 30, "the link is down")
+        b.cut_off()
         a.server.sql(INSERT)
         a.server.kill()
         assert f"The last commit received is transaction {last}, committed at 20" in received.last_commit(b.config)
         for accept in ([], ["source_down"], ["data_loss"]):
             with pytest.raises(PghaError, match="planned promotion is refused"):
                 b.promotion().run(accept)
-        b.promotion().run(promotion.DISASTER)
+        b.promotion().run(DISASTER)
         a.server.start()
         with a.service(), b.service():
             wait_until(lambda: a.phase is Phase.SUPERSEDED, 30, "the old primary is stopped")
             assert not a.standby.runs()
-            assert a.copy()["lines"][0].startswith("rewind")
+            assert a.copy(accept_loss=True)["lines"][0].startswith("rewind")
             a.must_have(10)
         assert list(a.server.directory.glob("primary.pgha-diverged-*/0*")) and b.phase is Phase.PROMOTED
-
-
-@pytest.mark.parametrize("archives", [False, True])
-def test_a_foreign_source_must_have_shut_down_cleanly(foreign, monkeypatch, archives):
-    a, b = foreign
-    with b.service():
-        monkeypatch.setattr(promotion, "_refuses", lambda _host, _port: not a.standby.runs())
-        a.server.sql("ALTER SYSTEM SET archive_command = 'true'")
-        b.copy()
-        assert "archive_command" not in (b.server.data / "postgresql.auto.conf").read_text()
-        a.server.kill()
-        with pytest.raises(PghaError, match="without the source's shutdown checkpoint"):
-            b.promotion().run([])
-        a.server.start(f"archive_mode = {archives}")
-        wait_until(lambda: b.standby.local().streaming, 30, "it streams again")
-
-        def operator(text):
-            if "stop the source now" in text and a.standby.runs():
-                a.server.sql(INSERT)
-                a.server.stop()
-
-        replace(b.promotion(), progress=operator).run([])
-        assert b.server.sql("SELECT count(*), pg_is_in_recovery() FROM t") == "10|f"
 
 
 def test_a_promotion_that_no_playbook_waits_for_is_abandoned(ours):
     a, b = ours
     with a.service(), b.service():
-        must_follow(a, b)
+        b.must_follow(a)
         with pytest.raises(PghaError, match="Not promoted"):
             replace(b.promotion(), attended=lambda: False).run([])
         assert (a.phase, b.phase) == (Phase.MANAGED, Phase.FOLLOWING)
@@ -205,7 +171,7 @@ def test_a_database_that_the_role_cannot_read_is_checked_on_the_copy(foreign):
                 attempt()
         a.server.stop()
         with pytest.raises(PghaError, match="has not confirmed"):
-            b.promotion().run(promotion.DISASTER)
+            b.promotion().run(DISASTER)
 
 
 def test_a_source_that_archives_into_this_clusters_stanza_is_refused(monkeypatch):
@@ -227,16 +193,6 @@ def test_a_slot_is_given_up_when_nothing_limits_it_and_a_manual_promotion_is_sto
         b.must_have(10)
         b.server.sql("SELECT pg_promote(false)")
         wait_until(lambda: b.phase is Phase.SUPERSEDED and not b.standby.runs(), 30, "it is stopped")
-
-
-def test_a_stored_phase_outlasts_the_service(tmp_path):
-    assert site_view.read(tmp_path / "view.json", tmp_path) == {}
-    site_state.write(SiteState(Phase.FOLLOWING), tmp_path)
-    view = site_view.read(tmp_path / "view.json", tmp_path)
-    assert (view["phase"], view["streaming"]) == ("following", False)
-    (tmp_path / site_state.NAME).write_text("{")
-    with pytest.raises(PghaError, match="cannot be read"):
-        site_state.read(tmp_path)
 
 
 def test_a_superseded_primary_is_shut_down_even_if_its_cluster_manager_fails(monkeypatch):
@@ -274,17 +230,8 @@ def test_a_node_without_a_current_state_is_not_ready_to_hand_over(monkeypatch):
 
 
 def test_a_repository_is_followed_and_only_read():
-    with local_sites(kind=config.REPOSITORY, hosts=[], catalog_user="") as (a, b):
-        directory, options = a.server.directory, a.server.directory / "pgbackrest.conf"
-        places = f"repo1-path={directory}/repository\nlock-path={directory}/lock\nlog-level-file=off\nstart-fast=y"
-        own = f"pg1-path={a.server.data}\npg1-socket-path={directory}"
-        options.write_text(f"[global]\n{places}\ncompress-type=lz4\n[a]\n{own}\n")
-        (directory / "reader.conf").write_text(f"[global]\n{places}\n[a]\npg1-path={b.server.data}\n")
-        b.config = replace(b.config, peer=replace(b.config.peer, pgbackrest_config=str(directory / "reader.conf")))
-        pgbackrest = ["/usr/bin/pgbackrest", f"--config={options}", "--stanza=a"]
-        a.server.stop()
-        a.server.start("archive_mode = on", f"archive_command = '{' '.join(pgbackrest)} archive-push %p'")
-        a.server.must(*pgbackrest, "stanza-create")
+    with with_repository() as (a, b, pgbackrest):
+        directory = a.server.directory
         with pytest.raises(PghaError, match="no backup"):
             repository.Repository(b.config).current()
         a.server.must(*pgbackrest, "backup")
@@ -293,6 +240,6 @@ def test_a_repository_is_followed_and_only_read():
             a.server.sql(INSERT, "SELECT pg_switch_wal()")
             a.server.stop()
             files = sorted((directory / "repository").rglob("*"))
-            b.promotion().run(promotion.DISASTER)
+            b.promotion().run(DISASTER)
         assert b.server.sql("SELECT count(*), pg_is_in_recovery() FROM t") == "10|f"
         assert sorted((directory / "repository").rglob("*")) == files

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.site import promotion
+from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
 from ansible_collections.pgha.cluster.plugins.module_utils.site.standby import Standby
 from ansible_collections.pgha.cluster.tests.support.lab import wait_until
 from ansible_collections.pgha.cluster.tests.support.local_publisher import REPORTED, STATE, publisher_of
@@ -30,7 +30,7 @@ def test_a_forced_promotion_disables_and_reports_them_however_often_it_is_interr
         publisher.insert()
         end_recovery = Standby.end_recovery
         for accept, interruption in (
-            (promotion.DISASTER, (Standby, "end_recovery", lambda *_arguments: 1 / 0)),
+            (DISASTER, (Standby, "end_recovery", lambda *_arguments: 1 / 0)),
             ([], (Standby, "end_recovery", lambda *arguments: (end_recovery(*arguments), 1 / 0))),
             ([], (b, "begin", lambda: 1 / 0)),
         ):

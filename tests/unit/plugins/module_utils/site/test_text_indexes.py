@@ -14,7 +14,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
-from ansible_collections.pgha.cluster.plugins.module_utils.site import collations, index_order, promotion, text_indexes
+from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
+from ansible_collections.pgha.cluster.plugins.module_utils.site import collations, index_order, text_indexes
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import POSTGRESQL, REPOSITORY
 from ansible_collections.pgha.cluster.plugins.modules import _site
 from ansible_collections.pgha.cluster.tests.support import busy_postgres
@@ -29,7 +30,7 @@ FROM generate_series(1, 2000) AS n
 INDEX = "CREATE INDEX by_word ON words (word)"
 RELABEL = "UPDATE pg_database SET datcollate = 'en_US.utf8', datcollversion = NULL WHERE datname = current_database()"
 FOUND = "SET enable_seqscan = off; SELECT count((SELECT 1 FROM words WHERE word = w.word)) FROM words AS w"
-ACCEPTED = [*promotion.DISASTER, "collation_mismatch"]
+ACCEPTED = [*DISASTER, "collation_mismatch"]
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -54,7 +55,7 @@ def sites():
 
 
 def deploy(site, *accept):
-    params = {"state": "following", "force": False, "accept": list(accept), "token": "test"}
+    params = {"control_data": "", "state": "following", "force": False, "accept": list(accept), "token": "test"}
     while not (result := _site.work(params, site.config, check=False))["finished"]:
         pass
     assert not result["changed"]
@@ -74,7 +75,7 @@ def test_a_copy_with_a_misordered_index_is_promoted_only_if_that_is_accepted(sit
             attempt()
     stop(a, b)
     with pytest.raises(PghaError, match="cannot be trusted"):
-        b.promotion().run(promotion.DISASTER)
+        b.promotion().run(DISASTER)
     assert "REINDEX INDEX public.by_word" in "".join(b.promotion().run(ACCEPTED))
     assert int(b.server.sql(FOUND)) < 2000
     assert b.server.sql("REINDEX INDEX public.by_word", FOUND) == "2000"
@@ -111,7 +112,7 @@ def test_a_copy_that_is_older_than_the_check_takes_a_deploy_but_no_promotion(sit
     stop(a, b)
     for _before_and_after_a_deploy in range(2):
         with pytest.raises(PghaError, match=r"REINDEX INDEX public\.by_word"):
-            _site.work({"state": "assessed", "accept": promotion.DISASTER}, b.config, check=True)
+            _site.work({"state": "assessed", "control_data": "", "accept": DISASTER}, b.config, check=True)
         assert "by_word is out of order" in deploy(b)
 
 
@@ -124,7 +125,7 @@ def test_a_source_that_sorts_differently_is_refused_whatever_version_it_records(
     assert not b.server.data.exists()
     b.copy(accept_collations=True)
     stop(a, b)
-    assert "REINDEX INDEX public.by_word" in "".join(b.promotion().run(promotion.DISASTER))
+    assert "REINDEX INDEX public.by_word" in "".join(b.promotion().run(DISASTER))
 
 
 def test_databases_that_the_role_cannot_read_and_icu(sites):

@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Rebuilds a lost, damaged or outdated state file of pgha-site from the data directory.
+
+``managed`` is a safe answer for a stopped node that was released, because its cluster manager has recorded that too.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ..common import site_state
+from ..common.site_state import Phase, SiteState
+from ..common.unknown import Unknown
+from ..postgres import pgdata
+from ..postgres.shutdown import text_of
+from .config import CLUSTER, SiteConfig
+from .standby import Standby
+
+
+def repair(config: SiteConfig, standby: Standby) -> str:
+    """Store the state that the last start of PostgreSQL shows, if need be; return what was done."""
+    with config.exclusive():
+        stored = site_state.load(Path(config.state_directory))
+        if isinstance(stored, SiteState) and stored.phase is not Phase.MANAGED:
+            return ""
+        own, pid = f"config_file={standby.conf}", pgdata.postmaster_pid(config.data)
+        runs_here = pid is not None and own in text_of(Path(f"/proc/{pid}/cmdline"))
+        ran_here = pid is None and standby.conf.exists() and own in text_of(config.data / "postmaster.opts")
+        if runs_here or (ran_here and not isinstance(stored, SiteState)):
+            follows = (config.data / "standby.signal").exists()
+            state = SiteState(Phase.FOLLOWING if follows else Phase.SUPERSEDED, unchecked=config.peer.kind != CLUSTER)
+        elif isinstance(stored, Unknown):
+            state = SiteState()
+        else:
+            return ""
+        config.store(state)
+    return f"the state file was lost, damaged or outdated; by its data directory this node is {state.phase}"
