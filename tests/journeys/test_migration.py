@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import time
 
@@ -89,6 +90,37 @@ def test_a_crashed_source_is_not_taken_for_a_stopped_one(sites, source):
     must_follow(sites.standby, sites.primary, source)
 
 
+def test_a_shutdown_that_was_not_watched_needs_the_control_data(sites, source, tmp_path):
+    source.must("systemctl stop postgresql@15-main")
+    assert "has not watched the source shut down" in " ".join(sites.promote().output.split())
+    (saved := tmp_path / "control").write_text(
+        source.must("/usr/lib/postgresql/15/bin/pg_controldata ~postgres/15/main")
+    )
+    assert sites.promote("--check", pgha_source_control_data=str(saved)).rc == 0
+    source.must("systemctl start postgresql@15-main")
+    must_follow(sites.standby, sites.primary, source)
+
+
+def test_a_source_that_refuses_the_login_is_not_down(sites, source):
+    sessions = f"pg_stat_activity WHERE usename = '{plain_source.USER}'"
+    sites.primary.must_sql(
+        source, f"ALTER ROLE {plain_source.USER} NOLOGIN; SELECT pg_terminate_backend(pid) FROM {sessions}"
+    )
+    sites.wait_cut_off()
+    assert "may be a primary" in " ".join(sites.promote(pgha_accept="source_down,data_loss").output.split())
+    sites.primary.must_sql(source, f"ALTER ROLE {plain_source.USER} LOGIN")
+    must_follow(sites.standby, sites.primary, source)
+
+
+def test_the_move_is_rehearsed(sites, source):
+    refused = sites.standby.playbooks.run("drill", "--check", pgha_confirm="")
+    sites.primary.must_sql(
+        source, re.findall(r"GRANT EXECUTE .*? pg_checkpoint TO \w+;", " ".join(refused.output.split()))[0]
+    )
+    assert sites.must_drill()["returned_by"].startswith("rewind")
+    must_follow(sites.standby, sites.primary, source)
+
+
 def test_an_abandoned_promotion_does_not_happen_later(sites, source):
     standby = sites.standby
 
@@ -103,8 +135,7 @@ def test_an_abandoned_promotion_does_not_happen_later(sites, source):
 
 def test_move(sites, source):
     standby = sites.standby
-    # One of the two flags accepts no loss, so this is a planned move.
-    argv = standby.playbooks.argv("promote_cluster", pgha_confirm=standby.cluster_name, pgha_accept="source_down")
+    argv = standby.playbooks.argv("promote_cluster", pgha_confirm=standby.cluster_name)
     output = standby.work / "promotion.log"
     with sites.traffic("migration") as traffic, output.open("w") as log:
         began = time.monotonic()
@@ -129,7 +160,7 @@ def test_the_old_server_is_reported_if_it_is_started_again(sites, source):
     sites.application.stop()
     source.must("systemctl start postgresql@15-main")
     wait_until(lambda: site_of(sites.primary.primary()).get("rival"), 60, "the primary sees it")
-    assert "peer_accepts_writes" in sites.primary.finding_codes()
+    assert {"peer_accepts_writes", "sites_diverged"} <= sites.primary.finding_codes()
     source.must("systemctl stop postgresql@15-main")
     sites.application.resume()
 

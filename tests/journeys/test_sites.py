@@ -72,23 +72,26 @@ def test_it_follows_through_a_failover_of_the_source_while_one_of_its_nodes_is_o
     must_follow(sites.standby, sites.primary)
 
 
-def test_nodes_that_got_more_wal_than_the_sources_standby_rewind_themselves(sites):
+def test_nodes_that_got_a_commit_which_the_source_has_lost_wait_for_the_operator(sites):
     source, followers = sites.primary, sites.standby.servers()
     rule = "table inet test { chain out { type filter hook output priority 0; ip daddr %s tcp sport 5432 drop; }; }"
 
     @contextlib.contextmanager
     def fault(primary):
         primary.must(f"echo '{rule % source.other(primary).addresses['replication']}' | nft -f -")
-        source.must_sql(primary, "SET synchronous_commit = local; CREATE TABLE never_acknowledged ()")
+        source.must_sql(primary, "SET synchronous_commit = local; CREATE TABLE lost ()")
         with faults.power_cut(primary):
             yield
 
     steps.must_fail_over(sites.application, "ahead", fault)
     for server in followers:
-        wait_until(lambda s=server: s.ssh(DIVERGED).stdout, 180, f"{server.name} rewinds")
+        wait_until(lambda s=server: site_of(s).get("diverged"), 180, f"{server.name} waits")
+        assert sites.standby.must_sql(server, "SELECT to_regclass('lost') IS NOT NULL") == "t"
+    sites.standby.playbooks.must("rebuild_standby", pgha_accept="data_loss")
+    assert all(server.must(DIVERGED) for server in followers)
     must_follow(sites.standby, source)
     for server in followers:
-        assert sites.standby.must_sql(server, "SELECT to_regclass('never_acknowledged') IS NULL") == "t"
+        assert sites.standby.must_sql(server, "SELECT to_regclass('lost') IS NULL") == "t"
     for server in (*followers, *source.servers()):
         server.must("rm -rf /var/lib/postgresql/*/main.pgha-diverged-*")
 
@@ -125,6 +128,7 @@ def test_a_lost_site_is_replaced_with_the_stated_commit_and_rewound_when_it_retu
         traffic.wait_writes(time.monotonic(), 60, "the lost site acknowledges commits alone")
         for server in lost.lab:
             outage.enter_context(faults.power_cut(server))
+        sites.wait_cut_off()
         refused = sites.promote()
         assert refused.rc and "pgha_accept=source_down,data_loss" in refused.output
         assert sites.promote(pgha_accept="source_down").rc
@@ -155,7 +159,7 @@ def test_a_lost_site_is_replaced_with_the_stated_commit_and_rewound_when_it_retu
     traffic.check_guarantees(rows, asynchronous=True)
     assert "rebuild_standby" in " ".join(lost.status()["next"])
     application.resume()
-    lost.playbooks.must("rebuild_standby")
+    lost.playbooks.must("rebuild_standby", pgha_accept="data_loss")
     must_follow(lost, sites.primary)
     must_be_standby_cluster(lost)
     assert [server.must(IDENTITY) for server in lost.servers()] == directories

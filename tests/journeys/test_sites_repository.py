@@ -67,6 +67,12 @@ def test_deploy(sites, source):
     must_be_standby_cluster(sites.standby)
 
 
+def test_a_drill_restores_only_what_differs(sites, source):
+    assert "files that differ" in sites.must_drill()["returned_by"]
+    for server in sites.standby.servers():
+        wait_until(lambda s=server: _count(sites, s) == "1000", 300, "it is replayed")
+
+
 def test_an_apply_delay_holds_a_mistake_back(sites, source):
     _declare(sites, source, "1 hour")
     sites.standby.playbooks.must("deploy")

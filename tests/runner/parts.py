@@ -28,6 +28,7 @@ ROTATION = (
     "ordinary_days",
     "whole_life",
     "cloud",
+    "sites_mixed",
 )
 TWO_SITES = ("sites", "sites_pacemaker", "sites_patroni", "sites_repository", "migration")
 JOURNEYS = (*EVERY_RUN, *ROTATION, "etcd_faults", "patroni_etcd", "older_upgrade", *TWO_SITES)

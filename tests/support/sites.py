@@ -8,12 +8,14 @@ from __future__ import annotations
 import contextlib
 import json
 import re
+import tempfile
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import Any
 
-from . import health, wan
+from . import drills, health, wan
 from .application import Application
 from .examples import SHOP, Example, ExampleCluster, on_a_lab
 from .lab import Server, wait_until
@@ -106,6 +108,22 @@ class Sites:
         return self.standby.playbooks.run(
             "promote_cluster", *options, pgha_confirm=self.standby.cluster_name, **variables
         )
+
+    def wait_cut_off(self) -> None:
+        """Wait until the streams from a lost source have timed out, and are no sign of life any more."""
+        for server in self.standby.servers():
+            wait_until(lambda s=server: site_of(s).get("streaming") is False, 90, f"{server.name} gets no WAL")
+
+    def must_drill(self, **variables: Any) -> dict[str, Any]:
+        """Run the drill of the standby cluster, and return its figures. No data directory is replaced."""
+        standby, output = self.standby, tempfile.mkdtemp(prefix="drill-", dir=self.standby.work)
+        directories = [server.must(IDENTITY) for server in standby.servers()]
+        standby.playbooks.must("drill", pgha_confirm=standby.cluster_name, pgha_output_directory=output, **variables)
+        takeover: dict[str, Any] = drills.report_in(Path(output))["takeover"]
+        print(f"drill: {takeover}", flush=True)
+        assert SHOP in takeover["databases"] and takeover["takeover_seconds"] and takeover["lag_bytes"] is not None
+        assert [server.must(IDENTITY) for server in standby.servers()] == directories
+        return takeover
 
     def must_stay_standby_cluster(self, **variables: Any) -> None:
         """Cut the power of the standby cluster's nodes under load, and deploy it with these variables."""
