@@ -67,7 +67,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
 
     def _check(self, found: Mapping[str, Installed | Unknown], path: Path) -> dict[str, Any]:
         hosts, accept = self._members(found), self._value("pgha_config.accept")
-        if (backup := self._value("pgha_config.backup")) and "new_keys" not in accept:
+        # Only a playbook that has validated the inventory applies pgha_backup. It must not block a promotion.
+        validated = self._value("'summary' in pgha_config")
+        if validated and "new_keys" not in accept and (backup := self._value("pgha_config.backup")):
             identity.refuse_another_encryption(hosts, backup["path"], encrypt=backup["encrypt"])
         if path.is_file():
             secrets = secrets_file.with_lineage(secrets_file.as_text(self._value("pgha_secrets")), path)

@@ -52,3 +52,10 @@ def test_every_port_leads_to_the_new_roles(application, entry):
 
 def test_nothing_is_lost_or_damaged(application):
     application.must_be_intact()
+
+
+def test_the_stack_changes_by_a_removal_and_a_deploy(cluster):
+    primary = cluster.primary().name
+    cluster.playbooks.must("remove_cluster", pgha_confirm=cluster.cluster_name)
+    cluster.playbooks.must("deploy", pgha_stack="pacemaker", pgha_primary=primary)
+    upgrades.must_refuse(cluster, "pgha_stack is vote, but db1 was deployed with pacemaker", "deploy")

@@ -27,6 +27,10 @@ def test_another_identity_is_refused_by_name(cluster, variable, value):
     upgrades.must_refuse(cluster, f"{variable} is {value}, but db1 was deployed with", "deploy", **{variable: value})
 
 
+def test_the_repository_keeps_its_encryption(cluster):
+    upgrades.must_refuse(cluster, "pgha_backup.encrypt is false", "deploy", pgha_backup={"repository": "host"})
+
+
 def test_the_upgrade_restarts_nothing_and_keeps_the_status_json(application, example):
     upgrades.must_upgrade(application, example)
 
