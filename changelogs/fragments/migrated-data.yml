@@ -31,3 +31,5 @@ bugfixes:
   - >-
     promote_cluster, failover, restore - logical subscriptions continued after lost commits, and skipped their rows. They are now disabled
     and reported.
+  - >-
+    promote_cluster - on PostgreSQL 17 and later, every promotion failed with "Recovery could not be ended", after the source had stopped.

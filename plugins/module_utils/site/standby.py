@@ -271,6 +271,7 @@ class Standby:
             "recovery_min_apply_delay": 0,
             "default_transaction_read_only": "off",
             "exit_on_error": "on",
+            # From PostgreSQL 17 on, single-user mode also fails as a hot standby: "sinval slot is already in use".
             "hot_standby": "off",
             "search_path": "pg_catalog",
         }
