@@ -12,11 +12,12 @@ from __future__ import annotations
 
 import enum
 import json
-from dataclasses import asdict, dataclass, fields
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from .errors import PghaError
 from .files import write_atomically
+from .stored import read_object, typed_like
 from .unknown import Unknown
 
 DIRECTORY = Path("/var/lib/pgha-site")
@@ -79,17 +80,12 @@ class SiteState:
 def load(directory: Path) -> SiteState | Unknown | None:
     """Return the content of the file; None without one."""
     path = directory / NAME
-    try:
-        data = json.loads(path.read_text(encoding="utf-8"))
-        known = {one.name: data.get(one.name, one.default) for one in fields(SiteState)} | {
-            "phase": Phase(data["phase"])
-        }
-    except FileNotFoundError:
+    if not path.exists():
         return None
-    except (OSError, ValueError, KeyError, AttributeError) as error:
-        return Unknown(f"{path} cannot be read: {error}")
-    wrong = [one.name for one in fields(SiteState) if type(known[one.name]) is not type(one.default)]
-    return Unknown(f"{path} cannot be read: {wrong[0]} has the wrong type") if wrong else SiteState(**known)
+    if isinstance(values := read_object(path), Unknown):
+        return values
+    phase = next((phase for phase in Phase if phase == values.get("phase")), None)
+    return typed_like(SiteState(), {**asdict(SiteState()), **values, "phase": phase}, path)
 
 
 def read(directory: Path | None = None) -> SiteState:
