@@ -106,14 +106,15 @@ class Node:
         else:
             # The only standby needs no election. One that still receives WAL has a primary that it cannot hear of.
             receives = self._clock() - self._advanced_at < 0.2 and not o.own.candidate
-            needed = decide.changes_term(o) or (elects and not receives and not election.is_elected(o))
+            unopposed = election.is_elected(o) and not decide.is_bound_by_vote(o)
+            needed = decide.changes_term(o) or (elects and not receives and not unopposed)
         if not needed or self._state not in (Postgres.STOPPED, Postgres.STANDBY) or not o.config.term:
             return o
         # In this order: the end counts only if it was measured after the last WAL had arrived.
         detached = self._is_detached()
         key = (self.postmaster, self._changed_at, detached, o.record.follows)
         if isinstance(system := self.monitor.system_identifier(), Unknown):
-            return o
+            return replace(o, own=replace(o.own, detached=detached))
         end = self.monitor.end_of_wal(self.row, key)
         o = replace(o, own=replace(o.own, end=end, detached=detached, system=system))
         if decide.changes_term(o) and detached and decide.fits(o) is None:

@@ -107,7 +107,8 @@ def _learn(o: Observation) -> Record:
 
 def advance(o: Observation) -> Record:
     """Return the next record; the same one if there is nothing to do."""
-    o = replace(o, own=replace(o.own, record=_learn(o)))
+    if (learned := _learn(o)) is not o.record:
+        o = replace(o, own=replace(o.own, record=learned))
     record, postgres = o.record, o.own.postgres
     if postgres is Postgres.PRIMARY:
         if not may_be_primary(record, o.name) or record.data is Data.REBUILT:

@@ -70,9 +70,9 @@ def comparable_position(o: Observation, other: Report) -> tuple[int, int] | None
 
 
 def is_covered(o: Observation, voter: Report) -> bool:
-    """Return whether this node has all of a voter's WAL, and the voter can confirm no more."""
+    """Return whether this node has all of a voter's WAL."""
     mine, theirs = o.own.position, comparable_position(o, voter)
-    return voter.detached and mine is not None and theirs is not None and theirs <= mine
+    return mine is not None and theirs is not None and theirs <= mine
 
 
 def can_supply(o: Observation, other: Report) -> bool:
@@ -102,6 +102,18 @@ def first_quorums(o: Observation) -> tuple[Quorum, ...]:
     )
 
 
+def _without_unaware_standbys(o: Observation, electors: AbstractSet[str]) -> tuple[Quorum, ...]:
+    """Return the first quorums, behind one without the standbys that may still have this node as their upstream.
+
+    Those would confirm commits of a term that their record does not know of, and then lose an election to a node that
+    lacks them. They join when they follow the new term.
+    """
+    quorums, old = first_quorums(o), o.config
+    elsewhere = () if old.primary == o.name else (old.primary, *old.admitted)
+    voters = tuple(name for name in quorums[0].voters if name in (*electors, *elsewhere))
+    return tuple(dict.fromkeys((replace(quorums[0], voters=voters), *quorums)))
+
+
 def _as_primary(record: Record, config: Configuration) -> Record:
     term = config.term
     return replace(
@@ -116,7 +128,7 @@ def _won(o: Observation, electors: AbstractSet[str]) -> Record:
     config = Configuration(
         record.term,
         primary=o.name,
-        quorums=first_quorums(o),
+        quorums=_without_unaware_standbys(o, electors),
         parent=o.own.position[0] if o.own.position else record.last_followed,
         lossy_term=record.term if lossy else old.lossy_term,
     )
@@ -164,13 +176,19 @@ def _with_ballot(o: Observation) -> Record:
     return replace(record, term=max(one.term for one in (record, *others)) + 1, vote=o.name)
 
 
+def _has_stopped_streaming(o: Observation, voter: Report) -> bool:
+    """Return whether a voter can confirm no commit, of the old term or the new one, that its report does not show."""
+    # With two nodes there is no third that its report could mislead, and release 0.3.0 does not always tell.
+    return voter.detached or (len(o.policy.nodes) == 2 and o.config.primary == o.name)
+
+
 def campaign(o: Observation) -> Record:
     """Return the record of a candidate after its next step."""
     if has_won(o):
         known = all(_knows_result(o, elector) for elector in o.record.electors)
         return replace(o.record, electors=()) if known else o.record
     o = replace(o, own=replace(o.own, record=_with_ballot(o)))
-    votes = _votes(o)
+    votes = [one for one in _votes(o) if _has_stopped_streaming(o, one)]
     voted, covered = {one.name for one in votes}, {one.name for one in votes if is_covered(o, one)}
     if not is_elected(o, voted, covered) or (donor(o) and o.candidate_for < CATCH_UP_SECONDS):
         return o.record
@@ -189,7 +207,9 @@ def vote(o: Observation) -> Record:
     record = replace(
         o.record, promises={name: term for name, term in o.record.promises.items() if _is_open(o, name, term)}
     )
-    if record.electors or (record.vote == o.name and record.term > o.config.term):
+    # The voters may elect another node meanwhile, so a win does not keep until the next request to promote.
+    unused = has_won(o) and o.config.quorums != (ALONE,)
+    if unused or record.electors or (record.vote == o.name and record.term > o.config.term):
         # Its own promotion was given up, which releases its voters.
         return replace(record, term=record.term + 1, vote="", electors=())
     ballots = [

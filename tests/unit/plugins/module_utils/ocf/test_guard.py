@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""pgha-guard on two real PostgreSQL servers. Only the tools of Pacemaker and Corosync are replaced."""
+"""pgha-guard on real PostgreSQL servers. Only the tools of Pacemaker and Corosync are replaced."""
 
 import os
 import select
@@ -32,12 +32,13 @@ NAMES = ("n1", "n2")
 class Pair:
     """Each server has its own directory and socket, which stands for its address."""
 
-    def __init__(self, first, tmp_path):
+    def __init__(self, first, tmp_path, names=NAMES):
+        self.names = names
         self.reports, self.parted, self.inquorate, self.resets = {}, False, set(), []
         self.attributes, self.outdated = {}, {}
         self.hanging, self.skipped = set(), 0
         self.servers, self.settings, self.instances = {}, {}, {}
-        for name in NAMES:
+        for name in self.names:
             home = first.directory / name
             first.must("/bin/mkdir", home)
             first.must("pg_basebackup", "-D", home / "primary", "-c", "fast", "--no-sync")
@@ -46,7 +47,7 @@ class Pair:
                 kind: str(tmp_path / f"{name}-{kind}")
                 for kind in ("record_directory", "run_directory", "timeouts_file")
             }
-            addresses = {one: str(first.directory / one) for one in NAMES}
+            addresses = {one: str(first.directory / one) for one in self.names}
             self.settings[name] = Settings(
                 name, str(first.bin), addresses, tolerance=600, conninfo="user=postgres", **places
             )
@@ -54,20 +55,24 @@ class Pair:
             self.instances[name] = Instance(
                 str(data), f"{data}/postgresql.conf", f"{home}/log", "5432", str(home), str(home)
             )
-        # The second is a copy of the first, as after a clone.
-        first.must("/bin/sh", "-c", "rm -r n2/primary && cp -a n1/primary n2/")
+        # The others are copies of the first, as after a clone.
+        for name in names[1:]:
+            first.must("/bin/sh", "-c", f"rm -r {name}/primary && cp -a n1/primary {name}/")
         Store(self.settings["n1"]).update(lambda record: election.forced(record, "n1", 0))
-        self.guards = {name: self.guard(name) for name in NAMES}
-        for name in NAMES:
+        self.guards = {name: self.guard(name) for name in self.names}
+        for name in self.names:
             self.resource(name).start()
         self.promote("n1")
         self.first_record = self.record_file("n1").read_text()
-        self.until(lambda: self.record("n2").config.admitted, "the standby is admitted")
+        self.until(self.is_redundant, "the standbys are admitted")
+
+    def is_redundant(self):
+        return all(len(self.record(name).config.admitted) == len(self.names) - 1 for name in self.names)
 
     def tools(self, name):
         def answer(argv, **options):
             words = " ".join(argv)
-            members = (name,) if self.parted else NAMES
+            members = (name,) if self.parted else self.names
             if (name, argv[0]) in self.hanging:
                 raise PghaError("timed out")
             if argv[0] == "reboot":
@@ -82,7 +87,7 @@ class Pair:
                 seen = [text for one, text in known.items() if one == name or not self.parted]
                 return Completed(0, "".join(f'value="{text}"\n' for text in seen), "")
             elif argv[0] == "cibadmin":
-                nodes = "".join(f'<node id="{one}" uname="{one}"/>' for one in NAMES)
+                nodes = "".join(f'<node id="{one}" uname="{one}"/>' for one in self.names)
                 states = "".join(f'<node_state id="{one}" in_ccm="1" crmd="1"/>' for one in members)
                 return Completed(
                     0, f"<cib><configuration><nodes>{nodes}</nodes></configuration><status>{states}</status></cib>", ""
@@ -228,6 +233,23 @@ def test_a_primary_whose_record_is_damaged_removed_or_older_stays_synchronous(pa
         assert file.read_text() not in ("", pair.first_record)
     pair.resource("n1").demote()
     pair.promote("n2")
+
+
+def test_a_standby_that_missed_the_restart_of_its_primary_confirms_no_commit(tmp_path):
+    """It reconnects by itself. Its record would date those commits to the old term, so an election would drop them."""
+    with local_postgres() as first:
+        trio = Pair(first, tmp_path, (*NAMES, "n3"))
+        unaware = trio.guards.pop("n3")
+        trio.resource("n1").stop()
+        trio.resource("n1").start()
+        trio.promote("n1")
+        state = "SELECT sync_state FROM pg_stat_replication WHERE application_name = 'n3' AND state = 'streaming'"
+        trio.until(lambda: trio.record("n1").config.admitted and trio.servers["n1"].sql(state), "both stream")
+        assert trio.servers["n1"].sql(state) == "async"
+        trio.guards["n3"] = unaware
+        # Its WAL is past the start of the term, so it asks the primary for the timeline history.
+        trio.until(trio.is_redundant, "it is admitted")
+        assert trio.servers["n1"].sql(state) == "quorum"
 
 
 def test_an_unreadable_history_or_control_file_is_unknown(pair):
