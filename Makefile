@@ -143,7 +143,6 @@ types: venv ## mypy, strict, on the source
 
 # One more than the cores, because many tests wait for a process.
 WORKERS ?= $(shell echo $$(($$(nproc) + 1)))
-test-all: export PGHA_HISTORIES ?= 500
 
 .PHONY: unit
 unit: venv programs ## Unit tests (WORKERS=number)

@@ -66,7 +66,7 @@ files:
   /usr/lib/pgha/releases: the collection's Python code, one directory per version
   /usr/lib/pgha/current: a symlink to the active version
   /var/lib/pgha/PGSQL.lock: marks a primary, or a former one that must be rebuilt (`pacemaker`)
-  /var/lib/pgha-guard/record.json: the term and the vote of the resource agent (`pacemaker`)
+  /var/lib/pgha-guard/record.json: the term and the vote of the resource agent (`pacemaker`), with a copy in `/run/pgha-guard`
   /var/lib/pgha-agent/record.json: the state file of `pgha-agent`, with the current term; `/run/pgha-agent` has a copy
   /var/lib/pgha-node: the event log, and the attempts of the automatic rejoin
   /var/lib/pgha-backup: the last check of the repository, and the last verification
