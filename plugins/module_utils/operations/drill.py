@@ -74,6 +74,10 @@ def takeover_plan(status: Status, faults: Sequence[str], target: str, *, hold: b
     if status.health is not Health.OK or not status.redundant:
         found = "; ".join(problems(status.findings)) or "no other node would keep following"
         raise PghaError(f"The drill is refused: {found}. {UNCHANGED}", next_step=SEE_STATUS)
+    # The services of release 0.3.0 do not report this, and would fail on the phase of a drill.
+    if unproven := [node.name for node in cluster.nodes if not node.site.contained]:
+        message = f"The drill is refused: pgha-site on {unproven[0]} has not compared its WAL with the source's."
+        raise PghaError(message, next_step=f"run the deploy playbook, which updates it. {UNCHANGED}")
     node = promotion_plan(cluster, target, "", ()).node
     others = " and ".join(other.name for other in cluster.others(node))
     return node, [f"{node} becomes a writable test copy without a network, and {others} will keep following.", end]

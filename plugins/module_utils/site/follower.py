@@ -219,7 +219,7 @@ class Follower:
 
     def _view(self, state: SiteState, local: Local | None) -> SiteView:
         timeline, end = self._position(local)
-        found = self._divergence
+        found = None if self._config.peer.kind == REPOSITORY and state.phase is Phase.FOLLOWING else self._divergence
         return SiteView(
             state.phase,
             self._config.peer.name,

@@ -31,6 +31,7 @@ DISASTER = ["source_down", "data_loss"]
 def node(name, phase="following", role="standby", verified=False, **view):
     view = {
         "streaming": phase == "following",
+        "contained": phase == "following",
         "timeline": 1,
         "received": 100,
         "lag_bytes": 2048,
@@ -174,6 +175,8 @@ def test_a_drill_needs_another_node_that_follows():
     assert takeover_plan(assess(FOLLOWING), [], "n2", hold=True)[0] == "n2"
     with pytest.raises(PghaError, match="n2 gets no WAL"):
         takeover_plan(assess(cluster(node("n1"), node("n2", streaming=False))), [], "", hold=False)
+    with pytest.raises(PghaError, match="n2 has not compared"):
+        takeover_plan(assess(cluster(node("n1"), node("n2", contained=False))), [], "", hold=False)
     with pytest.raises(PghaError, match="no pgha_drill_faults"):
         takeover_plan(assess(FOLLOWING), ["kill"], "", hold=False)
 
