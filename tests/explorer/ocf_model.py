@@ -337,7 +337,9 @@ class Cluster:
         known = agreed and all(
             other.report and self.records[other.record].data is Data.COMPLETE for other in world.nodes
         )
-        heard = known and not (world.off or world.isolated or world.unwritable)
+        config = self.records[node.record].config
+        named = node.name in (config.primary, *config.admitted)
+        heard = known and named and not (world.off or world.isolated or world.unwritable)
         for record in dict.fromkeys(earlier.record for earlier in past):
             older = node._replace(record=record)
             if fault is Fault.REVERTED_UNSEEN:

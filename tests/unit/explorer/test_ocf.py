@@ -187,6 +187,12 @@ RULES = {
         "newest.primary == o.name",
         "False",
     ),
+    "a standby notices that its record is older": (
+        only(3, Fault.STOP, Fault.REVERTED, repairs=1),
+        decide._learn,
+        "o.name in newest.admitted",
+        "False",
+    ),
     "a diverged standby does not follow": (
         only(3, Fault.STOP, commits=2, repairs=1),
         decide.fits,

@@ -97,8 +97,8 @@ def _learn(o: Observation) -> Record:
     newest = max((one.record.config for one in o.others.values()), key=lambda one: one.version, default=o.config)
     if newest.version <= o.config.version:
         return record
-    if newest.primary == o.name:
-        # It stored that configuration before it announced it, so its record has been replaced by an older one.
+    if newest.primary == o.name or (o.name in newest.admitted and record.last_followed < newest.term):
+        # It stored that term before it led or followed it, so its record has been replaced by an older one.
         record = replace(record, data=Data.NEW)
     if newest.term > record.term:
         record = replace(record, term=newest.term, vote="")
