@@ -222,6 +222,7 @@ class Cluster:
             if node.agent is None or "clock" in node.broken:
                 nodes.append(_has_read(node, NOTHING))
                 continue
+            # pylint: disable-next=arguments-out-of-order
             contact = hears(node, peer) and hears(peer, node) and node.read > NOTHING and peer.read > NOTHING
             # A client cancels a commit that has waited for a whole period, and sees it succeed.
             cancelled = (

@@ -103,7 +103,7 @@ class AgentModel:
         self._cluster, self._strict = Cluster(configuration), configuration.strict
         places = (kind.partition(" on ") for kind in kinds or faults_of(configuration))
         self._kinds = {
-            kind: (NAMES.index(name),) if name else (0,) if kind in SYMMETRIC else (0, 1) for kind, _, name in places
+            kind: (NAMES.index(name),) if name else (0,) if kind in SYMMETRIC else (0, 1) for kind, _at, name in places
         }
         self._next = functools.cache(self._usual_step)
         self._settled: dict[World, Event] = {}
@@ -244,7 +244,7 @@ class AgentModel:
             if acknowledges(node, peer):
                 return (
                     "two nodes accept writes"
-                    if acknowledges(peer, node)
+                    if acknowledges(peer, node)  # pylint: disable=arguments-out-of-order
                     else "the primary lacks an acknowledged commit"
                 )
             if node.record.eligible and peer.broken != TRIAL and self._problem(self._without_peer(world, side)):

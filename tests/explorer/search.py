@@ -137,7 +137,7 @@ def mutated(function: Callable[..., Any], old: str, new: str) -> Iterator[None]:
         raise ValueError(f"{old!r} occurs {source.count(old)} times in {function.__qualname__}")
     changed = "\n" * (original.co_firstlineno - 1) + textwrap.dedent(source.replace(old, new))
     module = compile(changed, original.co_filename, "exec", __future__.annotations.compiler_flag)
-    function.__code__ = next(
+    (function.__code__,) = (
         code for code in module.co_consts if isinstance(code, CodeType) and code.co_name == original.co_name
     )
     try:

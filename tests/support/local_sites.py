@@ -185,7 +185,7 @@ def local_sites(**peer: Any) -> Iterator[tuple[LocalSite, LocalSite]]:
 @contextlib.contextmanager
 def foreign_on_tcp(*settings: str) -> Iterator[tuple[LocalSite, LocalSite, str]]:
     """Provide a foreign source on a loopback address of its own, the empty ``b``, and the source's listen_addresses."""
-    address = "127." + ".".join(str(1 + secrets.randbelow(254)) for _ in range(3))
+    address = "127." + ".".join(str(1 + secrets.randbelow(254)) for _octet in range(3))
     with local_sites(**FOREIGN, hosts=[address]) as (a, b):
         a.server.stop()
         a.server.start(listen := f"listen_addresses = '{address}'", *settings)

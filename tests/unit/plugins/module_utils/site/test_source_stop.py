@@ -1,6 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """What counts as proof that a source has stopped, and as a sign of life, with real PostgreSQL."""
 
 from __future__ import annotations
@@ -117,7 +118,7 @@ def test_a_source_without_a_free_connection_is_alive_and_so_is_one_that_streams(
     with foreign_on_tcp("max_connections = 8") as (a, b, _listen), contextlib.ExitStack() as clients:
         with b.service():
             b.copy()
-        for _ in range(5):
+        for _client in range(5):
             clients.callback(gateway.Session(**a.server.login).close)
         with pytest.raises(PghaError, match=r"not down: PostgreSQL on .* replies"):
             b.promotion().run(DISASTER)

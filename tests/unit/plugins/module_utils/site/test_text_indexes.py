@@ -1,6 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """Copies of a source that sorts text differently, or does not say how. Indexes are built under C, and relabelled."""
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# pylint: disable=used-before-assignment  # it misses a tuple that an earlier item of the same `with` has bound
 """What is read from a real source, and what is said of what cannot be read."""
 
 from __future__ import annotations
