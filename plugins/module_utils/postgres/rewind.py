@@ -291,7 +291,7 @@ class Rewinder:
         if control.state not in CLEAN_SHUTDOWN:
             self.recover()
         common = self._common_wal(control, history, divergence)
-        if promoted_at is None or gateway.checkpoint_timeline(dict(self.login)) != history.timeline:
+        if promoted_at is None or self._needs_checkpoint(history, divergence.lsn, control.segment_bytes):
             gateway.checkpoint(dict(self.login))
         kept = self.keep_diverged(control, divergence, stamp)
         self._keep_logs(kept)
@@ -311,6 +311,12 @@ class Rewinder:
         journal.unlink()
         sync(self.data.parent)
         return {"copied_bytes": cost, "diverged_wal": str(kept), "progress_file": progress.name, **warnings_in(said)}
+
+    def _needs_checkpoint(self, history: History, divergence: Lsn, segment_bytes: int) -> bool:
+        """Spare a busy primary. An idle one may never write the record after which the rewound data is consistent."""
+        flushed = gateway.flushed(dict(self.login))
+        idle = flushed in (divergence, flushed.segment_start(segment_bytes))
+        return idle or gateway.checkpoint_timeline(dict(self.login)) != history.timeline
 
     def _run(self, journal: Path, stamp: str, progress: TextIO) -> None:
         """Run pg_rewind, and again after a failed connection. It prints the size before it changes a file."""

@@ -112,7 +112,9 @@ def test_a_drill_that_was_interrupted_or_cannot_commit_has_failed_and_is_undone(
             drill(b)
         assert "interrupted" in drill(b, hold=True).problem
         must_be_undone(a, b, 10)
-        assert "already exists" in drill(b, hold=True).problem
+        # The source is idle at the start of a segment, as after archive_timeout.
+        record = drill(b, hold=True)
+        assert "already exists" in record.problem and "clone" not in record.returned_by
         must_be_undone(a, b, 20)
 
 
