@@ -27,6 +27,7 @@ from ..common.files import sync
 from ..common.identity import acting_as
 from ..common.wait import wait_until
 from ..postgres.clone import conninfo
+from ..postgres.session import options, pinned
 from ..postgres.shutdown import send_signal, text_of
 from ..postgres.wal_files import is_written, last_written, segment_name
 from . import received
@@ -82,7 +83,8 @@ class Receiver:
                 partial.hardlink_to(segment)
             else:
                 partial.touch(0o600)
-        argv = [str(config.binaries / "pg_receivewal"), "--directory=.", f"--dbname={conninfo({**login, **KEEPALIVE})}"]
+        login = {**login, **KEEPALIVE, "options": f"{options(pinned())} {login['options']}"}
+        argv = [str(config.binaries / "pg_receivewal"), "--directory=.", f"--dbname={conninfo(login)}"]
         argv += ["--no-loop", "--no-password", "--synchronous", "--status-interval=3", *[f"--slot={slot}"] * bool(slot)]
         owner = pwd.getpwnam(config.owner)
         user: dict[str, Any] = {"user": owner.pw_uid, "group": owner.pw_gid, "extra_groups": []}

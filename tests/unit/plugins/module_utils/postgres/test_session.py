@@ -117,6 +117,7 @@ PYTHON = {
         "postgres/rewind.py",
         "postgres/privileges.py",
         "postgres/verification.py",
+        "site/receiver.py",
     ),
 }
 """Patterns that open a session, and the files that may contain them."""
