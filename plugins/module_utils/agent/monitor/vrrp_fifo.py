@@ -66,6 +66,9 @@ class VrrpFifo:
 
         :raises OSError: they cannot be written.
         """
+        # First, so that a failed write leaves no outdated state.
+        for name in dict(found):
+            (self._directory / f"{LAST}{name}").unlink(missing_ok=True)
         for name, state in dict(found).items():
             write(self._directory / f"{LAST}{name}", state + "\n")
 

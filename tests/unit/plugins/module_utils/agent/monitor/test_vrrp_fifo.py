@@ -102,3 +102,13 @@ def test_the_last_state_is_the_one_that_was_written_last(
         notices.keep(told)
         assert told == changes
         assert dict(notices.last()) == dict(changes)
+
+
+def test_a_state_that_could_not_be_saved_is_unknown_after_a_restart(tmp_path, monkeypatch) -> None:
+    fifo = VrrpFifo(tmp_path)
+    fifo.keep([("write", "MASTER"), ("watch", "MASTER")])
+    monkeypatch.setattr(f"{VrrpFifo.__module__}.write", lambda _path, text: Path("/dev/full").write_text(text))
+    with pytest.raises(OSError, match="No space"):
+        fifo.keep([("write", "BACKUP"), ("watch", "BACKUP")])
+    fifo.close()
+    assert fifo.last() == []
