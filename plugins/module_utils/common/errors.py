@@ -11,6 +11,8 @@ from __future__ import annotations
 
 from typing import Any
 
+UNCHANGED = "Nothing was changed."
+
 
 class PghaError(Exception):
     """A refusal or a failure that the operator has to act on.

@@ -13,7 +13,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Iterable, Mapping
 
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
 from ..common.unknown import Unknown
 from ..inventory.certificates import is_key_of, is_ours, pem_certificates
 from ..stacks.installed import AUTHORITY, Installed
@@ -24,10 +24,9 @@ REQUIRED = (*PASSWORDS, "corosync_key", AUTHORITY, AUTHORITY_KEY)
 REPLACES = "replaces"
 """The key of the secrets file with the fingerprints of all earlier passwords. It tells a newer file from an older."""
 
-_UNCHANGED = "Nothing was changed."
 _FIND_THE_FILE = (
     "copy the current file from the controller that last deployed this cluster. If it is lost, rebuild it with "
-    f"recover_secrets.yml. See docs/guides/secrets.md. {_UNCHANGED}"
+    f"recover_secrets.yml. See docs/guides/secrets.md. {UNCHANGED}"
 )
 
 Hosts = Mapping[str, Installed]
@@ -55,7 +54,7 @@ def known(hosts: Mapping[str, Installed | Unknown]) -> dict[str, Installed]:
     if unread and not any(host.identity and host.secrets for host in read.values()):
         raise PghaError(
             f"It is unknown which cluster and which secrets these hosts have ({'; '.join(unread)}).",
-            next_step=f"make a node reachable and its files readable, and run this again. {_UNCHANGED}",
+            next_step=f"make a node reachable and its files readable, and run this again. {UNCHANGED}",
         )
     return read
 
@@ -72,12 +71,12 @@ def refuse_another_identity(hosts: Hosts, wanted: Mapping[str, str]) -> None:
                     f"{variable} is {value}, but {name} was deployed with {found}. A deploy cannot change that.",
                     next_step=f"check the address of {name}, or set {variable} back to {found}. To change it, move to "
                     "a standby cluster on new servers, or run remove_cluster.yml with the old value and then deploy "
-                    f"with the new one: see docs/guides/deploy.md. {_UNCHANGED}",
+                    f"with the new one: see docs/guides/deploy.md. {UNCHANGED}",
                 )
         if (found := host.identity.get("inventory_hostname", name)) != name:
             raise PghaError(
                 f"The host {name} was deployed as the node {found}, and nodes cannot be renamed.",
-                next_step=f"correct its name or its address in the inventory. {_UNCHANGED}",
+                next_step=f"correct its name or its address in the inventory. {UNCHANGED}",
             )
 
 
@@ -88,7 +87,7 @@ def refuse_another_encryption(hosts: Hosts, repository: str, *, encrypt: bool) -
             raise PghaError(
                 f"pgha_backup.encrypt is {str(encrypt).lower()}, but {name} uses the repository {repository} "
                 f"{'without' if encrypt else 'with'} encryption. Its backups would become unreadable.",
-                next_step=f"set it back, or start a new repository with another pgha_backup.path. {_UNCHANGED}",
+                next_step=f"set it back, or start a new repository with another pgha_backup.path. {UNCHANGED}",
             )
 
 
@@ -143,7 +142,7 @@ def _disagreement(name: str, values: Mapping[str, list[tuple[str, str]]]) -> Pgh
     return PghaError(
         f"The hosts disagree about {name}: {' versus '.join(map(_places, values.values()))}.",
         next_step="find out which hosts have the cluster's own value, and run this again with "
-        f"-e pgha_recover_from=<those hosts>. {_UNCHANGED}",
+        f"-e pgha_recover_from=<those hosts>. {UNCHANGED}",
     )
 
 
@@ -169,11 +168,11 @@ def recovered(
     if not held or (encrypt and "backup_key" not in held):
         raise PghaError(
             f"No host has {'the key of the encrypted backup repository' if held else 'any secret of this cluster'}.",
-            next_step=f"check pgha_cluster_name, pgha_backup and the hosts, or find a copy of the file. {_UNCHANGED}",
+            next_step=f"check pgha_cluster_name, pgha_backup and the hosts, or find a copy of the file. {UNCHANGED}",
         )
     authorities, own = _authorities(held.pop(AUTHORITY, {})), pem_certificates(fresh[AUTHORITY])
     if shared and not set(authorities) & set(own):
-        raise PghaError(f"The file in pgha_recover_with belongs to neither site of this cluster. {_UNCHANGED}")
+        raise PghaError(f"The file in pgha_recover_with belongs to neither site of this cluster. {UNCHANGED}")
     # The old authority stays trusted, so that no certificate in use has to change.
     secrets = {**fresh, AUTHORITY: "".join(dict.fromkeys([*own, *authorities]))}
     replaced, taken = set(fresh.get(REPLACES, "").split()), []

@@ -11,14 +11,13 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
 from ..common.site_state import Phase
 from ..model.cluster import ClusterState, NodeState
 from ..model.site import KEEP_THIS_SITE, accepts_loss
 from .data_plan import Action, Step
 from .reasons import SEE_STATUS, no_such_node
 
-UNCHANGED = "Nothing was changed."
 _BEGUN = (Phase.FINISHING, Phase.PROMOTED)
 
 

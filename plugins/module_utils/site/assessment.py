@@ -10,15 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
+from ..common.site_state import Phase
 from ..model.site import DISASTER, accepts_loss
 from ..postgres.model import Lsn
 from . import protocol, received, source_stop, text_indexes
 from .config import CLUSTER, POSTGRESQL, REPOSITORY, SiteConfig
 from .protocol import Answer
 from .standby import Local
-
-UNCHANGED = "Nothing was changed."
 
 
 def refuse_living(config: SiteConfig, answers: Sequence[Answer], sender: str) -> None:
@@ -63,7 +62,11 @@ def _refusal(config: SiteConfig, answers: Sequence[Answer], local: Local, why: s
 
 def of_data(config: SiteConfig, accept: Collection[str]) -> list[str]:
     """Refuse a copy that this node may not run correctly; return what the operator has accepted."""
-    if config.state().unchecked:
+    state = config.state()
+    if state.phase is Phase.SUPERSEDED:
+        # Its own cluster has run the data, or an interrupted promotion has checked it.
+        return []
+    if state.unchecked:
         raise PghaError(
             f"The deploy has not confirmed that {config.name} can run this data.",
             next_step=f"run the deploy playbook, which names what is missing. {UNCHANGED}",

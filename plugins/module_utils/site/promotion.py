@@ -74,10 +74,13 @@ class Promotion:
 
         :raises PghaError: a precondition fails.
         """
+        return self._plan(accept) + assessment.of_data(self.config, accept)
+
+    def _plan(self, accept: Collection[str]) -> list[str]:
         if KEEP_THIS_SITE in accept:
             return assessment.of_diverged(self.config, self.survey.answers(), accept)
-        local, accepted = self.local(), assessment.of_data(self.config, accept)
-        return assessment.of_follower(self.config, self.survey.answers(), local, accept, self.control_data) + accepted
+        local = self.local()
+        return assessment.of_follower(self.config, self.survey.answers(), local, accept, self.control_data)
 
     def _wait(self, blocker: Callable[[], str], seconds: float, *, begun: bool = False) -> None:
         """Wait until there is no blocker. The time starts again whenever its text changes."""
@@ -243,10 +246,9 @@ class Promotion:
             try:
                 # The last line of an abandoned run asks the operator to stop the source.
                 self.progress("checking the source")
-                self.assess(accept)
-                lines = (
-                    self._keep_this_site(accept) if keeps else assessment.of_data(config, accept) + self._prove(accept)
-                )
+                self._plan(accept)
+                lines = assessment.of_data(config, accept)
+                lines += self._keep_this_site(accept) if keeps else self._prove(accept)
             finally:
                 self.survey.close()
                 with config.locked() as left:

@@ -18,7 +18,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
 from ..common.files import write_atomically
 from ..common.unknown import Unknown
 from ..postgres.gateway import Session
@@ -181,10 +181,16 @@ def before_promotion(config: SiteConfig, accept: Collection[str]) -> list[str]:
     :raises PghaError: an index is in doubt, and that is not accepted.
     """
     record = _record(config)
-    doubts = list(_doubts(config, record))
+    try:
+        doubts = list(_doubts(config, record))
+    except PghaError as error:
+        if RISK in accept:
+            return ["The text indexes are unchecked. After the promotion, before clients connect: REINDEX DATABASE."]
+        step = f"see why with the status playbook; or {ACCEPT}. {UNCHANGED}"
+        raise PghaError(_refusal(config, [error.message]), said=error.said, next_step=step) from error
     record.accepted += [doubt.key for doubt in doubts if RISK in accept]
     failures, warnings = _judge(doubts, record, lambda _use: "no deploy has found its indexes in order")
     if failures:
         scan = "run the deploy playbook with -e pgha_thorough=true, which checks them"
-        raise PghaError(_refusal(config, failures), next_step=f"{scan}; or {ACCEPT}. Nothing was changed.")
+        raise PghaError(_refusal(config, failures), next_step=f"{scan}; or {ACCEPT}. {UNCHANGED}")
     return warnings

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
-from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
+from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER, KEEP_THIS_SITE
 from ansible_collections.pgha.cluster.plugins.module_utils.site import collations, index_order, text_indexes
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import POSTGRESQL, REPOSITORY
 from ansible_collections.pgha.cluster.plugins.modules import _site
@@ -80,6 +80,21 @@ def test_a_copy_with_a_misordered_index_is_promoted_only_if_that_is_accepted(sit
     assert "REINDEX INDEX public.by_word" in "".join(b.promotion().run(ACCEPTED))
     assert int(b.server.sql(FOUND)) < 2000
     assert b.server.sql("REINDEX INDEX public.by_word", FOUND) == "2000"
+
+
+@pytest.mark.parametrize("running", [True, False])
+def test_keeping_this_site_does_not_skip_the_check(running):
+    with local_sites(kind=POSTGRESQL, catalog_user="") as (a, b):
+        with b.service():
+            b.copy()
+            a.server.sql(WORDS, INDEX, RELABEL, "INSERT INTO t VALUES (1)")
+            b.must_have(1)
+            stop(a, b)
+        if not running:
+            b.standby.stop()
+        with pytest.raises(PghaError, match="cannot be trusted"):
+            b.promotion().run([KEEP_THIS_SITE, *DISASTER])
+        assert "REINDEX" in "".join(b.promotion().run([KEEP_THIS_SITE, *ACCEPTED]))
 
 
 def test_a_scan_counts_only_for_its_data_and_for_what_it_can_check(sites):
