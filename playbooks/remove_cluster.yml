@@ -38,6 +38,7 @@
           {{ groups['pgha_database'] | map('extract', hostvars) | selectattr('__pgha_journal.stat.exists', 'defined')
           | selectattr('__pgha_journal.stat.exists') | map(attribute='inventory_hostname') }}
         lost: "{{ pgha_config.lost }}"
+        accept: "{{ pgha_config.accept }}"
       register: __pgha_dissolve
 
     - name: Show the plan

@@ -26,6 +26,11 @@ options:
     description: An unreachable node that the operator has given up.
     type: str
     default: ""
+  accept:
+    description: With V(data_loss), a cluster whose data is on a disk is removed if its service is stopped.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -36,7 +41,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 primary:
-  description: The node that stays; empty in a standby cluster.
+  description: The node that stays; empty if none does.
   returned: success
   type: str
 standbys:
@@ -63,7 +68,7 @@ from ..module_utils.stacks.registry import read_discovered
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
     cluster = read_discovered(params["servers"])
-    primary = survivor(cluster, params["begun"], params["lost"])
+    primary = survivor(cluster, params["begun"], params["lost"], params["accept"])
     standbys = [node.name for node in cluster.others(primary) if node.reached]
     lines = [
         f"{primary} restarts once, and is then a plain PostgreSQL that starts at boot.",
@@ -71,7 +76,8 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         f"The VIPs and the proxies stop: clients have to connect to the address of {primary}.",
         "There is no more failover, WAL archiving or backup. No data directory and no backup is deleted.",
     ]
-    lines = lines if primary else [*lines[1:-2], "The cluster no longer follows its source. No data is deleted."]
+    ends = "follows its source" if cluster.follows else "mounts its disk"
+    lines = lines if primary else [*lines[1:-2], f"The cluster no longer {ends}. No data is deleted."]
     return {"changed": False, "primary": primary, "standbys": standbys, "lines": lines}
 
 
@@ -79,6 +85,7 @@ ARGUMENTS: dict[str, Any] = {
     "servers": {"type": "list", "elements": "dict", "required": True},
     "begun": {"type": "list", "elements": "str", "default": []},
     "lost": {"type": "str", "default": ""},
+    "accept": {"type": "list", "elements": "str", "default": []},
 }
 
 

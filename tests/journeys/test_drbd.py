@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""example_drbd with a busy application: a switchover, a crash and a power cut."""
+"""example_drbd with a busy application: a switchover, a crash, a power cut, and the loss of both disks."""
 
 from ansible_collections.pgha.cluster.tests.support import steps
 from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
@@ -28,3 +28,15 @@ def test_power_cut(application):
 
 def test_nothing_is_lost_or_damaged(application):
     application.must_be_intact()
+
+
+def test_a_cluster_that_has_lost_both_disks_starts_again(cluster):
+    primary = cluster.primary()
+    nodes, lost = (primary, cluster.other(primary)), {"pgha_confirm": cluster.cluster_name, "pgha_accept": "data_loss"}
+    disks = [node.must("drbdadm sh-ll-dev pgha") for node in nodes]
+    primary.must("crm --wait resource stop service")
+    cluster.playbooks.must("remove_cluster", **lost)
+    for node, disk in zip(nodes, disks, strict=True):
+        node.must(f"blkdiscard --force --zeroout {disk}")
+    cluster.playbooks.must("deploy")
+    assert cluster.sql(cluster.primary(), "SELECT pg_is_in_recovery()") == "f"

@@ -711,14 +711,24 @@ _RUN = {
             "data_damaged": "A node with known damage becomes the primary.",
             "proxy_outage": "The only proxy host reboots.",
             "data_loss": "The latest commits may be lost: in a drill in `async` mode, when a standby cluster is "
-            "promoted without its source, or when a diverged site is rewound and not moved aside.",
+            "promoted without its source, when a diverged site is rewound and not moved aside, or when a stopped "
+            "`drbd` cluster is removed.",
             "source_down": "The source of a standby cluster is down, and stays down during the promotion.",
             "node_down": "An unreachable node of a standby cluster is powered off, or a broken one is given up.",
             "peer_data_loss": "Both sites have taken writes, and this one is kept.",
             "collation_mismatch": "An upgrade or a copy proceeds although text indexes have other collation rules.",
             "subscription_reset": "After an upgrade from before 17, subscriptions must copy their tables again.",
         },
-        playbooks=("deploy", "switchover", "rolling_restart", "drill", "upgrade", "promote_cluster", "rebuild_standby"),
+        playbooks=(
+            "deploy",
+            "switchover",
+            "rolling_restart",
+            "drill",
+            "upgrade",
+            "promote_cluster",
+            "rebuild_standby",
+            "remove_cluster",
+        ),
     ),
     "accept_loss": Variable(
         "str",

@@ -41,7 +41,7 @@ MANAGERS = (
 """Whatever may start PostgreSQL."""
 ON_NODES = (
     "pgha-health", "pgha-watch", "pgha-guard", "corosync-qdevice", "corosync", "sbd", "pgha-boot-delay",
-    "prometheus-hacluster-exporter",
+    "pgha-disk-watch", "prometheus-hacluster-exporter",
 )  # fmt: skip
 PROXIES = ("pgha-pgpool", "pgha-pgbouncer", "pgha-haproxy")
 MANAGER_STATE = (
@@ -187,6 +187,8 @@ class Removal:
             *map(Path, CREDENTIALS_AND_HOLDS * node),
             # pgha-guard would restore its record from the copy there.
             *[Path("/run/pgha-guard")] * node,
+            # pgha-disk-watch would take a new disk without this node's key for a fencing.
+            *[Path("/run/pgha-disk-watch")] * node,
         ):
             if path.exists():
                 (shutil.rmtree if path.is_dir() else Path.unlink)(path)

@@ -12,10 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
 from ..model.cluster import ClusterState, NodeState
-
-UNCHANGED = "Nothing was changed."
 
 
 def _interrupted(cluster: ClusterState, begun: Collection[str]) -> NodeState | None:
@@ -26,14 +24,15 @@ def _interrupted(cluster: ClusterState, begun: Collection[str]) -> NodeState | N
     return None if any(other.service.running for other in cluster.others(node.name)) else node
 
 
-def survivor(cluster: ClusterState, begun: Collection[str], lost: str) -> str:
-    """Return the node that becomes a plain PostgreSQL; none does in a standby cluster.
+def survivor(cluster: ClusterState, begun: Collection[str], lost: str, accept: Collection[str] = ()) -> str:
+    """Return the node that becomes a plain PostgreSQL; none does in a standby cluster, or if the disk is given up.
 
     :param begun: the nodes with the journal of a removal.
     :param lost: an unreachable node that the operator has given up.
     :raises PghaError: a precondition fails.
     """
-    if not cluster.capabilities.streaming:
+    on_disk = not cluster.capabilities.streaming
+    if on_disk and ("data_loss" not in accept or any(node.service.running for node in cluster.nodes)):
         raise PghaError(
             "The removal is refused: the data is on a disk that only the cluster manager mounts.",
             next_step=f"see docs/guides/removing.md. {UNCHANGED}",
@@ -43,7 +42,7 @@ def survivor(cluster: ClusterState, begun: Collection[str], lost: str) -> str:
             f"The removal is refused: {away[0]} is unreachable. If it returns, it may fence the primary.",
             next_step=f"bring it back; or, if it will never be started again, add -e pgha_lost={away[0]}. {UNCHANGED}",
         )
-    if cluster.follows:
+    if cluster.follows or on_disk:
         return ""
     node = cluster.primary if len(cluster.primaries) == 1 else _interrupted(cluster, begun)
     if node is None:

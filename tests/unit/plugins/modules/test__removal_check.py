@@ -52,3 +52,15 @@ def test_the_primary_stays_or_the_one_that_an_interrupted_run_has_stopped(found,
 def test_a_node_that_may_lack_a_commit_never_stays(found, begun, refusal):
     with pytest.raises(PghaError, match=refusal):
         survivor(found, begun, "")
+
+
+def test_a_disk_is_given_up_only_on_request_and_while_no_node_runs_on_it():
+    stopped = cluster("stopped", "stopped", stack="drbd")
+    assert survivor(stopped, [], "", ["data_loss"]) == ""
+    for found, accept in [
+        (stopped, []),
+        (cluster("primary", "stopped", stack="drbd"), ["data_loss"]),
+        (cluster("", "stopped", stack="drbd"), ["data_loss"]),
+    ]:
+        with pytest.raises(PghaError, match="refused"):
+            survivor(found, [], "", accept)
