@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 import testinfra
 from ansible_collections.pgha.cluster.tests.runner import plugin
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.snapshot import can_save
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
+from ansible_collections.pgha.cluster.tests.support.servers.snapshot import can_save
 from testinfra.host import Host
 
 FAULT_LOGS: list[FaultLog] = []

@@ -24,8 +24,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema impo
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
 from ansible_collections.pgha.cluster.plugins.module_utils.node import cli as node_cli
-from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
-from ansible_collections.pgha.cluster.plugins.module_utils.node.events import Kind
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import metrics
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring.events import Kind
 from ansible_collections.pgha.cluster.plugins.modules import cluster_drill_report, cluster_status
 
 ROOT = Path(__file__).resolve().parents[1]

@@ -22,8 +22,8 @@ from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 
 from ..module_utils.common.files import write_atomically
-from ..module_utils.common.redaction import MASK, SECRET_NAME, redacted
-from ..module_utils.common.spellings import structured
+from ..module_utils.common.text.redaction import MASK, SECRET_NAME, redacted
+from ..module_utils.common.text.spellings import structured
 from ..plugin_utils.variable_references import is_ours
 
 ARGUMENTS = {

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.common.releases import pack, read_sources
+from ..module_utils.common.deploy.releases import pack, read_sources
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.inventory.backup_layout import backup_layout
+from ..module_utils.inventory.backup.layout import backup_layout
 
 
 class FilterModule:

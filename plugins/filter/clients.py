@@ -9,11 +9,11 @@ import contextlib
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..module_utils.inventory import proxy_access as access
-from ..module_utils.inventory import proxy_layout
-from ..module_utils.inventory.certificates import alternative_names, own_certificate
+from ..module_utils.inventory.postgresql.certificates import alternative_names, own_certificate
+from ..module_utils.inventory.proxy import access
+from ..module_utils.inventory.proxy import layout as proxy_layout
 from ..module_utils.inventory.variables import canonical
-from ..module_utils.postgres.hba_file import entries
+from ..module_utils.postgres.config.hba_file import entries
 from ..module_utils.proxy import pgbouncer
 from ..module_utils.proxy.pgpool import pool_passwd
 from ..plugin_utils.controller_files import read_text

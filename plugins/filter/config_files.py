@@ -11,10 +11,10 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.common.endpoint import endpoint
 from ..module_utils.common.errors import PghaError
+from ..module_utils.common.text.endpoint import endpoint
 from ..module_utils.corosync.render import sections
-from ..module_utils.postgres import conf_file, hba_file
+from ..module_utils.postgres.config import conf_file, hba_file
 
 
 def hba_entries(written: Any) -> dict[str, list[str]]:

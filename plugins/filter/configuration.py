@@ -20,13 +20,16 @@ from ansible.errors import AnsibleUndefinedVariable
 from jinja2 import Undefined, pass_context
 from jinja2.runtime import Context
 
-from ..module_utils.inventory import etcd_layout, monitoring_layout, proxy_layout, site_layout
-from ..module_utils.inventory.certificates import authority
-from ..module_utils.inventory.layout_rules import layout_problems
-from ..module_utils.inventory.ports import ports
+from ..module_utils.inventory.failover import etcd_layout
+from ..module_utils.inventory.network import monitoring_layout
+from ..module_utils.inventory.network.ports import ports
+from ..module_utils.inventory.postgresql.certificates import authority
+from ..module_utils.inventory.postgresql.layout_rules import layout_problems
+from ..module_utils.inventory.proxy import layout as proxy_layout
 from ..module_utils.inventory.schema import PREFIX, VARIABLES
+from ..module_utils.inventory.site import layout as site_layout
 from ..module_utils.inventory.topology import known_ids, numbered, servers_of
-from ..module_utils.postgres.packages import for_version
+from ..module_utils.postgres.config.packages import for_version
 from ..plugin_utils.controller_files import read_text
 from . import clients, inventory, stacks, timeouts
 from .variables import normalise_or_default

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ..module_utils.inventory.nfs_exports import primitives
+from ..module_utils.inventory.service.nfs_exports import primitives
 
 
 class FilterModule:

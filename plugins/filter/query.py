@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ..module_utils.common.status_query import query
+from ..module_utils.common.text.status_query import query
 from ..plugin_utils.filter_errors import filter_errors
 
 

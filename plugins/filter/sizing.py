@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..module_utils.postgres.sizing import CONNECTIONS, cluster_settings
+from ..module_utils.postgres.config.sizing import CONNECTIONS, cluster_settings
 
 
 def sized_settings(

@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from ..module_utils.common import spellings
+from ..module_utils.common.text import spellings
 from ..module_utils.node.config import EXPORTER_PORTS
 from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
 from ..module_utils.stacks.registry import stack_named

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleFilterError
 from ..module_utils.common.agent_timing import stored_timing
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.timeouts import derive, tolerance_of
-from ..module_utils.inventory.timeout_rules import explicit_of
+from ..module_utils.inventory.failover.timeout_rules import explicit_of
 from ..module_utils.stacks.registry import stack_named
 from ..plugin_utils.filter_errors import filter_errors
 

@@ -79,11 +79,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common import host_probes as probes
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import Runner, run
+from ..module_utils.common.system import host_probes as probes
 from ..module_utils.fencing import trial
-from ..module_utils.postgres import locales
+from ..module_utils.postgres.config import locales
 
 
 def work(params: dict[str, Any], scratch: str, runner: Runner) -> dict[str, Any]:

@@ -45,9 +45,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common import os_updates
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import Runner, run
+from ..module_utils.common.system import os_updates
 
 
 def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:

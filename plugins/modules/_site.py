@@ -86,13 +86,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common import detached
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.progress import ProgressFile, last_line
-from ..module_utils.common.site_state import Phase
 from ..module_utils.model.site import SiteView
-from ..module_utils.node import site_view
+from ..module_utils.node.state import site_view
 from ..module_utils.postgres import pgdata
+from ..module_utils.runtime import detached
+from ..module_utils.runtime.progress import ProgressFile, last_line
+from ..module_utils.runtime.site_state import Phase
 from ..module_utils.site import config as site_config
 from ..module_utils.site import text_indexes
 from ..module_utils.site.config import SiteConfig

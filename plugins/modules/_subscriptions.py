@@ -52,10 +52,10 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common import detached
 from ..module_utils.common.boundary import finish
-from ..module_utils.postgres import subscriptions
+from ..module_utils.postgres.contents import subscriptions
 from ..module_utils.postgres.gateway import SUPERUSER
+from ..module_utils.runtime import detached
 
 WATCH_SECONDS = 900.0
 """After a failover that has failed, a much later promotion is not this one."""

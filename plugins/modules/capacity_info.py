@@ -53,7 +53,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.postgres.sizing import parse
+from ..module_utils.postgres.config.sizing import parse
 
 LIMITS = (Path("/sys/fs/cgroup/memory.max"), Path("/sys/fs/cgroup/memory/memory.limit_in_bytes"))
 """Of cgroups v2 and v1, as a container sees its own."""

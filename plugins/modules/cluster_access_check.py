@@ -57,8 +57,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.inventory.proxy_access import TITLES, bypasses, rules_of
-from ..module_utils.postgres.hba_file import Entry
+from ..module_utils.inventory.proxy.access import TITLES, bypasses, rules_of
+from ..module_utils.postgres.config.hba_file import Entry
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:

@@ -70,7 +70,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.inventory.restore_target import restore_target
+from ..module_utils.inventory.backup.restore_target import restore_target
 from ..module_utils.operations.backup import backup_node, restore_order, verify_node
 from ..module_utils.stacks.registry import read_discovered
 

@@ -65,8 +65,8 @@ from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.ip import HAS_NETADDR
-from ..module_utils.common.redaction import without
+from ..module_utils.common.text.ip import HAS_NETADDR
+from ..module_utils.common.text.redaction import without
 from ..module_utils.inventory import validation
 from ..module_utils.inventory.variables import canonical, canonical_server, conflicting_prefixes
 from ..module_utils.model.inventory import Problem, mapping

@@ -81,7 +81,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.deploy_phases import PHASES, needs_facts, ordered
+from ..module_utils.common.deploy.phases import PHASES, needs_facts, ordered
 from ..module_utils.operations.deploy import reasons_for_full_run
 from ..module_utils.stacks.registry import read_discovered
 

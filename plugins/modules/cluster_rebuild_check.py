@@ -66,7 +66,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.verdict import judge, safe
-from ..module_utils.inventory.parsing import NO_RATE, clone_rate
+from ..module_utils.inventory.postgresql.parsing import NO_RATE, clone_rate
 from ..module_utils.model.cluster import NodeState
 from ..module_utils.operations.reasons import NAME_TARGET
 from ..module_utils.operations.rebuild_standby import chosen, has_shared_disk, needed, rebuild_verdict

@@ -80,7 +80,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.systemd import (
+from ..module_utils.common.system.systemd import (
     RELOADED,
     RESTARTED,
     START_SECONDS,

@@ -106,14 +106,14 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common import host
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.deploy_record import CIB_PREFIX, PRIVILEGES, SERVICES, compare, digest, files
+from ..module_utils.common.deploy.record import CIB_PREFIX, PRIVILEGES, SERVICES, compare, digest, files
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.files import write_atomically
 from ..module_utils.common.runner import Runner, run
+from ..module_utils.common.system import host
 from ..module_utils.pacemaker import cib_sections
-from ..module_utils.postgres import privileges
+from ..module_utils.postgres.contents import privileges
 
 TIMEOUT_SECONDS = 30.0
 

@@ -49,8 +49,8 @@ from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.drill.traffic import NAME
 from ..module_utils.node import config
-from ..module_utils.node.service import PostgresProbe
-from ..module_utils.node.snapshot import PRIMARY
+from ..module_utils.node.state.service import PostgresProbe
+from ..module_utils.node.state.snapshot import PRIMARY
 from ..module_utils.postgres import session
 from ..module_utils.postgres.gateway import CHECKPOINT_SECONDS, SUPERUSER, Session
 

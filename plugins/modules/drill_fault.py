@@ -57,10 +57,11 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.systemd import show
+from ..module_utils.common.system.systemd import show
 from ..module_utils.common.wait import wait_until
 from ..module_utils.drill.faults import ISOLATION_SECONDS, STALL_SHARE
-from ..module_utils.node import config, snapshot
+from ..module_utils.node import config
+from ..module_utils.node.state import snapshot
 from ..module_utils.postgres import pgdata
 
 NOTICE_SECONDS = 30.0

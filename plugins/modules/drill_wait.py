@@ -73,9 +73,11 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.wait import poll_until
-from ..module_utils.node import config, events, nagios, snapshot
+from ..module_utils.node import config
+from ..module_utils.node.monitoring import events, nagios
 from ..module_utils.node.rejoin.plan import WAITING
-from ..module_utils.node.snapshot import Snapshot
+from ..module_utils.node.state import snapshot
+from ..module_utils.node.state.snapshot import Snapshot
 
 POLL_SECONDS = 0.2
 

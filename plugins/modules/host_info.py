@@ -110,11 +110,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common import host
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.systemd import RELOADED, newer_than, read_unit, steps_of
+from ..module_utils.common.system import host
+from ..module_utils.common.system.systemd import RELOADED, newer_than, read_unit, steps_of
 
 SECONDS = 60
 LINKS = Path("/run/systemd/netif/links")

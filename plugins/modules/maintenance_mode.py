@@ -51,7 +51,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
 from ..module_utils.node.config import NodeConfig
-from ..module_utils.node.manager import Manager, manager_of
+from ..module_utils.node.managers.base import Manager, manager_of
 
 
 def work(manager: Manager, *, enabled: bool, check_mode: bool) -> dict[str, Any]:

@@ -54,7 +54,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.releases import ROOT, Releases, digest, unpack
+from ..module_utils.common.deploy.releases import ROOT, Releases, digest, unpack
 
 
 def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:

@@ -83,7 +83,7 @@ progress_file:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.postgres.standby import ARGUMENTS, work
+from ..module_utils.postgres.rebuild.standby import ARGUMENTS, work
 
 
 def main() -> None:

@@ -60,7 +60,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.postgres import grants
+from ..module_utils.postgres.contents import grants
 from ..module_utils.postgres.gateway import SUPERUSER, Session
 
 QUERY_SECONDS = 60.0

@@ -47,7 +47,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.postgres import locales
+from ..module_utils.postgres.config import locales
 
 
 def work(params: dict[str, Any], runner: Runner, *, check_mode: bool) -> dict[str, Any]:

@@ -150,7 +150,7 @@ from ..module_utils.backup.config import load
 from ..module_utils.backup.standby_copy import from_repository
 from ..module_utils.common.boundary import finish
 from ..module_utils.node.catch_up import archive_of
-from ..module_utils.postgres.standby import ARGUMENTS, work
+from ..module_utils.postgres.rebuild.standby import ARGUMENTS, work
 
 
 def main() -> None:

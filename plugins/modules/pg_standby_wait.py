@@ -67,7 +67,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.postgres.gateway import SUPERUSER
-from ..module_utils.postgres.standby_progress import follow, poll
+from ..module_utils.postgres.rebuild.standby_progress import follow, poll
 
 
 def work(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -89,9 +89,10 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.backup.config import is_configured
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.users import as_owner
-from ..module_utils.node import config, snapshot
-from ..module_utils.node.manager import manager_of
+from ..module_utils.common.system.users import as_owner
+from ..module_utils.node import config
+from ..module_utils.node.managers.base import manager_of
+from ..module_utils.node.state import snapshot
 from ..module_utils.upgrade import catalogs, preflight, steps
 from ..module_utils.upgrade.places import JOURNAL, Places
 

@@ -90,13 +90,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common import detached
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.progress import ProgressFile, last_line
+from ..module_utils.postgres.contents.verification import Verification
 from ..module_utils.postgres.gateway import SUPERUSER
 from ..module_utils.postgres.pgdata import beside
-from ..module_utils.postgres.verification import Verification
+from ..module_utils.runtime import detached
+from ..module_utils.runtime.progress import ProgressFile, last_line
 
 WAIT_SECONDS = 10.0
 

@@ -62,7 +62,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.postgres.start_guard import PERMIT, PROGRAM, StartGuard
+from ..module_utils.postgres.config.start_guard import PERMIT, PROGRAM, StartGuard
 
 
 def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:

@@ -52,7 +52,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.postgres.hba_file import host_entries_in
+from ..module_utils.postgres.config.hba_file import host_entries_in
 from ..module_utils.proxy import installed
 
 

@@ -163,14 +163,15 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.systemd import show
+from ..module_utils.common.system.systemd import show
 from ..module_utils.fencing import watchdog
-from ..module_utils.node import config, snapshot
-from ..module_utils.node.backup_watch import local_state
-from ..module_utils.node.inspection import inspect
+from ..module_utils.node import config
+from ..module_utils.node.monitoring.backup_watch import local_state
+from ..module_utils.node.state import snapshot
+from ..module_utils.node.state.inspection import inspect
 from ..module_utils.ocf.operator import last_synchronous_standby
 from ..module_utils.postgres import info as postgres
-from ..module_utils.postgres import pgdata_layout
+from ..module_utils.postgres.rebuild import pgdata_layout
 from ..module_utils.stacks import drift, fence_probe, managers
 from ..module_utils.stacks.systemd_service import PROPERTIES, service_of
 from ..module_utils.storage.drbd import state as drbd

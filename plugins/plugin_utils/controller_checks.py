@@ -16,9 +16,9 @@ from typing import Any
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.status_query import QUOTING
-from ..module_utils.inventory.certificates import authority, own_certificate
-from ..module_utils.inventory.config_files import SERIALISERS, check_config_files
+from ..module_utils.common.text.status_query import QUOTING
+from ..module_utils.inventory.postgresql.certificates import authority, own_certificate
+from ..module_utils.inventory.postgresql.config_files import SERIALISERS, check_config_files
 from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
 from ..module_utils.inventory.validation import CHECKED

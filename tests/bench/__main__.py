@@ -21,9 +21,9 @@ from ansible_collections.pgha.cluster.tests.bench import disk, raw
 from ansible_collections.pgha.cluster.tests.bench.cost import costs
 from ansible_collections.pgha.cluster.tests.bench.figures import HEADING, Row
 from ansible_collections.pgha.cluster.tests.bench.outage import FAULTS, outage
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.stacks import Agents, Drbd, Stack
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import Agents, Drbd, Stack
 
 ROLES = ("primary", "standby")
 PACEMAKER_TARGETS = ("1.5", "8.0", "3.5", "0.3")

@@ -12,9 +12,9 @@ from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import HEADING, Row, listed
-from ansible_collections.pgha.cluster.tests.support.backups import pgbackrest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server
+from ansible_collections.pgha.cluster.tests.support.servers.backups import pgbackrest
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 SCALE_PER_GIGABYTE = 68
 PREVIOUS_RELEASE = "cd /etc/apt && sed -n '1s/trixie/bookworm/p' sources.list >sources.list.d/previous.list"

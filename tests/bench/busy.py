@@ -12,10 +12,10 @@ import os
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
-from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.application import application_on, must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import Example, on_a_lab
-from ansible_collections.pgha.cluster.tests.support.fault_run import Measurement
+from ansible_collections.pgha.cluster.tests.support.clients.application import application_on, must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import Measurement
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
 
 STEPS = (steps.must_switch_over, steps.must_survive_crash, steps.must_survive_power_cut)
 COLUMNS = (

@@ -14,9 +14,9 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.pgha.cluster.tests.bench import raw
-from ansible_collections.pgha.cluster.tests.support.client import USER
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.clients.client import USER
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 REPLICATED, ALONE, STREAMED = "DRBD, two disks", "the disk alone", "the disk, and a synchronous standby"
 DATABASE = "bench"

@@ -18,10 +18,10 @@ from typing import Any
 from ansible_collections.pgha.cluster.tests.bench import comparison, raw, recovery
 from ansible_collections.pgha.cluster.tests.bench.comparison import Result
 from ansible_collections.pgha.cluster.tests.bench.recovery import DEADLINE_SECONDS, after
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 OUTPUT = PROJECT / "build" / "bench"
 OURS = {"T = 5": {}, "T = 1": {"pgha_failure_tolerance_seconds": 1}}

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from ansible_collections.pgha.cluster.tests.bench.figures import MEGABYTE
-from ansible_collections.pgha.cluster.tests.support.lab import Server
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 SECONDS = 60.0
 KILOBYTE = 2**10

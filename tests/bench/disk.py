@@ -17,10 +17,10 @@ from ansible_collections.pgha.cluster.tests.bench import commits, raw
 from ansible_collections.pgha.cluster.tests.bench.figures import HEADING, Row, rates, resyncs, shown
 from ansible_collections.pgha.cluster.tests.bench.outage import outage
 from ansible_collections.pgha.cluster.tests.bench.resync import resynced
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import PATIENCE
-from ansible_collections.pgha.cluster.tests.support.stacks import Drbd
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import PATIENCE
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import Drbd
 
 SLOW = "3"
 """An SSH login takes two seconds under User-mode Linux."""

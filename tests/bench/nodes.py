@@ -13,8 +13,8 @@ from pathlib import Path
 import yaml
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import HEADING, Row
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import run
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import run
 
 COUNTS = (2, 3, 5)
 WITHOUT_PROXIES = {"pgha_haproxy": False, "pgha_pgbouncer": False, "pgha_pgpool": False, "pgha_proxy_vip": ""}

@@ -9,9 +9,9 @@ import contextlib
 import time
 from collections.abc import Callable, Iterator, Mapping
 
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, FaultRun
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, FaultRun
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 OUTAGE_SECONDS = 120
 

@@ -18,9 +18,9 @@ from typing import Any
 import yaml
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import MEGABYTE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server, patient, wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, patient, wait_until
 
 PACKAGES = {"postgresql", "python3-psycopg2", "sudo"}
 REPLICATION, REWIND = "bench_replication", "bench_rewind"

@@ -17,9 +17,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
-from ansible_collections.pgha.cluster.tests.support import releases
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example, ExampleCluster, on_a_lab
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations import releases
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example, ExampleCluster, on_a_lab
 
 PACKAGE_TASK = re.compile(r"Install packages|package lists")
 ROWS = {

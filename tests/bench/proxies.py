@@ -11,9 +11,9 @@ from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import HEADING, Row
-from ansible_collections.pgha.cluster.tests.support import proxies
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.proxies import DIRECT, PORTS, READ_PORT
+from ansible_collections.pgha.cluster.tests.support.clients import proxies
+from ansible_collections.pgha.cluster.tests.support.clients.proxies import DIRECT, PORTS, READ_PORT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 ADDED = {"haproxy": "+0.5", "pgbouncer": "+0.5", "pgpool": "+2.0"}
 SESSIONS = 100

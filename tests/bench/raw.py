@@ -17,9 +17,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.observer import TABLE as OBSERVED
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE as WRITTEN
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 PLACE = {"PGHA_LAB": "bench", "PGHA_PREFIX": "10.84"}
 """The benchmarks' default lab; no other lab of this project uses this name or prefix."""

@@ -35,8 +35,8 @@ from ansible_collections.pgha.cluster.tests.bench.figures import (
 )
 from ansible_collections.pgha.cluster.tests.bench.pair import Pair
 from ansible_collections.pgha.cluster.tests.bench.plot import drawn
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 PLOT = PROJECT / "build" / "bench" / "rebuild.svg"
 

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import lost_commits
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 DEADLINE_SECONDS = 300
 

@@ -23,10 +23,17 @@ from ansible_collections.pgha.cluster.tests.bench import recovery
 from ansible_collections.pgha.cluster.tests.bench.cost import unit_costs
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
 from ansible_collections.pgha.cluster.tests.bench.recovery import DEADLINE_SECONDS, after
-from ansible_collections.pgha.cluster.tests.support import faults, releases
-from ansible_collections.pgha.cluster.tests.support.examples import SHOP, THIRD_NODE, Example, ExampleCluster, on_a_lab
-from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import Playbooks
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import releases
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import Playbooks
+from ansible_collections.pgha.cluster.tests.support.servers.examples import (
+    SHOP,
+    THIRD_NODE,
+    Example,
+    ExampleCluster,
+    on_a_lab,
+)
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 Figures = Mapping[str, Sequence[float]]
 Fault = Callable[[ExampleCluster], contextlib.AbstractContextManager[None]]

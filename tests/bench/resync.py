@@ -17,10 +17,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.model im
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.parse import parse_proc
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import MEGABYTE, Resync
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server, patient, wait_until
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, patient, wait_until
 
 MINOR = 0
 SETTLE = "VACUUM (FREEZE, ANALYZE);\nCHECKPOINT;"

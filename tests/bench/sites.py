@@ -12,10 +12,10 @@ from __future__ import annotations
 import os
 
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
-from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.application import application_on
-from ansible_collections.pgha.cluster.tests.support.examples import Example, on_a_lab
-from ansible_collections.pgha.cluster.tests.support.sites import Sites, must_follow, second_site
+from ansible_collections.pgha.cluster.tests.support.clients.application import application_on
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.sites import Sites, must_follow, second_site
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
 
 # One row fills a page, so a gigabyte of data needs little WAL.
 BALLAST = """

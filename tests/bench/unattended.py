@@ -18,11 +18,12 @@ from pathlib import Path
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.cost import costs
 from ansible_collections.pgha.cluster.tests.bench.figures import GIGABYTE, HEADING, Row, listed
-from ansible_collections.pgha.cluster.tests.support import faults, health
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.listener import Listener
-from ansible_collections.pgha.cluster.tests.support.scenarios import WEBHOOK_PORT
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.scenarios import WEBHOOK_PORT
 
 RATE, LOAD_SECONDS, IDLE_SECONDS = 200, 5, 20
 STATIC_PORT = 8009

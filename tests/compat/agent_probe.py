@@ -19,8 +19,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.agents import agents, settings
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import agents, settings
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 from usage import command_line
 
 TIMING = {

@@ -23,8 +23,10 @@ from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import PREFIX, VARIABLES
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
-from ansible_collections.pgha.cluster.plugins.module_utils.node import backup_cli, cli, endpoints, snapshot
-from ansible_collections.pgha.cluster.plugins.module_utils.node import events as node_events
+from ansible_collections.pgha.cluster.plugins.module_utils.node import backup_cli, cli
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import endpoints
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import events as node_events
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state import snapshot
 from usage import command_line
 
 CLUSTER = {"running": True, "quorum": True, "primary": "n1", "candidates": ["n2"], "members": {"n1": "online"}}

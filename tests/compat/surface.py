@@ -21,7 +21,7 @@ from typing import Any
 
 import yaml
 from ansible_collections.pgha.cluster.tests.compat.shape import ANY, Shape, shape_of
-from ansible_collections.pgha.cluster.tests.support import releases
+from ansible_collections.pgha.cluster.tests.support.operations import releases
 from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 HERE = Path(__file__).parent

@@ -25,7 +25,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import report
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.node import agent_manager
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers import agent as agent_manager
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import plan
 
 PERIOD = 3.2

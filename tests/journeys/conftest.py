@@ -9,9 +9,9 @@ import signal
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.application import Application, application_on
-from ansible_collections.pgha.cluster.tests.support.examples import Example, ExampleCluster, on_a_lab
-from ansible_collections.pgha.cluster.tests.support.sites import Sites, second_site
+from ansible_collections.pgha.cluster.tests.support.clients.application import Application, application_on
+from ansible_collections.pgha.cluster.tests.support.operations.sites import Sites, second_site
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, ExampleCluster, on_a_lab
 
 APPLICATIONS: list[Application] = []
 

@@ -3,11 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_cloud with a busy application: three hosts without fencing, each of which may fail."""
 
-from ansible_collections.pgha.cluster.tests.support import etcd_steps, faults, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.drills import report_in
-from ansible_collections.pgha.cluster.tests.support.examples import Example
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps, steps
+from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("cloud", "jcloud", "10.170", "trixie")
 RECORD = "/var/lib/pgha-agent/record.json"

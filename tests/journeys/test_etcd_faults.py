@@ -8,10 +8,11 @@ import time
 from functools import partial
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import etcd_steps, faults, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import PROXIES, Example
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps, steps
+from ansible_collections.pgha.cluster.tests.support.servers.examples import PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("vote", "jetcd", "10.171", additions=(PROXIES,))
 LONGER_THAN_A_FAILOVER = 12

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_vote with backups goes from PostgreSQL 15 to 17 under the application's load, as the manual describes."""
 
-from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, COMPANY_NAMES, Example
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, COMPANY_NAMES, Example
 
 EXAMPLE = Example("vote", "jmajor", "10.156", "trixie", (BACKUPS,), COMPANY_NAMES)
 OLD_PACKAGES = (

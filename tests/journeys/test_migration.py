@@ -10,15 +10,16 @@ import subprocess
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import plain_source, steps
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.sites import (
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.sites import (
     entry_of,
     must_be_standby_cluster,
     must_follow,
     site_of,
 )
+from ansible_collections.pgha.cluster.tests.support.servers import plain_source
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 EXAMPLE = Example("minimal", "jmigratea", "10.179")
 SECOND = Example("vote", "jmigrateb", "10.180", additions=(BACKUPS,))

@@ -14,11 +14,11 @@ import secrets
 import shlex
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.examples import Example
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, InstalledPlaybooks
-from ansible_collections.pgha.cluster.tests.support.terminal import type_into_a_shell
-from ansible_collections.pgha.cluster.tests.support.users import SUDO_USER, add_sudo_user
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, InstalledPlaybooks
+from ansible_collections.pgha.cluster.tests.support.operations.terminal import type_into_a_shell
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER, add_sudo_user
 
 EXAMPLE = Example("minimal", "jminimal", "10.150")
 VAULT_PASSWORD = secrets.token_hex(8)

@@ -5,7 +5,7 @@
 
 import psycopg
 import pytest
-from ansible_collections.pgha.cluster.tests.support import releases, steps, upgrades
+from ansible_collections.pgha.cluster.tests.support.operations import releases, steps, upgrades
 
 
 @pytest.fixture(scope="module")

@@ -11,12 +11,14 @@ import json
 
 import psycopg
 import pytest
-from ansible_collections.pgha.cluster.tests.support import drivers, faults, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import COMPANY_NAMES, SHOP, Example
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.proxies import PORTS
-from ansible_collections.pgha.cluster.tests.support.users import add_sudo_user
+from ansible_collections.pgha.cluster.tests.support.clients import drivers
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.clients.proxies import PORTS
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.servers.examples import COMPANY_NAMES, SHOP, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.users import add_sudo_user
 
 PREFIX = "10.158"
 ADDITION = """

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_patroni with backups and a busy application: faults, reboots, a restore and its removal."""
 
-from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, COMPANY_NAMES, Example
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, COMPANY_NAMES, Example
 
 EXAMPLE = Example("patroni", "jpatroni", "10.154", additions=(BACKUPS,), renamed=COMPANY_NAMES)
 

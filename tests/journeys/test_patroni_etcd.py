@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_patroni on etcd with a busy application: a switchover, a power cut, a freeze, a lost member and a restore."""
 
-from ansible_collections.pgha.cluster.tests.support import etcd_steps, faults, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import etcd_steps, steps
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example
 
 EXAMPLE = Example("patroni", "jpatronietc", "10.172", "trixie", (BACKUPS, "all: {vars: {pgha_etcd: true}}"))
 

@@ -4,8 +4,9 @@
 """A busy cluster that the last release has deployed, with proxies and backups, takes this tree without interruption."""
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults, releases, steps, upgrades
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import releases, steps, upgrades
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 @pytest.fixture(scope="module")

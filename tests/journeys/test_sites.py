@@ -9,16 +9,18 @@ import contextlib
 import time
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
-from ansible_collections.pgha.cluster.tests.support import faults, health, steps
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.sites import (
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.sites import (
     IDENTITY,
     must_be_standby_cluster,
     must_follow,
     site_of,
     stated_commit,
 )
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 EXAMPLE = Example("vote", "jsitea", "10.173", additions=(BACKUPS,))
 SECOND = Example("vote", "jsiteb", "10.174", additions=(BACKUPS,))

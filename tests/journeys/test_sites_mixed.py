@@ -7,10 +7,14 @@ from __future__ import annotations
 
 import contextlib
 
-from ansible_collections.pgha.cluster.tests.support import health
-from ansible_collections.pgha.cluster.tests.support.examples import Example
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.sites import must_be_standby_cluster, must_follow, site_of
+from ansible_collections.pgha.cluster.tests.support.operations.sites import (
+    must_be_standby_cluster,
+    must_follow,
+    site_of,
+)
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("vote", "jsitemixa", "10.195")
 SECOND = Example("pacemaker", "jsitemixb", "10.196")

@@ -5,12 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.pgha.cluster.tests.support import steps
-from ansible_collections.pgha.cluster.tests.support.examples import Example
-from ansible_collections.pgha.cluster.tests.support.sites import (
-    must_be_standby_cluster,
-    must_follow,
-)
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.sites import must_be_standby_cluster, must_follow
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 
 EXAMPLE = Example("pacemaker", "jsitepaca", "10.175")
 SECOND = Example("pacemaker", "jsitepacb", "10.176")

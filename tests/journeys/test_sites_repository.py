@@ -6,14 +6,16 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults, plain_source, steps
-from ansible_collections.pgha.cluster.tests.support.examples import PROXIES, Example
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.sites import (
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.sites import (
     must_be_standby_cluster,
     site_of,
     stated_commit,
 )
+from ansible_collections.pgha.cluster.tests.support.servers import plain_source
+from ansible_collections.pgha.cluster.tests.support.servers.examples import PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 EXAMPLE = Example("minimal", "jsiterepoa", "10.183")
 SECOND = Example("vote", "jsiterepob", "10.184", additions=(PROXIES,))

@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """example_pacemaker with a third node, on Debian 13, with a busy application."""
 
-from ansible_collections.pgha.cluster.tests.support import faults, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import THIRD_NODE, Example
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.servers.examples import THIRD_NODE, Example
 
 EXAMPLE = Example("pacemaker", "jthree", "10.155", "trixie", (THIRD_NODE,))
 

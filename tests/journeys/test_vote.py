@@ -8,11 +8,12 @@ import time
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
-from ansible_collections.pgha.cluster.tests.support import drivers, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, PROXIES, Example
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.clients import drivers
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, PROXIES, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS))
 

@@ -8,11 +8,13 @@ import tarfile
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support import apt_repository, faults, steps
-from ansible_collections.pgha.cluster.tests.support.application import must_deploy_and_start
-from ansible_collections.pgha.cluster.tests.support.examples import BACKUPS, Example
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.reboots import rebooting
+from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.servers import apt_repository
+from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.reboots import rebooting
 
 PROXY_PAIR = """
 all:

@@ -23,6 +23,7 @@
     - plugins/filter/*.py
     - plugins/module_utils/__init__.py
     - plugins/module_utils/common/*
+    - plugins/module_utils/runtime/*
     - plugins/module_utils/inventory/*
     - plugins/module_utils/model/*
     - plugins/module_utils/operations/*
@@ -87,7 +88,7 @@
   run: [rebuild/, unattended/test_rejoin.py]
 - paths: [plugins/module_utils/node/*, roles/common_node/*, "*rejoin*", "*maintenance*"]
   run: [journey-minimal, unattended/test_alerts.py, unattended/test_health.py, unattended/test_rejoin.py]
-- paths: ["*monitoring*", plugins/module_utils/node/metrics.py]
+- paths: ["*monitoring*", plugins/module_utils/node/monitoring/metrics.py]
   run: [unattended/test_prometheus.py]
 - paths: ["*drill*"]
   run: [unattended/test_drill.py]

@@ -96,8 +96,8 @@ def selectors(path: str) -> set[str]:
         return {JOURNEY + name for name in parts.EVERY_RUN}
     if names := {part.name for part in parts.ALL if path.startswith(f"molecule/{part.scenario}/")}:
         return names
-    if helper := re.fullmatch(r"tests/support/(\w+)\.py", path):
-        imports = re.compile(rf"support(\.| import (\([^)]*|.*))\b{helper[1]}\b")
+    if helper := re.fullmatch(r"tests/support/\w+/(\w+)\.py", path):
+        imports = re.compile(rf"support\.\w+(\.| import (\([^)]*|.*))\b{helper[1]}\b")
         users = [*PROJECT.glob("molecule/**/*.py"), *PROJECT.glob("tests/journeys/*.py")]
         users = [user for user in users if imports.search(user.read_text(encoding="utf-8"))]
         return {name for user in users for name in selectors(str(user.relative_to(PROJECT)))}

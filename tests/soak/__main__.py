@@ -14,8 +14,8 @@ import signal
 import time
 from dataclasses import replace
 
-from ..support.application import application_on, must_deploy_and_start
-from ..support.examples import THIRD_NODE, Example, on_a_lab
+from ..support.clients.application import application_on, must_deploy_and_start
+from ..support.servers.examples import THIRD_NODE, Example, on_a_lab
 from .events import EVENTS, sequence
 
 STACKS = ("pacemaker", "keepalived", "vote", "patroni", "cloud")

@@ -9,8 +9,9 @@ import random
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 
-from ..support import faults, steps
-from ..support.application import Application
+from ..support.clients.application import Application
+from ..support.failures import faults
+from ..support.operations import steps
 
 STALL_SECONDS = 2
 """With the delays of a busy machine on top, still within the default failure tolerance."""

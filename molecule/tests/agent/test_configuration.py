@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from testinfra.host import Host
 
 pytestmark = pytest.mark.scenarios("keepalived", "vote")

@@ -11,12 +11,12 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import Fault, full_only, must_survive
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, FaultRun
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.listener import Listener
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import Fault, full_only, must_survive
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, FaultRun
+from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 pytestmark = [pytest.mark.scenarios("keepalived", "vote"), pytest.mark.usefixtures("healed"), full_only]
 

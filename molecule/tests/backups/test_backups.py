@@ -4,8 +4,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults, health
-from ansible_collections.pgha.cluster.tests.support.backups import (
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory, full_only
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.backups import (
     REPOSITORY,
     archive_segment,
     archived,
@@ -14,10 +17,8 @@ from ansible_collections.pgha.cluster.tests.support.backups import (
     started_at,
     write_some,
 )
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory, full_only
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("backup"), pytest.mark.usefixtures("healed")]
 streaming = pytest.mark.stacks("pacemaker", "keepalived", "vote")

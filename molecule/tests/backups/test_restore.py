@@ -7,8 +7,11 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.backups import (
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory, full_only
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.backups import (
     REPOSITORY,
     archive_segment,
     backups,
@@ -17,11 +20,8 @@ from ansible_collections.pgha.cluster.tests.support.backups import (
     started_at,
     write_some,
 )
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory, full_only
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 pytestmark = [pytest.mark.scenarios("backup"), pytest.mark.usefixtures("healed")]
 

@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import s3
-from ansible_collections.pgha.cluster.tests.support.backups import backups, commits, restore, write_some
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
-from ansible_collections.pgha.cluster.tests.support.stacks import ARCHIVE
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.servers import s3
+from ansible_collections.pgha.cluster.tests.support.servers.backups import backups, commits, restore, write_some
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import ARCHIVE
 
 pytestmark = [pytest.mark.scenarios("backup"), pytest.mark.stacks("vote"), pytest.mark.usefixtures("healed"), full_only]
 SHARE = "/mnt/backup"

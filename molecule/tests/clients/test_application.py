@@ -4,9 +4,9 @@
 import re
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import proxies
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.clients import proxies
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = pytest.mark.scenarios("proxy")
 PASSWORD = ' it\'s "50%" \\ $HOME: é'

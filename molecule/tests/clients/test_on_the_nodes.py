@@ -4,10 +4,10 @@
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import proxies
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.proxies import PORTS
+from ansible_collections.pgha.cluster.tests.support.clients import proxies
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.clients.proxies import PORTS
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = pytest.mark.usefixtures("healed")
 

@@ -6,10 +6,10 @@ import time
 
 import psycopg2
 import pytest
-from ansible_collections.pgha.cluster.tests.support import proxies
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay
-from ansible_collections.pgha.cluster.tests.support.proxies import PORTS, READ_PORT
+from ansible_collections.pgha.cluster.tests.support.clients import proxies
+from ansible_collections.pgha.cluster.tests.support.clients.proxies import PORTS, READ_PORT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay
 
 pytestmark = [pytest.mark.scenarios("proxy"), pytest.mark.usefixtures("healed")]
 READERS = (READ_PORT, PORTS["pgpool"])

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import psycopg2
 import pytest
-from ansible_collections.pgha.cluster.tests.support import proxies
-from ansible_collections.pgha.cluster.tests.support.certificates import issue
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import run, wait_until
+from ansible_collections.pgha.cluster.tests.support.clients import proxies
+from ansible_collections.pgha.cluster.tests.support.local.certificates import issue
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import run, wait_until
 
 pytestmark = pytest.mark.scenarios("proxy", "routed")
 PASSWORD = "awk -F: '/pgha_replication/ {print $5}' /var/lib/postgresql/.pgpass"

@@ -4,9 +4,10 @@
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults, proxies
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay
+from ansible_collections.pgha.cluster.tests.support.clients import proxies
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay
 
 pytestmark = [pytest.mark.scenarios("routed"), pytest.mark.usefixtures("healed")]
 

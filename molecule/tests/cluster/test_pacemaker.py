@@ -8,7 +8,7 @@ from __future__ import annotations
 import socket
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from testinfra.host import Host
 
 pytestmark = pytest.mark.scenarios("pacemaker")

@@ -10,11 +10,11 @@ import subprocess
 from collections.abc import Iterable
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
-from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import chosen_stack
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote", "drbd", "shared_disk")
 

@@ -10,8 +10,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, InstalledPlaybooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, InstalledPlaybooks
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = [pytest.mark.scenarios("vote"), pytest.mark.before_deploy(order=8)]
 

@@ -9,8 +9,8 @@ They run first, because a partly deployed cluster that loses its only node with 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.before_deploy(order=1)]
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.stacks import Agents, Keepalived
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import Agents, Keepalived
 
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]
 DAEMON_TASK = re.compile(r": (Run|Start and enable) (pgha-guard|pgha-agent|keepalived)\b")

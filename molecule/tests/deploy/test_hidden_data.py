@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = [pytest.mark.scenarios("drbd_operations"), pytest.mark.before_deploy(order=1)]
 

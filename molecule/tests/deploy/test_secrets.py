@@ -8,8 +8,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 

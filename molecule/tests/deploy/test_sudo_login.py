@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.users import SUDO_USER, add_sudo_user
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER, add_sudo_user
 
 pytestmark = [pytest.mark.prepares_deploy, pytest.mark.scenarios("vote"), pytest.mark.before_deploy(order=7)]
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.cluster import PSQL, Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import PSQL, Cluster
 
 pytestmark = [pytest.mark.scenarios("take_over"), pytest.mark.before_deploy]
 # These take minutes and are the same on every stack.

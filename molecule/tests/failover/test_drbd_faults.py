@@ -10,11 +10,9 @@ import re
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.disks import is_banned
-from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
-from ansible_collections.pgha.cluster.tests.support.fault_cases import (
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.disks import is_banned
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import (
     Fault,
     boot_and_confirm,
     each,
@@ -22,8 +20,10 @@ from ansible_collections.pgha.cluster.tests.support.fault_cases import (
     must_survive,
     must_survive_both_power_cuts,
 )
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, FaultRun
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, FaultRun
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk_state
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 pytestmark = [pytest.mark.scenarios("drbd"), pytest.mark.usefixtures("healed")]
 

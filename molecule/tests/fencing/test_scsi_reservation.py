@@ -13,12 +13,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.daemons.scsi_watchdog
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import reservation_key
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.san import NETWORK
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.stacks import San
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import San
 
 pytestmark = [pytest.mark.scenarios("san"), pytest.mark.usefixtures("healed")]
 DISK = San.disk

@@ -5,11 +5,11 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import TABLE
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 pytestmark = [
     pytest.mark.scenarios("major_upgrade"),

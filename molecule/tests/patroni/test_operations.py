@@ -7,12 +7,13 @@ import re
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults, health
-from ansible_collections.pgha.cluster.tests.support.cluster import DATABASE_SERVERS
-from ansible_collections.pgha.cluster.tests.support.drills import report_in
-from ansible_collections.pgha.cluster.tests.support.fault_cases import data_directory, wait_until_ok
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import data_directory, wait_until_ok
+from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import DATABASE_SERVERS
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 pytestmark = [pytest.mark.scenarios("patroni"), pytest.mark.usefixtures("healed")]
 SLOTS = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"

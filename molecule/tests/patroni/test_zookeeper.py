@@ -6,9 +6,10 @@ from __future__ import annotations
 import contextlib
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults, health
-from ansible_collections.pgha.cluster.tests.support.fault_cases import wait_until_ok
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import wait_until_ok
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("patroni"), pytest.mark.usefixtures("healed")]
 UNIT, TTL = "pgha-zookeeper", 30

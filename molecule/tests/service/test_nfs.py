@@ -10,12 +10,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import wait_until_ok
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.stalls import BOOT
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import wait_until_ok
+from ansible_collections.pgha.cluster.tests.support.failures.stalls import BOOT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 pytestmark = [pytest.mark.scenarios("nfs"), pytest.mark.usefixtures("healed")]
 EXPORT, MOUNT = "/srv/nfs/data", "/mnt/data"
@@ -27,7 +27,7 @@ def client(cluster):
     wait_until_ok(cluster, 300)
     host = cluster.lab["v1"]
     host.must("DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install nfs-common", timeout=600)
-    assert host.ssh("cat >/root/writer.py", stdin=(PROJECT / "tests/support/nfs_writer.py").read_text()).rc == 0
+    assert host.ssh("cat >/root/writer.py", stdin=(PROJECT / "tests/support/clients/nfs_writer.py").read_text()).rc == 0
     host.must(f"mkdir -p {MOUNT} && mount -t nfs4 {cluster.write}:{EXPORT} {MOUNT}", timeout=180)
     yield host
     host.ssh(f"umount --force --lazy {MOUNT}")

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
-from ansible_collections.pgha.cluster.tests.support.stacks import chosen_stack
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import chosen_stack
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 

@@ -10,11 +10,11 @@ from collections.abc import Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import UPDATE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import PlaybookResult
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PlaybookResult
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 pytestmark = pytest.mark.scenarios("pacemaker", "keepalived", "vote")
 

@@ -9,21 +9,18 @@ import contextlib
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.disks import (
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures.disks import (
     FaultyDisk,
     cause_split_brain,
     is_banned,
     on_the_primary,
 )
-from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
-from ansible_collections.pgha.cluster.tests.support.fault_cases import (
-    full_only,
-    must_refuse_switchover,
-)
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only, must_refuse_switchover
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk_state
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 pytestmark = [pytest.mark.scenarios("drbd"), pytest.mark.usefixtures("healed"), full_only]
 

@@ -6,16 +6,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.disks import cause_split_brain, on_the_primary
-from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
-from ansible_collections.pgha.cluster.tests.support.fault_cases import (
-    full_only,
-    lost_with_its_bmc,
-    written,
-)
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.disks import cause_split_brain, on_the_primary
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only, lost_with_its_bmc, written
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk_state
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("drbd_operations"), pytest.mark.usefixtures("healed"), full_only]
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.disks import FaultyDisk, has_score
-from ansible_collections.pgha.cluster.tests.support.drbd import disk_state
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.failures.disks import FaultyDisk, has_score
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk_state
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("drbd_operations"), pytest.mark.usefixtures("healed"), full_only]
 

@@ -13,11 +13,11 @@ from dataclasses import dataclass
 import psycopg2
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE, USER
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import full_only
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, Measurement
-from ansible_collections.pgha.cluster.tests.support.traffic import Endpoints, Traffic
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE, USER
+from ansible_collections.pgha.cluster.tests.support.clients.traffic import Endpoints, Traffic
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import full_only
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, Measurement
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 
 pytestmark = [
     pytest.mark.scenarios("pacemaker"),

@@ -10,8 +10,7 @@ import os
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import (
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import (
     SHORT,
     State,
     full_only,
@@ -19,9 +18,10 @@ from ansible_collections.pgha.cluster.tests.support.fault_cases import (
     must_switch_in_a_row,
     unchanged,
 )
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.stacks import FAR
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import FAR
 
 TIMES = 2 if SHORT else int(os.environ.get("PGHA_SWITCHOVERS", "10"))
 pytestmark = [pytest.mark.scenarios("pacemaker", "keepalived", "vote"), pytest.mark.usefixtures("healed")]

@@ -9,13 +9,14 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.node.events import Kind
-from ansible_collections.pgha.cluster.tests.support import faults, health
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.listener import Listener
-from ansible_collections.pgha.cluster.tests.support.scenarios import HOOK_LOG, WEBHOOK_PORT
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring.events import Kind
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.scenarios import HOOK_LOG, WEBHOOK_PORT
 
 pytestmark = [pytest.mark.scenarios("unattended"), pytest.mark.usefixtures("healed")]
 KEYS = {"cluster", "server", "node", "number", "time", "at", "kind", "severity", "text", "alert"}

@@ -8,11 +8,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import browser, faults, health
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.drills import report_in
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import PlaybookResult
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.local import browser
+from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PlaybookResult
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 pytestmark = [pytest.mark.scenarios("unattended"), pytest.mark.usefixtures("healed")]
 LEFT = "SELECT count(*) FROM pg_roles WHERE rolname = 'pgha_drill'"

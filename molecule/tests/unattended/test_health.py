@@ -12,10 +12,11 @@ from collections.abc import Iterator
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support import faults, health
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server, must_stay, wait_until
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, must_stay, wait_until
 
 pytestmark = pytest.mark.usefixtures("healed")
 unattended = pytest.mark.scenarios("unattended")

@@ -8,12 +8,13 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults, health
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import confirm_off, data_directory
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog, FaultRun
-from ansible_collections.pgha.cluster.tests.support.lab import Server, must_stay, wait_until
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import confirm_off, data_directory
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog, FaultRun
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, must_stay, wait_until
 
 pytestmark = [pytest.mark.scenarios("unattended"), pytest.mark.usefixtures("healed")]
 HEAL_SECONDS = 120

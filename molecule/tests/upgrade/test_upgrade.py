@@ -12,13 +12,14 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import breaks, shape_of
-from ansible_collections.pgha.cluster.tests.support import health, releases
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.drills import report_in
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
-from ansible_collections.pgha.cluster.tests.support.stacks import Agents
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.operations import releases
+from ansible_collections.pgha.cluster.tests.support.operations.drills import report_in
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.servers import health
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import Agents
 
 pytestmark = [
     pytest.mark.scenarios("upgrade"),

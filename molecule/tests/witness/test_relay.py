@@ -8,8 +8,8 @@ from __future__ import annotations
 import socket
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server, wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 pytestmark = pytest.mark.scenarios("vote")
 

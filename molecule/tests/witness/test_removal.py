@@ -12,13 +12,13 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.client import DATABASE
-from ansible_collections.pgha.cluster.tests.support.cluster import DATABASE_SERVERS, Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_cases import confirm_off, full_only
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.clients.client import DATABASE
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.fault_cases import confirm_off, full_only
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import DATABASE_SERVERS, Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 TIMED_OUT = 124
 THIRD = PROJECT / "molecule" / "pacemaker" / "inventory" / "third.yml"

@@ -19,9 +19,9 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.files import sync
-from ..common.stored import read_object, typed_like
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
+from ..runtime.records import read_object, typed_like
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
 

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from ..postgres import pgdata
 from ..postgres.model import History
-from ..postgres.wal_files import start_of
+from ..postgres.wal.wal_files import start_of
 from .catalog import BackupSet, Catalog, is_on
 from .pgbackrest import Archive, PgBackRest
 

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..postgres.model import Lsn
-from ..postgres.plan import Source
-from ..postgres.wal_files import segment_on
+from ..postgres.rebuild.plan import Source
+from ..postgres.wal.wal_files import segment_on
 from .pgbackrest import Archive, PgBackRest, PgBackRestError
 
 NOT_ARCHIVED = 1

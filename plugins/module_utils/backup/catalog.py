@@ -17,7 +17,7 @@ from typing import Any
 
 from ..common.errors import ParseError, PghaError
 from ..postgres.model import History, Lsn, Position
-from ..postgres.wal_files import segment_on, start_of
+from ..postgres.wal.wal_files import segment_on, start_of
 
 SEGMENT_SIZES = tuple(2**power for power in (24, *range(20, 24), *range(25, 31)))
 """The default first."""

@@ -20,7 +20,7 @@ from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..model.backups import BackupState
 from ..postgres import pgdata
-from ..postgres.clone import write_json
+from ..postgres.rebuild.clone import write_json
 from . import job_state
 from .archive_repair import repair
 from .config import BackupConfig

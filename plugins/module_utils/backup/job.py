@@ -14,11 +14,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..common.detached import FRESH_SECONDS
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.wait import wait_until
-from ..postgres.clone import write_json
+from ..postgres.rebuild.clone import write_json
+from ..runtime.detached import FRESH_SECONDS
 from .config import BackupConfig
 from .health import stored
 

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
-from ..postgres.clone import write_json
+from ..postgres.rebuild.clone import write_json
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress, brief
 

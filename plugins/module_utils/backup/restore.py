@@ -24,10 +24,12 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.wait import wait_until
-from ..postgres import pgdata, private_instance, subscriptions
-from ..postgres.clone import locked, seal, utc_stamp, write_json
+from ..postgres import pgdata
+from ..postgres.config import private_instance
+from ..postgres.contents import subscriptions
 from ..postgres.gateway import SUPERUSER, Session
-from ..postgres.pgdata_swap import put_in_place
+from ..postgres.rebuild.clone import locked, seal, utc_stamp, write_json
+from ..postgres.rebuild.pgdata_swap import put_in_place
 from . import restore_points
 from .catalog import BackupSet
 from .config import BackupConfig

@@ -14,7 +14,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ..postgres.model import History, Lsn
-from ..postgres.wal_files import segment_on
+from ..postgres.wal.wal_files import segment_on
 from .catalog import BackupSet
 from .pgbackrest import PgBackRest, PgBackRestError, Progress
 

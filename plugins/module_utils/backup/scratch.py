@@ -22,9 +22,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..postgres import auto_conf, pgdata, private_instance
-from ..postgres.clone import links
+from ..postgres import pgdata
+from ..postgres.config import auto_conf, private_instance
 from ..postgres.disk_space import spare_bytes
+from ..postgres.rebuild.clone import links
 from .catalog import BackupSet
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress

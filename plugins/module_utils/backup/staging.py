@@ -14,8 +14,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..postgres import pgdata, tablespace_isolation, wal_directory
-from ..postgres.clone import TABLESPACE_COPY, links, remove_leftovers, utc_stamp
+from ..postgres import pgdata
+from ..postgres.rebuild import tablespace_isolation
+from ..postgres.rebuild.clone import TABLESPACE_COPY, links, remove_leftovers, utc_stamp
+from ..postgres.wal import wal_directory
 from .catalog import BackupSet
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress

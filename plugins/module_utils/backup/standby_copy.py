@@ -19,8 +19,8 @@ from typing import TextIO
 from ..common.errors import PghaError
 from ..common.runner import run
 from ..postgres import pgdata
-from ..postgres.clone import links, seal
-from ..postgres.pgdata_swap import mark_standby
+from ..postgres.rebuild.clone import links, seal
+from ..postgres.rebuild.pgdata_swap import mark_standby
 from .config import BackupConfig
 from .pgbackrest import SETTLE_SECONDS, PgBackRest
 from .restore_plan import plan

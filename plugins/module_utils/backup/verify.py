@@ -18,9 +18,11 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..postgres import pgdata, private_instance, verification
-from ..postgres.clone import write_json
+from ..postgres import pgdata
+from ..postgres.config import private_instance
+from ..postgres.contents import verification
 from ..postgres.gateway import SUPERUSER, Session
+from ..postgres.rebuild.clone import write_json
 from . import health
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress, brief

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Completed, Runner
-from ..common.systemd import newer_than, read_unit
+from ..common.system.systemd import newer_than, read_unit
 from ..common.wait import poll_until
 from .parse import Settings, has_majority_alone, parse_cmap, parse_quorum
 

@@ -14,8 +14,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..common import spellings
 from ..common.errors import PghaError
+from ..common.text import spellings
 
 SECTIONS = ("totem", "logging", "quorum", "system")
 """Sections whose running values can be compared with the file. The nodelist comes from ``corosync_nodes``."""

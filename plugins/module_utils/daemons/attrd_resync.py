@@ -33,7 +33,7 @@ import time
 import xml.etree.ElementTree as ET
 from collections.abc import Sequence
 
-from ..common.sd_notify import keep_alive
+from ..runtime.sd_notify import keep_alive
 from . import startup_fencing
 from .startup_fencing import Command
 

@@ -24,7 +24,7 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from ..common.sd_notify import keep_alive
+from ..runtime.sd_notify import keep_alive
 
 LOG = logging.getLogger("pgha-watch")
 """Logs to standard error, which systemd sends to the journal."""

@@ -29,7 +29,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..common.sd_notify import keep_alive
+from ..runtime.sd_notify import keep_alive
 
 LOG = logging.getLogger("pgha-disk-watch")
 """Logs to standard error, which systemd sends to the journal."""

@@ -12,7 +12,7 @@ import math
 import xml.etree.ElementTree as ET
 from collections.abc import Iterator
 
-from ..common.html import page, section, table, tag
+from ..common.text.html import page, section, table, tag
 from .faults import BY_CODE
 from .measure import BIN_SECONDS
 from .verdict import COLUMNS, Data, headline, row

@@ -17,10 +17,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..common import systemd
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner
+from ..common.system import systemd
 from ..common.wait import poll_until
 from .gateway import Gateway
 from .membership import Plan, stale, url

@@ -16,8 +16,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..common.endpoint import endpoint
 from ..common.errors import PghaError
+from ..common.text.endpoint import endpoint
 
 SIZE = 3
 PORT, PEER_PORT = 2479, 2480

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common.runner import Runner
-from ..common.systemd import newer_than, read_unit
+from ..common.system.systemd import newer_than, read_unit
 from ..common.verdict import Verdict, judge, safe, unknown, unsafe
 from .properties import effective, milliseconds
 

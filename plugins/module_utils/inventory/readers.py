@@ -15,9 +15,9 @@ import shlex
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ..common import spellings
+from ..common.text import spellings
 from ..etcd import membership
-from ..postgres.conf_file import canonical_settings
+from ..postgres.config.conf_file import canonical_settings
 
 NFS_UNIT = "nfs-server"
 PLAIN_PATH = re.compile(r"(/[A-Za-z0-9._-]+)+")

@@ -16,9 +16,14 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..common import sizes, spellings, timeouts
+from ..common import timeouts
+from ..common.text import sizes, spellings
 from ..fencing.device import FAST_OFF_SECONDS, MAX_OFF_SECONDS, SLOW_OFF_SECONDS
-from . import application_readers, backup_readers, proxy_readers, readers, site_readers
+from . import readers
+from .backup import readers as backup_readers
+from .postgresql import application_readers
+from .proxy import readers as proxy_readers
+from .site import readers as site_readers
 
 PREFIX = "pgha_"
 

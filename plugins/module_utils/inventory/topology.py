@@ -16,14 +16,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..common.errors import PghaError
-from ..common.spellings import structured
+from ..common.text.spellings import structured
 from ..model.inventory import WITNESS_NETWORKS, witness_network
 from ..model.replication import slot_name
-from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT
+from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT
 from ..stacks.manager_report import corosync_node_ids
 from ..stacks.registry import stack_named
-from . import timeout_rules
-from .backup_rules import OWNED_SETTINGS
+from .backup.rules import OWNED_SETTINGS
+from .failover import timeout_rules
 from .variables import default_of, with_key_defaults
 
 # The order of the Corosync links. The replication network matters most to the data, so it carries link 0. If it is cut,

@@ -16,29 +16,29 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ..common.ip import address, comparable, network
+from ..common.text.ip import address, comparable, network
 from ..model.inventory import Inventory, Problem, addresses_of, mapping
 from ..model.replication import SLOT_PREFIX, slot_name
-from ..postgres import packages
+from ..postgres.config import packages
 from ..stacks.base import Stack
 from ..stacks.registry import stack_named
-from .application_rules import application_problems
-from .backup_rules import backup_problems
-from .etcd_layout import etcd_problems
-from .fencing_rules import devices, fence_devices, reservations, shared_devices
-from .network_rules import Subnets, address_in, subnets_of, vip_problems
-from .node_service_rules import node_services
-from .parsing import NO_RATE, clone_rate
-from .priority_rules import priority_problems
-from .proxy_rules import proxy_problems, proxy_warnings
+from .backup.rules import backup_problems
+from .failover.etcd_layout import etcd_problems
+from .failover.fencing_rules import devices, fence_devices, reservations, shared_devices
+from .failover.priority_rules import priority_problems
+from .failover.timeout_rules import timing, timing_warnings
+from .failover.watchdog_rules import watchdog_problems
+from .network.node_service_rules import node_services
+from .network.rules import Subnets, address_in, subnets_of, vip_problems
+from .postgresql.application_rules import application_problems
+from .postgresql.parsing import NO_RATE, clone_rate
+from .postgresql.setting_rules import settings
+from .proxy.rules import proxy_problems, proxy_warnings
 from .readers import as_in_inventory
 from .schema import VARIABLES
-from .service_rules import service
-from .setting_rules import settings
-from .site_layout import site_problems
-from .timeout_rules import timing, timing_warnings
+from .service.rules import service
+from .site.layout import site_problems
 from .variables import with_defaults
-from .watchdog_rules import watchdog_problems
 
 CHECKED = (
     *(name for name, one in VARIABLES.items() if one.uniform),

@@ -15,9 +15,9 @@ import copy
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..common import spellings
 from ..common.errors import PghaError
-from ..common.status_query import compile_query
+from ..common.text import spellings
+from ..common.text.status_query import compile_query
 from ..corosync.render import canonical_sections
 from .schema import VARIABLES, Scope
 

@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..common import spellings
+from ..common.text import spellings
 from .schema import PREFIX, VARIABLES
 
 _GLUED = re.compile(r"\s*(\w+)[:=]")

@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from ..common.site_state import Phase
 from ..common.verdict import Value
+from ..runtime.site_state import Phase
 from .advice import Advice
 from .backups import BackupState
 from .capabilities import Capabilities

@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, fields
 from typing import Any
 
-from ..common.site_state import Phase
+from ..runtime.site_state import Phase
 from .backups import age
 from .codes import Code
 from .findings import Finding

@@ -19,10 +19,10 @@ from ..backup import config as backup_config
 from ..backup import health, job, job_state, restore, take, verify
 from ..backup.pgbackrest import SETTLE_SECONDS, PgBackRest, Progress
 from ..backup.target import Target
-from ..common import users
 from ..common.errors import PghaError
-from ..postgres.clone import write_json
-from . import snapshot
+from ..common.system import users
+from ..postgres.rebuild.clone import write_json
+from .state import snapshot
 
 REPORT_SECONDS = 1.0
 

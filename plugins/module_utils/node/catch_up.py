@@ -23,14 +23,15 @@ from ..backup.archived_wal import ArchivedWal
 from ..backup.config import is_configured
 from ..backup.pgbackrest import PgBackRest, brief
 from ..common.errors import PghaError
-from ..postgres import gateway, pgdata, wal_supply
+from ..postgres import gateway, pgdata
 from ..postgres.model import Control, Lsn, Position
-from ..postgres.plan import Source, refuse_source
-from ..postgres.standby import CONNECTION
-from ..postgres.wal_files import position_in, segment_on
-from ..postgres.wal_supply import WalArchive
-from . import snapshot
+from ..postgres.rebuild.plan import Source, refuse_source
+from ..postgres.rebuild.standby import CONNECTION
+from ..postgres.wal import wal_supply
+from ..postgres.wal.wal_files import position_in, segment_on
+from ..postgres.wal.wal_supply import WalArchive
 from .config import NodeConfig, load
+from .state import snapshot
 
 LOG = logging.getLogger("pgha-catch-up")
 PROGRAM = Path("/usr/local/sbin/pgha-catch-up")

@@ -19,10 +19,12 @@ from typing import Any
 
 from ..agent.control.nagios import UNKNOWN
 from ..common.errors import PghaError
-from . import config, events, nagios, snapshot
-from .endpoints import lag_limit
-from .manager import manager_of
-from .snapshot import Snapshot
+from . import config
+from .managers.base import manager_of
+from .monitoring import events, nagios
+from .monitoring.endpoints import lag_limit
+from .state import snapshot
+from .state.snapshot import Snapshot
 
 FAILED, DENIED, STALE = 1, 3, 4
 """Exit statuses, as those of pgha-agent. 2 is a usage error, and ``check`` has those of a Nagios plugin."""

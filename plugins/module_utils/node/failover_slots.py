@@ -15,7 +15,7 @@ from typing import Any
 
 from ..common.files import write_atomically
 from ..model.replication import slot_name
-from .snapshot import PRIMARY, STANDBY, ServiceView
+from .state.snapshot import PRIMARY, STANDBY, ServiceView
 
 FILE = "failover-slots.conf"
 """In the observer's state directory; the deployed settings include it."""

@@ -23,10 +23,10 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path
 
-from ..common.sd_notify import keep_alive
-from . import snapshot
+from ..runtime.sd_notify import keep_alive
 from .config import load
-from .endpoints import Response, refusal, respond
+from .monitoring.endpoints import Response, refusal, respond
+from .state import snapshot
 
 LOG = logging.getLogger("pgha-health")
 MAX_REQUEST_BYTES = 8192

@@ -22,18 +22,30 @@ from typing import Any, Protocol
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner, run
-from ..common.sd_notify import keep_alive
 from ..model.backups import BackupState
 from ..model.site import SiteView
-from . import alerts, backup_watch, events, failover_slots, promotion_slots, site_view, vitals
+from ..runtime.sd_notify import keep_alive
+from . import alerts, failover_slots, promotion_slots
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
-from .detector import Detector, Memory
-from .events import Event
-from .manager import Manager, manager_of
+from .managers.base import Manager, manager_of
+from .monitoring import backup_watch, events
+from .monitoring.detector import Detector, Memory
+from .monitoring.events import Event
 from .rejoin import plan
 from .rejoin.ledger import LedgerFile
-from .service import PostgresProbe, UnitProbe
-from .snapshot import PRIMARY, STANDBY, STARTING, STOPPED, UNRESPONSIVE, ManagerView, RejoinView, ServiceView, Snapshot
+from .state import site_view, vitals
+from .state.service import PostgresProbe, UnitProbe
+from .state.snapshot import (
+    PRIMARY,
+    STANDBY,
+    STARTING,
+    STOPPED,
+    UNRESPONSIVE,
+    ManagerView,
+    RejoinView,
+    ServiceView,
+    Snapshot,
+)
 
 LOG = alerts.LOG
 TICK_SECONDS = 0.15

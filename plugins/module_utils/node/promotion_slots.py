@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 from ..model.replication import slot_name
-from .snapshot import PRIMARY, STANDBY, ServiceView
+from .state.snapshot import PRIMARY, STANDBY, ServiceView
 
 DROP = """
 SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots

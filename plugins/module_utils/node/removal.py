@@ -19,15 +19,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..common import site_state
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import Runner
-from ..common.systemd import properties_of, show
+from ..common.system.systemd import properties_of, show
 from ..common.wait import wait_until
-from ..postgres import pgdata, plain
+from ..postgres import pgdata
+from ..postgres.config import plain
 from ..postgres.gateway import SUPERUSER, Session
 from ..postgres.model import State
+from ..runtime import site_state
 
 JOURNAL = Path("/var/lib/pgha-removal")
 """Exists on the primary from just before its shutdown until it runs again."""

@@ -22,8 +22,8 @@ from pathlib import Path
 from shutil import which
 
 from ..common.errors import PghaError
-from ..common.redaction import masked
 from ..common.runner import Runner
+from ..common.text.redaction import masked
 
 MAX_BYTES = 16 << 20
 """Of each log, from its end."""

@@ -14,9 +14,9 @@ import re
 from pathlib import Path
 
 from ..common.files import write_atomically
-from ..common.identity import acting_as
+from ..common.system.identity import acting_as
 from ..model.replication import slot_name
-from ..postgres import auto_conf
+from ..postgres.config import auto_conf
 from .core.decide import Upstream
 from .settings import Instance, Settings
 

@@ -25,9 +25,9 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
-from ..common.sd_notify import keep_alive
 from ..common.unknown import Unknown
 from ..daemons.attrd_resync import Members
+from ..runtime.sd_notify import keep_alive
 from . import requests
 from .cluster import Cluster, View
 from .core import attributes, election, primary

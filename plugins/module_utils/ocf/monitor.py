@@ -18,12 +18,13 @@ from typing import Any
 
 from ..agent.monitor.sessions import QUERY_SECONDS, open_session
 from ..common.errors import PghaError
-from ..common.identity import acting_as
 from ..common.runner import Completed, Runner
+from ..common.system.identity import acting_as
 from ..common.unknown import Unknown
-from ..postgres import pgdata, wal_extent
+from ..postgres import pgdata
 from ..postgres.model import Position
 from ..postgres.switchover import SqlSession
+from ..postgres.wal import wal_extent
 from . import overtaken
 from .processes import Processes
 from .settings import Instance, Settings

@@ -15,7 +15,7 @@ from dataclasses import replace
 from ..common.runner import Runner
 from ..common.unknown import Unknown
 from ..model.replication import slot_name
-from ..postgres import start_guard
+from ..postgres.config import start_guard
 from ..postgres.switchover import PROMOTE, PROMOTE_RETRY_SECONDS, SLOT
 from . import overtaken
 from .conf_files import ConfFiles

@@ -17,7 +17,7 @@ import logging
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..postgres import conninfo, gateway
-from ..postgres.plan import Source
+from ..postgres.rebuild.plan import Source
 from .settings import Instance, Settings
 
 ANSWER_SECONDS = 3.0

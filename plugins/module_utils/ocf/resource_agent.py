@@ -19,9 +19,9 @@ from dataclasses import fields, replace
 from pathlib import Path
 
 from ..agent.monitor.postgres_ping import forks
-from ..common import site_state
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
+from ..runtime import site_state
 from . import metadata, requests
 from .conf_files import ConfFiles
 from .core import attributes, decide
@@ -99,7 +99,7 @@ class Resource:
         self._store.renew_token(self._pacemaker)
 
     def _launch(self) -> None:
-        from ..postgres.start_guard import permitted  # noqa: PLC0415  # too slow for the actions of a failover
+        from ..postgres.config.start_guard import permitted  # noqa: PLC0415  # too slow for the actions of a failover
 
         one = self._instance
         options = f"-c config_file='{one.config}' -p {one.pgport} -k '{one.socketdir}'"

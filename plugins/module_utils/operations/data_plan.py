@@ -19,7 +19,7 @@ from ..common.errors import PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.service import Role
 from ..model.wal import Position, lsn_text
-from ..postgres import auto_conf
+from ..postgres.config import auto_conf
 
 RECOVERY_TARGET = re.compile("recovery_target(_lsn|_name|_time|_xid)?")
 RESTART_NOTE = (

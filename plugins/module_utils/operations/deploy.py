@@ -13,9 +13,9 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 
 from ..common.errors import PghaError
-from ..common.site_state import Phase
 from ..model.cluster import ClusterState, NodeState
 from ..model.manager import Membership
+from ..runtime.site_state import Phase
 from ..stacks.base import Stack
 from .data_plan import Action, NodeData, Step, data_plan, node_data, refuse_obstacles
 from .settings import refuse_lowered, refuse_too_few, refuse_without_logical

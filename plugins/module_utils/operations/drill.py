@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
 from ..common.verdict import Reason, Verdict, judge, safe, unsafe
 from ..drill.faults import BY_CODE, Fault
 from ..model.cluster import ClusterState
@@ -21,7 +21,7 @@ from ..model.config import Mode
 from ..model.findings import problems
 from ..status.report import Health, Status
 from .reasons import SEE_STATUS, no_postgresql
-from .standby_cluster import UNCHANGED, held, promotion_plan
+from .standby_cluster import held, promotion_plan
 from .switchover import choose, switchover_verdict
 
 DATA_LOSS = "data_loss"

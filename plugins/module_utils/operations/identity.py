@@ -15,7 +15,7 @@ from collections.abc import Collection, Iterable, Mapping
 
 from ..common.errors import UNCHANGED, PghaError
 from ..common.unknown import Unknown
-from ..inventory.certificates import is_key_of, is_ours, pem_certificates
+from ..inventory.postgresql.certificates import is_key_of, is_ours, pem_certificates
 from ..stacks.installed import AUTHORITY, Installed
 
 PASSWORDS = ("replication_password", "rewind_password", "monitor_password")

@@ -19,7 +19,7 @@ from ..common.errors import PghaError
 from ..model.cluster import ClusterState, NodeState
 from ..model.service import StoredObjects
 from ..model.settings import HOT_STANDBY_LIMITS, Origin, origins_limit
-from ..postgres.setting_values import integer, word
+from ..postgres.config.setting_values import integer, word
 
 
 def _number(value: object) -> float | None:

@@ -12,9 +12,9 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 from ..common.errors import UNCHANGED, PghaError
-from ..common.site_state import Phase
 from ..model.cluster import ClusterState, NodeState
 from ..model.site import KEEP_THIS_SITE, accepts_loss
+from ..runtime.site_state import Phase
 from .data_plan import Action, Step
 from .reasons import SEE_STATUS, no_such_node
 

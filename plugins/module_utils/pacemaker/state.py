@@ -16,8 +16,8 @@ from shutil import which
 from typing import Any
 
 from ..common.errors import ParseError
-from ..common.hardware import hardware
 from ..common.runner import Runner
+from ..common.system.hardware import hardware
 from ..corosync.parse import node_ids
 from . import cib, parse
 from .gateway import Gateway

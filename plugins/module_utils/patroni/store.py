@@ -21,8 +21,8 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ..common.endpoint import endpoint
 from ..common.errors import PghaError
+from ..common.text.endpoint import endpoint
 from ..etcd.gateway import PROBE_SECONDS
 from .gateway import Gateway
 

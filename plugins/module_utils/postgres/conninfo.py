@@ -18,11 +18,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..common import site_state
 from ..common.errors import PghaError
 from ..common.files import edit, write_atomically
-from ..common.identity import acting_as
-from . import auto_conf, pgdata
+from ..common.system.identity import acting_as
+from ..runtime import site_state
+from . import pgdata
+from .config import auto_conf
 from .gateway import Session
 
 IN_EFFECT = "SELECT setting, sourcefile FROM pg_settings WHERE name = 'primary_conninfo' AND pg_is_in_recovery()"

@@ -17,10 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
-from ..common.identity import acting_as
+from ..common.system.identity import acting_as
 from . import parse
 from .model import History, Lsn, Position
-from .plan import Source
+from .rebuild.plan import Source
 from .session import options, pinned
 
 SUPERUSER = "postgres"

@@ -15,9 +15,11 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
-from . import auto_conf, configured, gateway, pgdata, wal_extent
+from . import gateway, pgdata
+from .config import auto_conf, configured
 from .disk_space import file_systems
 from .model import HALF_REWOUND, REPLAYS, SOME_COMMITS, Control, Lsn
+from .wal import wal_extent
 
 QUERY_SECONDS = 10.0
 """A newly promoted primary writes a checkpoint, and reading its control data waits for the disk."""

@@ -19,8 +19,8 @@ from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import parse
 from .model import LIBRARIES, UPDATE, Backup, Control, History, Lsn, Position, State
-from .plan import Target
-from .wal_files import last_written, segment_name, waldump
+from .rebuild.plan import Target
+from .wal.wal_files import last_written, segment_name, waldump
 
 LIBRARY_REPLACED = re.compile(r"\.so[.\d]* \(deleted\)$", re.MULTILINE)
 """A deleted library in /proc/<pid>/maps. An update of OpenSSL, for example, takes effect only after a restart."""

@@ -26,7 +26,7 @@ from ..common.runner import Runner, run
 from . import pgdata
 from .model import Lsn
 from .shutdown import Shutdown
-from .wal_files import waldump
+from .wal.wal_files import waldump
 
 APPLICATION = "pgha switchover"
 PROMOTE_RETRY_SECONDS = 0.1

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from ..common.errors import UNCHANGED, PghaError
-from ..common.site_state import Phase
 from ..model.site import DISASTER, accepts_loss
 from ..postgres.model import Lsn
+from ..runtime.site_state import Phase
 from . import protocol, received, source_stop, text_indexes
 from .config import CLUSTER, POSTGRESQL, REPOSITORY, SiteConfig
 from .protocol import Answer

@@ -16,11 +16,11 @@ from dataclasses import dataclass, field, fields
 from pathlib import Path
 from typing import Any
 
-from ..common import site_state
 from ..common.errors import PghaError
-from ..common.site_state import SiteState
 from ..model.site import site_slot
 from ..postgres.gateway import SUPERUSER
+from ..runtime import site_state
+from ..runtime.site_state import SiteState
 
 PATH = Path("/etc/pgha/site.json")
 CLUSTER, POSTGRESQL, REPOSITORY = "cluster", "postgresql", "repository"

@@ -16,16 +16,18 @@ from typing import Any
 
 from ..backup.config import is_configured
 from ..common.errors import PghaError
-from ..common.identity import acting_as
-from ..common.progress import ProgressFile
-from ..common.site_state import Phase, SiteState
+from ..common.system.identity import acting_as
+from ..common.system.users import as_owner
 from ..common.unknown import Unknown
-from ..common.users import as_owner
 from ..common.wait import wait_until
-from ..postgres import auto_conf, gateway, pgdata, standby
+from ..postgres import gateway, pgdata
+from ..postgres.config import auto_conf
 from ..postgres.model import State
-from ..postgres.rewind import RewindRefusedError
+from ..postgres.rebuild import standby
+from ..postgres.rebuild.rewind import RewindRefusedError
 from ..postgres.shutdown import text_of
+from ..runtime.progress import ProgressFile
+from ..runtime.site_state import Phase, SiteState
 from . import compatibility, divergence, received, text_indexes, traits, writable_copy
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Answer, incomplete, primary_of

@@ -20,15 +20,16 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 
-from ..common import detached
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
-from ..common.sd_notify import SystemdNotifier
-from ..common.site_state import Phase, SiteState
 from ..model.site import SITE_PREFIX, SiteView
-from ..node import site_view, snapshot
-from ..postgres import gateway, pgdata, wal_extent
+from ..node.state import site_view, snapshot
+from ..postgres import gateway, pgdata
 from ..postgres.model import Lsn
+from ..postgres.wal import wal_extent
+from ..runtime import detached
+from ..runtime.sd_notify import SystemdNotifier
+from ..runtime.site_state import Phase, SiteState
 from . import divergence, protocol
 from .config import CLUSTER, SiteConfig, load
 from .copy import copy

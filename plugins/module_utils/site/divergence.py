@@ -14,12 +14,12 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from ..common.errors import PghaError
-from ..common.site_state import Phase, SiteState
 from ..common.unknown import Unknown
 from ..model import wal as model
 from ..postgres.model import History, Lsn, TimelineSwitch
-from ..postgres.plan import Source
-from ..postgres.wal_extent import READ_RANGE, Extent
+from ..postgres.rebuild.plan import Source
+from ..postgres.wal.wal_extent import READ_RANGE, Extent
+from ..runtime.site_state import Phase, SiteState
 from . import received
 from .config import SiteConfig
 

@@ -18,12 +18,13 @@ from dataclasses import replace
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
-from ..common.site_state import Phase, SiteState
 from ..common.unknown import Unknown
 from ..model.site import SiteView
-from ..postgres import gateway, wal_extent
+from ..postgres import gateway
 from ..postgres.model import Lsn
-from ..postgres.wal_extent import Extent
+from ..postgres.wal import wal_extent
+from ..postgres.wal.wal_extent import Extent
+from ..runtime.site_state import Phase, SiteState
 from . import divergence, protocol, received
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .divergence import Divergence

@@ -16,14 +16,14 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 
 from ..common.errors import PghaError
-from ..common.site_state import Phase, SiteState
 from ..common.unknown import Unknown
 from ..model.site import KEEP_THIS_SITE, accepts_loss
 from ..postgres import gateway
 from ..postgres.model import Lsn
 from ..postgres.shutdown import text_of
 from ..postgres.switchover import MAX_REPLAY_LAG_BYTES
-from ..postgres.wal_extent import Extent
+from ..postgres.wal.wal_extent import Extent
+from ..runtime.site_state import Phase, SiteState
 from . import assessment, protocol, received, source_stop
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .managers import Manager

@@ -15,8 +15,8 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from ..common.site_state import Phase
 from ..postgres.model import History, Lsn, Position
+from ..runtime.site_state import Phase
 
 APPLICATION = "pgha-site "
 READY, BUSY = "ready", "busy"

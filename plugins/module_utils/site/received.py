@@ -14,11 +14,12 @@ from typing import NamedTuple
 from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.unknown import Unknown
-from ..postgres import pgdata, wal_extent
+from ..postgres import pgdata
 from ..postgres.model import Control, Lsn
 from ..postgres.switchover import RECORD, ends_in_shutdown
-from ..postgres.wal_extent import READ_SECONDS, Extent
-from ..postgres.wal_files import waldump
+from ..postgres.wal import wal_extent
+from ..postgres.wal.wal_extent import READ_SECONDS, Extent
+from ..postgres.wal.wal_files import waldump
 from .config import SiteConfig
 
 RECORD_BYTES = 512

@@ -24,12 +24,12 @@ from pathlib import Path
 from typing import Any
 
 from ..common.files import sync
-from ..common.identity import acting_as
+from ..common.system.identity import acting_as
 from ..common.wait import wait_until
-from ..postgres.clone import conninfo
+from ..postgres.rebuild.clone import conninfo
 from ..postgres.session import options, pinned
 from ..postgres.shutdown import send_signal, text_of
-from ..postgres.wal_files import is_written, last_written, segment_name
+from ..postgres.wal.wal_files import is_written, last_written, segment_name
 from . import received
 from .config import SiteConfig
 

@@ -14,11 +14,12 @@ import time
 from collections.abc import Callable, Collection
 from dataclasses import asdict, dataclass, replace
 
-from ..common.errors import PghaError
+from ..common.errors import UNCHANGED, PghaError
 from ..common.files import write_atomically
-from ..common.site_state import Phase
-from ..postgres import gateway, pgdata, private_instance
+from ..postgres import gateway, pgdata
+from ..postgres.config import private_instance
 from ..postgres.shutdown import text_of
+from ..runtime.site_state import Phase
 from . import assessment, copy, received, writable_copy
 from .config import REPOSITORY, SiteConfig
 from .standby import DISABLED, Standby
@@ -57,7 +58,7 @@ class Rehearsal:
         assessment.of_data(config, self.accept)
         rewinds = config.peer.kind != REPOSITORY and not self.clone
         if rewinds and (why := writable_copy.no_way_back(config, copy.source_of(config).host)):
-            step = f"correct that; or add -e pgha_rebuild=clone for a full copy afterwards. {assessment.UNCHANGED}"
+            step = f"correct that; or add -e pgha_rebuild=clone for a full copy afterwards. {UNCHANGED}"
             raise PghaError(f"The drill is refused: {why}", next_step=step)
 
     def _store(self, record: Takeover) -> None:

@@ -12,12 +12,12 @@ import contextlib
 import time
 
 from ..common.errors import PghaError
-from ..common.site_state import Phase, SiteState
 from ..common.wait import wait_until
 from ..model.site import SITE_PREFIX
 from ..postgres import pgdata
 from ..postgres.gateway import CHECKPOINT_SECONDS
 from ..postgres.shutdown import Shutdown
+from ..runtime.site_state import Phase, SiteState
 from . import received
 from .config import SiteConfig
 from .managers import STOP_SECONDS, Manager, shut_down

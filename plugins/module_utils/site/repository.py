@@ -22,13 +22,13 @@ from ..backup.scratch import Scratch
 from ..backup.staging import move_wal, staged, wal_directory_of
 from ..backup.target import Target
 from ..common.errors import PghaError
-from ..common.progress import ProgressFile
 from ..common.runner import Completed, run
 from ..postgres import pgdata
-from ..postgres.clone import links, locked, seal, utc_stamp
 from ..postgres.model import Lsn
-from ..postgres.pgdata_swap import drop_older, put_in_place, relink
-from ..postgres.wal_files import start_of
+from ..postgres.rebuild.clone import links, locked, seal, utc_stamp
+from ..postgres.rebuild.pgdata_swap import drop_older, put_in_place, relink
+from ..postgres.wal.wal_files import start_of
+from ..runtime.progress import ProgressFile
 from .config import SiteConfig
 
 

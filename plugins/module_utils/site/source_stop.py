@@ -16,9 +16,9 @@ from ..common.errors import ParseError
 from ..common.runner import run
 from ..common.unknown import Unknown
 from ..postgres import parse
-from ..postgres.clone import conninfo
 from ..postgres.model import Lsn, Position, State
-from ..postgres.wal_extent import Extent
+from ..postgres.rebuild.clone import conninfo
+from ..postgres.wal.wal_extent import Extent
 from . import protocol, received
 from .config import SiteConfig
 from .protocol import Answer

@@ -21,20 +21,22 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..common.identity import acting_as
 from ..common.runner import Runner, run
-from ..common.site_state import Phase, SiteState
+from ..common.system.identity import acting_as
 from ..common.wait import wait_until
 from ..model.replication import slot_name
 from ..model.site import SITE_PREFIX, site_slot
 from ..patroni.settings import slot_of
-from ..postgres import auto_conf, pgdata, private_instance, subscriptions
-from ..postgres.clone import conninfo
+from ..postgres import pgdata
+from ..postgres.config import auto_conf, private_instance
+from ..postgres.contents import subscriptions
 from ..postgres.model import Lsn, Position
-from ..postgres.pgdata_swap import mark_standby
-from ..postgres.rewind import ALL_WAL
+from ..postgres.rebuild.clone import conninfo
+from ..postgres.rebuild.pgdata_swap import mark_standby
+from ..postgres.rebuild.rewind import ALL_WAL
 from ..postgres.shutdown import send_signal
 from ..postgres.switchover import SLOT
+from ..runtime.site_state import Phase, SiteState
 from . import received
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Announcement, term_comment, term_of

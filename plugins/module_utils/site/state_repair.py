@@ -12,11 +12,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ..common import site_state
-from ..common.site_state import Phase, SiteState
 from ..common.unknown import Unknown
 from ..postgres import pgdata
 from ..postgres.shutdown import text_of
+from ..runtime import site_state
+from ..runtime.site_state import Phase, SiteState
 from .config import CLUSTER, SiteConfig
 from .standby import Standby
 

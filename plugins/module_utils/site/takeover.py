@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from ..common.html import page, section, table, tag
+from ..common.text.html import page, section, table, tag
 
 METHOD = (
     "One node stopped following, ended recovery as in a forced promotion, started without a network, and committed in "

@@ -23,7 +23,8 @@ from ..common.errors import PghaError
 from ..common.runner import output_of
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
-from ..postgres import pgdata, private_instance
+from ..postgres import pgdata
+from ..postgres.config import private_instance
 from ..postgres.disk_space import spare_bytes
 from ..postgres.gateway import CATALOG, SUPERUSER, Session, connection
 from ..postgres.session import pinned

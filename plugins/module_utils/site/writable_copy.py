@@ -19,14 +19,17 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import sync
-from ..common.identity import acting_as
 from ..common.runner import run
-from ..common.site_state import SiteState
+from ..common.system.identity import acting_as
 from ..common.wait import wait_until
-from ..postgres import gateway, pgdata, private_instance, tablespace_isolation, wal_supply
-from ..postgres.clone import locked, utc_stamp
-from ..postgres.pgdata_swap import mark_standby
-from ..postgres.rewind import ALL_WAL, Rewinder, RewindRefusedError, WalGoneError
+from ..postgres import gateway, pgdata
+from ..postgres.config import private_instance
+from ..postgres.rebuild import tablespace_isolation
+from ..postgres.rebuild.clone import locked, utc_stamp
+from ..postgres.rebuild.pgdata_swap import mark_standby
+from ..postgres.rebuild.rewind import ALL_WAL, Rewinder, RewindRefusedError, WalGoneError
+from ..postgres.wal import wal_supply
+from ..runtime.site_state import SiteState
 from . import received
 from .config import SiteConfig
 from .managers import STOP_SECONDS, shut_down

@@ -15,11 +15,11 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from ..common import deploy_record
+from ..common.deploy import record as deploy_record
 from ..common.runner import Runner
-from ..common.systemd import ACTIVE, properties_of, show
+from ..common.system.systemd import ACTIVE, properties_of, show
 from ..pacemaker import agent_hooks, cib_drift
-from ..postgres.start_guard import PROGRAM, StartGuard
+from ..postgres.config.start_guard import PROGRAM, StartGuard
 from .registry import stack_named
 
 OPTIONS: dict[str, dict[str, Any]] = {

@@ -31,7 +31,7 @@ from ..model.vitals import Vitals
 from ..model.wal import Position, Wal
 from ..node.rejoin import plan
 from ..postgres.model import HALF_REWOUND, REPLAYS, UPDATE, Lsn, State
-from ..postgres.wal_extent import Extent
+from ..postgres.wal.wal_extent import Extent
 from .disks import read_disk
 
 Facts = Mapping[str, Any]

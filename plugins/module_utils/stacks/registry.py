@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..common.ip import comparable
+from ..common.text.ip import comparable
 from ..model.cluster import ClusterState
 from ..model.config import ClusterConfig, Mode
 from .agent import KeepalivedStack, VoteStack

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..common.systemd import ACTIVE, properties_of
+from ..common.system.systemd import ACTIVE, properties_of
 from ..model.service import Role
 
 PROPERTIES = ("LoadState", "ActiveState", "User", "Group")

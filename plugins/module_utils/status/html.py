@@ -8,7 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from ..common.html import page, section, table, tag
+from ..common.text.html import page, section, table, tag
 from ..model.findings import actions, problems, warnings
 from . import text
 from .report import Health, Status

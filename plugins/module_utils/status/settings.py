@@ -17,9 +17,9 @@ from ..model.codes import Code, Topic
 from ..model.config import Mode
 from ..model.findings import Finding
 from ..model.settings import HOT_STANDBY_LIMITS, Assignment, Origin
-from ..postgres.auto_conf import CONNECTION
-from ..postgres.setting_rules import OWNED, OWNED_BY_AGENT, Accepts, one_of, within
-from ..postgres.setting_values import integer, word
+from ..postgres.config.auto_conf import CONNECTION
+from ..postgres.config.setting_rules import OWNED, OWNED_BY_AGENT, Accepts, one_of, within
+from ..postgres.config.setting_values import integer, word
 from . import backups
 
 NOT_DURABLE = {

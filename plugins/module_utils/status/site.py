@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..common.site_state import Phase
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
 from ..model.findings import Finding
 from ..model.site import KEEP_THIS_SITE
+from ..runtime.site_state import Phase
 
 _PROMOTING = (Phase.PROMOTING, Phase.FINISHING, Phase.PROMOTED)
 

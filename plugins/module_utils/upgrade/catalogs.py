@@ -15,7 +15,8 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..postgres import private_instance, subscriptions
+from ..postgres.config import private_instance
+from ..postgres.contents import subscriptions
 from ..postgres.gateway import COPY_QUERY_SECONDS, Session
 from ..postgres.switchover import SLOT
 from .places import Places

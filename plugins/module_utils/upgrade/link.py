@@ -19,10 +19,11 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import output_of, run
 from ..common.wait import wait_until
-from ..postgres import auto_conf, pgdata, private_instance
-from ..postgres.clone import links
+from ..postgres import pgdata
+from ..postgres.config import auto_conf, private_instance
 from ..postgres.gateway import CHECKPOINT_SECONDS, checkpoint
 from ..postgres.model import Control, State
+from ..postgres.rebuild.clone import links
 from ..postgres.shutdown import Shutdown
 from . import catalogs
 from .places import Places, Upgrade

@@ -16,8 +16,9 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..common.users import OWNER, as_owner
-from ..postgres import pgdata, wal_directory
+from ..common.system.users import OWNER, as_owner
+from ..postgres import pgdata
+from ..postgres.wal import wal_directory
 from . import catalogs, link, trial
 from .places import Places, Upgrade
 

@@ -24,9 +24,9 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.wait import wait_until
-from ..postgres.clone import links
 from ..postgres.pgdata import version_directories
-from ..postgres.pgdata_swap import mark_standby
+from ..postgres.rebuild.clone import links
+from ..postgres.rebuild.pgdata_swap import mark_standby
 from . import catalogs
 from .link import control_of, stop
 from .places import Upgrade

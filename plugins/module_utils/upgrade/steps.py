@@ -20,8 +20,9 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import output_of
-from ..common.users import OWNER, as_owner
-from ..postgres import pgdata, start_guard
+from ..common.system.users import OWNER, as_owner
+from ..postgres import pgdata
+from ..postgres.config import start_guard
 from . import catalogs, link, standby, switch
 from .places import JOURNAL, Places, Upgrade
 

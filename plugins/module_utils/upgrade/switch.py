@@ -14,8 +14,10 @@ import shutil
 from pathlib import Path
 
 from ..common.files import edit, sync, write_atomically
-from ..postgres import auto_conf, pgdata, wal_directory
-from ..postgres.clone import links
+from ..postgres import pgdata
+from ..postgres.config import auto_conf
+from ..postgres.rebuild.clone import links
+from ..postgres.wal import wal_directory
 from .places import Upgrade
 
 

@@ -14,7 +14,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..common.runner import run
-from ..postgres import auto_conf
+from ..postgres.config import auto_conf
 from . import switch
 from .places import Upgrade
 

@@ -18,7 +18,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..common.errors import PghaError
-from ..common.ip import comparable
+from ..common.text.ip import comparable
 
 # VRRP priorities. The value in its track file is added to the priority of the read instance.
 BEACON, WATCH, WRITE, READ = 200, 100, 100, 1

@@ -13,9 +13,9 @@ from ansible_collections.pgha.cluster.tests.bench import __main__ as bench
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import HEADING, Row
 from ansible_collections.pgha.cluster.tests.bench.outage import FAULTS
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.playbooks import PlaybookResult
-from ansible_collections.pgha.cluster.tests.support.stacks import STACKS
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PlaybookResult
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import STACKS
 
 
 @pytest.mark.parametrize("stack", ["pacemaker", "keepalived", "vote"])

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.bench.cost import Sample, between, costs, sample_of, ticks
-from ansible_collections.pgha.cluster.tests.support.lab import Answer, Server
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Answer, Server
 
 
 def stat(pid: int, parent: int, name: str, *times: int) -> str:

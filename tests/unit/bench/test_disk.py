@@ -19,12 +19,12 @@ from ansible.template import Templar
 from ansible.vars.manager import VariableManager
 from ansible_collections.pgha.cluster.tests.bench import commits, disk, raw, resync
 from ansible_collections.pgha.cluster.tests.bench.figures import MEGABYTE, Resync
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster, NodeState
-from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultLog
-from ansible_collections.pgha.cluster.tests.support.lab import Answer, Lab, Server
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.stacks import STACKS
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultLog
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster, NodeState
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import FIXTURES
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Answer, Lab, Server
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import STACKS
 
 PGBENCH = """pgbench (15.14 (Debian 15.14-0+deb12u1))
 transaction type: <builtin: TPC-B (sort of)>

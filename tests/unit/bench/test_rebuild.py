@@ -12,8 +12,8 @@ import pytest
 from ansible_collections.pgha.cluster.tests.bench import rebuild
 from ansible_collections.pgha.cluster.tests.bench.figures import CLONE, GIGABYTE, MEGABYTE
 from ansible_collections.pgha.cluster.tests.bench.pair import Pair, result_of, role_settings
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.lab import Server
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 
 class FakePair(Pair):

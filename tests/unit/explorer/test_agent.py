@@ -10,7 +10,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent import state_fi
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core import arbitration, decide, state
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Engine
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Observation, PeerState
-from ansible_collections.pgha.cluster.plugins.module_utils.node import agent_manager
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers import agent as agent_manager
 from ansible_collections.pgha.cluster.tests.explorer.agent_cluster import Configuration, acknowledges
 from ansible_collections.pgha.cluster.tests.explorer.agent_model import AgentModel
 from ansible_collections.pgha.cluster.tests.explorer.search import LARGE, explore, mutated

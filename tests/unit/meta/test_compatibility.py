@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import Shape, breaks
 from ansible_collections.pgha.cluster.tests.compat.surface import HERE, PARTS, SNAPSHOTS, modules
-from ansible_collections.pgha.cluster.tests.support import releases
+from ansible_collections.pgha.cluster.tests.support.operations import releases
 
 from . import house
 
@@ -53,9 +53,9 @@ def test_what_counts_as_a_break(removed: str, changed: Shape, broken: list[str])
     ("part", "file", "text", "changed", "broken"),
     [
         ("pgha", "node/cli.py", "DENIED, STALE = 1, 3, 4", "DENIED, STALE = 1, 3, 5", "status (stale) exits with: was"),
-        ("health", "node/endpoints.py", '"/master", ', "", "GET /master: removed"),
-        ("metrics", "node/metrics.py", '"pgha_timeline"', '"pgha_tli"', "pgha_timeline: removed"),
-        ("events", "node/events.py", '"node": self.node,', "", "event .node: removed"),
+        ("health", "node/monitoring/endpoints.py", '"/master", ', "", "GET /master: removed"),
+        ("metrics", "node/monitoring/metrics.py", '"pgha_timeline"', '"pgha_tli"', "pgha_timeline: removed"),
+        ("events", "node/monitoring/events.py", '"node": self.node,', "", "event .node: removed"),
     ],
 )
 def test_a_change_to_the_code_is_reported(

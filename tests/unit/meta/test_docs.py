@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import INTERNAL, VARIABLES
-from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import metrics
 
 from . import house
 

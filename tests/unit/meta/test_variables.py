@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.filter.configuration import KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import INTERNAL, VARIABLES
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|^ *(?:when|that|until): [^\n]*", re.DOTALL | re.MULTILINE)
 SOURCES = ("playbooks/**/*.yml", "roles/*/*/**/*.yml", "roles/*/templates/**/*")

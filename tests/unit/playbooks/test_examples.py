@@ -4,8 +4,12 @@
 """The example inventories need nothing but addresses and passwords."""
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.examples import DOCUMENTATION_SUBNETS, Example, ExampleCluster
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.servers.examples import (
+    DOCUMENTATION_SUBNETS,
+    Example,
+    ExampleCluster,
+)
 
 EXAMPLES = sorted(path.name.removeprefix("example_") for path in (PROJECT / "inventories").glob("example_*"))
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 
 def test_tasks_leave_no_files_that_postgres_would_have_to_read(tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 PLAYBOOKS = PROJECT / "playbooks"

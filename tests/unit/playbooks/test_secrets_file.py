@@ -9,7 +9,7 @@ import re
 import shutil
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 
 def test_the_secrets_file_is_created_in_a_copied_inventory(tmp_path: Path) -> None:

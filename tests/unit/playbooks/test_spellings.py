@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.config_files import check_config_files
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql.config_files import check_config_files
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 # Nothing listens there, so that no playbook reaches a node.
 UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "secret"}

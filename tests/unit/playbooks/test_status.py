@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 # Connections to this port are refused immediately.
 UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1}

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 REMOVAL = {"name": "pgha.cluster.fencing", "tasks_from": "remove_credentials", "public": False}
 CONFIGURING_TASKS = {

@@ -12,10 +12,10 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, shutdown
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show_templates
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show_templates
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 SETTINGS = ("default_transaction_isolation = serializable", "wal_sender_timeout = 0")
 

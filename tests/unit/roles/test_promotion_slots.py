@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.node import promotion_slots
-from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import PRIMARY, STANDBY, ServiceView
-from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import PRIMARY, STANDBY, ServiceView
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 SLOTS = "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"
 

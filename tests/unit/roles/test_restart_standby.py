@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 OUT_AND_BACK = {"stack_pacemaker": ("'state': 'standby'", "'state': 'online'"), "common_agent": ("'pause'", "'resume'")}
 

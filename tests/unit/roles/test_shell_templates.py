@@ -10,8 +10,8 @@ import sys
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
-from ansible_collections.pgha.cluster.tests.support.rendering import show_templates, shown
+from ansible_collections.pgha.cluster.tests.support.local.rendering import show_templates, shown
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 SHELL = re.compile(r"#!/(?:usr/)?bin/(?:env )?(?:ba)?sh\b")
 TEMPLATES = [path for path in sorted(PROJECT.glob("roles/*/templates/*")) if SHELL.search(path.read_text("utf-8")[:80])]

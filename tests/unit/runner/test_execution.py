@@ -18,8 +18,8 @@ from ansible_collections.pgha.cluster.tests.runner.catalog import PROJECT, Serve
 from ansible_collections.pgha.cluster.tests.runner.execution import Executor
 from ansible_collections.pgha.cluster.tests.runner.journal import JOB
 from ansible_collections.pgha.cluster.tests.runner.plan import Job
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 PARTS = {part.name: Job(part.name, part) for part in parts.ALL}
 HANGS = """

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Holding, Sample, State, to_line
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.fault_run import FaultRun, Measurement
-from ansible_collections.pgha.cluster.tests.support.lab import Server
-from ansible_collections.pgha.cluster.tests.support.labs import server
-from ansible_collections.pgha.cluster.tests.support.traffic import Endpoints, Traffic
+from ansible_collections.pgha.cluster.tests.support.clients.traffic import Endpoints, Traffic
+from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultRun, Measurement
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import server
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 WRITE, READ = "10.78.0.100", "10.78.0.101"
 # Later than anything that a run waits for.

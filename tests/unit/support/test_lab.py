@@ -10,9 +10,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support import faults
-from ansible_collections.pgha.cluster.tests.support.lab import Answer, Lab, LabError, patient, run, wait_until
-from ansible_collections.pgha.cluster.tests.support.labs import some_lab
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import some_lab
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Answer, Lab, LabError, patient, run, wait_until
 
 
 class Clock:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import PlaybookResult, play_here, unfolded
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PlaybookResult, play_here, unfolded
 
 
 def test_a_long_message_is_found_in_one_piece(tmp_path) -> None:

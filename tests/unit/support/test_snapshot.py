@@ -7,8 +7,8 @@ import json
 import shutil
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.lab import Answer, Lab, LabError, run
-from ansible_collections.pgha.cluster.tests.support.snapshot import Snapshot
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Answer, Lab, LabError, run
+from ansible_collections.pgha.cluster.tests.support.servers.snapshot import Snapshot
 
 pytestmark = pytest.mark.skipif(not shutil.which("rsync"), reason="needs rsync")
 

@@ -10,8 +10,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.cluster import Cluster
-from ansible_collections.pgha.cluster.tests.support.stacks import STACKS, chosen_stack, pending_actions, unsettled
+from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
+from ansible_collections.pgha.cluster.tests.support.servers.stacks import (
+    STACKS,
+    chosen_stack,
+    pending_actions,
+    unsettled,
+)
 
 SETTLED: dict[str, dict[str, Any]] = {
     "n1": {"role": "primary", "reign": 4, "redundant": True, "paused": False},

@@ -11,7 +11,7 @@ import sys
 import tarfile
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 
 def test_nobody_s_servers_and_secrets_are_packed(tmp_path: Path) -> None:

@@ -11,7 +11,7 @@ import sys
 import sysconfig
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 SITE = PROJECT / "tools" / "site"
 # As Python itself reads the directory when it starts; -S leaves out the copy that .venv may have already.

@@ -41,10 +41,11 @@ from ...common.wait import wait_until
 from ...fencing import gateway as fencing
 from ...fencing.check import addressed
 from ...fencing.race import OFF_FACTOR
-from ...postgres import auto_conf, pgdata, shutdown
+from ...postgres import pgdata, shutdown
+from ...postgres.config import auto_conf
 from ...postgres.gateway import Session
 from ...postgres.model import State
-from ...postgres.pgdata_swap import mark_standby
+from ...postgres.rebuild.pgdata_swap import mark_standby
 from ...postgres.switchover import TERMINATE_BLOCKERS, senders
 
 CONFIG, DEVICES = Path("/etc/pgha/agent.json"), Path("/etc/pgha/fence.json")

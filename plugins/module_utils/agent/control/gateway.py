@@ -15,8 +15,8 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...common.files import write_atomically
-from ...common.hardware import hardware
 from ...common.runner import Runner
+from ...common.system.hardware import hardware
 from ...model.report import ManagerReport
 from .facts import stopped, view_of
 

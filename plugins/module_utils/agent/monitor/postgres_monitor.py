@@ -16,10 +16,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from ...common import site_state
 from ...common.errors import PghaError
 from ...common.runner import Runner
 from ...postgres.switchover import SqlSession
+from ...runtime import site_state
 from ..core.model import Postgres, Timing
 from .health_query import HEALTH_QUERY, LocalState, Progress, SyncProofHolder, of_primary, of_standby, row_of
 from .postgres_ping import StartupResponse, ping_socket

@@ -22,8 +22,8 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...common.stored import read_object, typed_like
 from ...etcd.gateway import Gateway, Value
+from ...runtime.records import read_object, typed_like
 from .. import state_files
 from ..core import arbitration
 from ..core.arbitration import Entry, Key, Outcome, Reply, Request, Seen

@@ -15,8 +15,8 @@ from pathlib import Path
 
 from ...common.runner import Runner
 from ...common.runner import run as run_command
-from ...common.sd_notify import SystemdNotifier
 from ...common.unknown import Unknown
+from ...runtime.sd_notify import SystemdNotifier
 from .. import state_files
 from ..actions.executor import ActionExecutor
 from ..actions.hooks import Alerts

@@ -12,8 +12,8 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, Protocol
 
-from ...common import site_state
 from ...common.errors import PghaError
+from ...runtime import site_state
 from ..actions.scheduler import ActionResult, Scheduler
 from ..config import Config
 from ..core.decide import FAILOVER, FAILOVER_PEER_OFF, SWITCHOVER

@@ -23,7 +23,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Protocol
 
-from ...common.sd_notify import SystemdNotifier
+from ...runtime.sd_notify import SystemdNotifier
 from .. import state_files
 from ..actions.scheduler import Executor, Scheduler
 from ..config import Config

@@ -15,10 +15,11 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...postgres import gateway, standby
+from ...postgres import gateway
 from ...postgres.disk_space import spare_bytes
-from ...postgres.plan import Decision, Source, Target
-from ...postgres.rewind import InaccessibleFileError
+from ...postgres.rebuild import standby
+from ...postgres.rebuild.plan import Decision, Source, Target
+from ...postgres.rebuild.rewind import InaccessibleFileError
 from ..catch_up import archive_of
 
 LOG = logging.getLogger("pgha-rejoin")

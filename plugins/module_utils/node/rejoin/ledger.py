@@ -18,8 +18,8 @@ from dataclasses import asdict
 from pathlib import Path
 
 from ...common.files import write_atomically
-from ...common.stored import read_object, typed_like
 from ...common.unknown import Unknown
+from ...runtime.records import read_object, typed_like
 from ..config import STATE_DIRECTORY
 from .plan import Ledger
 

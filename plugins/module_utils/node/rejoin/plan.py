@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from ...common.unknown import Unknown
-from ..snapshot import RejoinView
+from ..state.snapshot import RejoinView
 
 IDLE = "idle"
 PENDING = "pending"

@@ -15,10 +15,10 @@ from concurrent.futures import BrokenExecutor
 from typing import Any
 
 from ...common.errors import PghaError
+from ...common.system.users import as_owner
 from ...common.unknown import Unknown
-from ...common.users import as_owner
 from ..config import NodeConfig, load
-from ..manager import Manager, manager_of
+from ..managers.base import Manager, manager_of
 from . import data, plan
 from .ledger import LedgerFile
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.module_process import ask_ansible, start_module
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible, start_module
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 SERVERS = [{"name": "n1", "postgres": {"role": "none", "problem": ""}}]
 

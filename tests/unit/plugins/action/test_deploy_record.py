@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.action import deploy_record
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 
 CASES: list[tuple[dict[str, Any], bool]] = [
     ({"postgresql_port": 5001}, True),

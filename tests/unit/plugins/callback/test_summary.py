@@ -9,7 +9,7 @@ import sys
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.callback.summary import duration, error_text
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 PLAYS = """
 - name: (1/3) Prepare

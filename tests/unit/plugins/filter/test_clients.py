@@ -6,7 +6,7 @@ import subprocess
 
 from ansible_collections.pgha.cluster.plugins.filter import clients
 from ansible_collections.pgha.cluster.plugins.module_utils.proxy.pgpool import pool_passwd
-from ansible_collections.pgha.cluster.tests.support.certificates import issue
+from ansible_collections.pgha.cluster.tests.support.local.certificates import issue
 
 
 def test_an_authority_that_hosts_share_is_listed_once():

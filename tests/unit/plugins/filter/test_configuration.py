@@ -5,9 +5,10 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter import configuration
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import layout_rules, monitoring_layout, ports
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network import monitoring_layout, ports
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql import layout_rules
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 NODES = [{"name": "n3", "id": 1}, {"name": "n1", "id": 2}]
 SHARED = {"pgha_networks": {"public": "10.78.0.0/24"}, "pgha_virtual_addresses": {}, "pgha_cluster_name": "shop"}

@@ -3,8 +3,8 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.filter.sizing import sized_settings
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import render_settings
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.sizing import GB, parse
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.conf_file import render_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.sizing import GB, parse
 
 
 def node(memory=64, cores=16, disk=1000, settings=None):

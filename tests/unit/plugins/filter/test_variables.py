@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 
 
 def read(name: str) -> str:

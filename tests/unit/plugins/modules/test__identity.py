@@ -7,13 +7,13 @@ import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.modules._identity_info import result_of
 from ansible_collections.pgha.cluster.plugins.plugin_utils.secrets_file import as_written, create
-from ansible_collections.pgha.cluster.tests.support.installed import (
+from ansible_collections.pgha.cluster.tests.support.fakes.installed import (
     host_with,
     new_secrets,
     node_files,
     secrets_file,
 )
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 SECRETS = new_secrets() | {"rewind_password": 'a:b\\c "{{ x }}" é'}
 PLAYBOOKS = PROJECT / "playbooks"

@@ -8,8 +8,8 @@ import json
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.installed import Installed
 from ansible_collections.pgha.cluster.plugins.modules._identity_info import result_of
-from ansible_collections.pgha.cluster.tests.support.installed import host_with, new_secrets, node_files
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.fakes.installed import host_with, new_secrets, node_files
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 CIB, NODE = "var/lib/pacemaker/cib/cib.xml", "etc/pgha/node.json"
 DISK = '<primitive id="filesystem"/><primitive id="write-address"/><primitive id="postgresql"/>'

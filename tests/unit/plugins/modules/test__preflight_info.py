@@ -8,10 +8,10 @@ import socket
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import host_probes
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system import host_probes
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing import trial
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def test_a_listener_an_address_and_a_locale(tmp_path):

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import managers
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 @pytest.mark.parametrize(

@@ -6,10 +6,10 @@
 import time
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import os_updates
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system import os_updates
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 LIBC = "Inst libc6 [2.36-9+deb12u1] ({} Debian:12.9/stable [amd64])\n"
 

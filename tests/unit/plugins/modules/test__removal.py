@@ -7,8 +7,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.node import removal
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import plain, start_guard
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import plain, start_guard
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
 def only_reads(argv, **options):

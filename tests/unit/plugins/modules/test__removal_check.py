@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_cluster import survivor
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, node_state
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state
 
 
 def cluster(first, second, timelines=(2, 2), stack="vote"):

@@ -5,8 +5,8 @@
 
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory import written
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, Playbooks
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
 
 UNREACHABLE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "lab_fence_password": "secret"}
 

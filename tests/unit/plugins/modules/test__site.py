@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase, SiteState
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import Peer, SiteConfig
 from ansible_collections.pgha.cluster.plugins.modules import _site
 

@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import detached
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import subscriptions
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import subscriptions
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime import detached
 from ansible_collections.pgha.cluster.plugins.modules import _subscriptions
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
-from ansible_collections.pgha.cluster.tests.support.local_publisher import NAME, REPORTED, STATE, publisher_of
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.publisher import NAME, REPORTED, STATE, publisher_of
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def test_they_are_disabled_at_the_promotion_without_the_playbook_or_a_standby(tmp_path):

@@ -9,8 +9,8 @@ import tarfile
 import zlib
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common.redaction import redacted
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate
+from ansible_collections.pgha.cluster.plugins.module_utils.common.text.redaction import redacted
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def program(directory: Path, text: str) -> str:

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.modules import agent_note
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
 
 
 def note(place: Path, name: str, check_mode: bool = False, **attributes: str | None) -> dict[str, Any]:

@@ -7,8 +7,8 @@ from dataclasses import asdict
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import proxy_access
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.hba_file import host_entries_in
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.proxy import access as proxy_access
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.hba_file import host_entries_in
 from ansible_collections.pgha.cluster.plugins.modules import cluster_access_check
 
 NETWORKS = ["10.0.0.0/16"]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 N1 = {"role": "primary", "system_identifier": "73"}
 N2 = {"role": "standby", "system_identifier": "73", "streaming": True}

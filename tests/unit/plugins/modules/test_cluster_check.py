@@ -9,7 +9,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.pgha.cluster.plugins.modules import cluster_check
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module, start_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module, start_module
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.inventory.test_validation import good
 
 

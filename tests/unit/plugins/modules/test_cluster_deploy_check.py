@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 PRIMARY, STANDBY = {"postgres": {"role": "primary"}}, {"postgres": {"role": "standby"}}
 ALONE = {"disk": {"resource": {"connection": "StandAlone"}}}

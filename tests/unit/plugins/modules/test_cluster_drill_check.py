@@ -7,8 +7,8 @@ import json
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.drill import DATA_LOSS
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
 def check(*, mode="sync", reached=True, **options):

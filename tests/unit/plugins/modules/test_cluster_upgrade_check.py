@@ -5,7 +5,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.upgrade import plan
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.facts import NodeFacts
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def places(version, **changes):

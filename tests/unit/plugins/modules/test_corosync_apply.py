@@ -8,9 +8,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import FIXTURES
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FIXTURES
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 _CONFIG = "totem {\n    cluster_name: demo\n    token: %d\n}\n"
 _SHOWN = (

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 _CONFIG = "nodelist {\n  node {\n    name: node1\n  }\n}\n"
 _CIB = "<cib><configuration><nodes><node uname='{node}'/></nodes><resources/><constraints/></configuration></cib>"

@@ -15,7 +15,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import adop
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_actions
 from ansible_collections.pgha.cluster.plugins.modules import crm_config
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import (
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import (
     REST,
     VERSIONS,
     FakePacemaker,
@@ -23,8 +24,7 @@ from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import (
     bump,
     fixture,
 )
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 TEXT = "primitive extra ocf:pacemaker:Dummy\n"
 EXTRA = '<primitive id="extra" class="ocf" provider="pacemaker" type="Dummy"/>'

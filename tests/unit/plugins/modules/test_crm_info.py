@@ -11,8 +11,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import of_pacemaker
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import VERSIONS, FakePacemaker, fixture
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, FakePacemaker, fixture
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 @pytest.mark.parametrize("version", VERSIONS)

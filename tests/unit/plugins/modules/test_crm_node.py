@@ -15,8 +15,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib, parse
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.modules import crm_node
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import VERSIONS, FakePacemaker, fixture
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, FakePacemaker, fixture
 
 
 @pytest.fixture(params=VERSIONS)

@@ -11,8 +11,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.modules import crm_resource
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import VERSIONS, FakePacemaker, fixture
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, FakePacemaker, fixture
 
 pytestmark = pytest.mark.parametrize("version", VERSIONS)
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.switchover import Options
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 ADDRESS = {"resource": "write-address", "ip": "10.0.0.100", "prefix": 24}
 

@@ -12,9 +12,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 
 class Systemd:

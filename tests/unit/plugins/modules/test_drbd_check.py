@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.parse import parse_generations, parse_proc
-from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import FIXTURES
 
 
 def _server(name: str, state: str, **device: Any) -> dict[str, Any]:

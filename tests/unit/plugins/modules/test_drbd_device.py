@@ -16,8 +16,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import label_of
 from ansible_collections.pgha.cluster.plugins.modules import drbd_device
-from ansible_collections.pgha.cluster.tests.support.drbd import MIB, FileDisk, Server
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import MIB, FileDisk, Server
 
 
 @pytest.fixture(name="server")

@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.plugins.modules import drbd_force_promote
-from ansible_collections.pgha.cluster.tests.support.drbd import Server
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import Server
 
 NODES = '<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>'
 CIB = f'<cib admin_epoch="4"><configuration>{NODES}<constraints/></configuration></cib>'

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import state
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.gateway import Gateway
-from ansible_collections.pgha.cluster.tests.support.drbd import Server
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import Server
 
 
 @pytest.fixture(name="server")

@@ -12,8 +12,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd import gateway
 from ansible_collections.pgha.cluster.plugins.modules import drbd_resource
-from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES, MIB, Server
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import FIXTURES, MIB, Server
 
 
 @pytest.fixture(name="server")

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.modules import drbd_verify
-from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES, Server
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import FIXTURES, Server
 
 BEGIN = "-- --start=0 verify pgha"
 

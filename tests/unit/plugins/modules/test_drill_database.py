@@ -7,7 +7,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.modules.drill_database import work
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 PRESENT, ABSENT = {"state": "present", "password": "it's; secret"}, {"state": "absent"}
 

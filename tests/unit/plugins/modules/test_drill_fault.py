@@ -10,7 +10,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.modules import drill_fault
-from ansible_collections.pgha.cluster.tests.support.node_states import PRIMARY, STANDBY
+from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRIMARY, STANDBY
 
 
 def stall(directory, monkeypatch, state):

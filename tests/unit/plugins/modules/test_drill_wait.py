@@ -7,9 +7,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import RejoinView
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import RejoinView
 from ansible_collections.pgha.cluster.plugins.modules.drill_wait import work
-from ansible_collections.pgha.cluster.tests.support.node_states import PRIMARY, STANDBY, with_service
+from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRIMARY, STANDBY, with_service
 
 ALONE = replace(PRIMARY, redundant=False)
 

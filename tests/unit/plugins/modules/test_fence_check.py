@@ -20,9 +20,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model impor
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import fence_probe
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import Cluster, of_pacemaker
 from ansible_collections.pgha.cluster.plugins.modules import fence_check
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import VERSIONS, FakePacemaker, fixture
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, FakePacemaker, fixture
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 GUID = "3f2504e0-4f89-11d3-9a0c-0305e82c3301"
 PARAMS = {

@@ -9,7 +9,7 @@ import stat
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def _arguments(directory: Path, **contents: str) -> dict[str, Any]:

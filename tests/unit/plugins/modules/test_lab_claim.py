@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.gateway import Host
 from ansible_collections.pgha.cluster.plugins.modules import lab_claim
-from ansible_collections.pgha.cluster.tests.support.labs import lab_options, server
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import lab_options, server
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
 
 
 class FakeHost(Host):

@@ -13,8 +13,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.gateway import Claims
 from ansible_collections.pgha.cluster.plugins.modules import lab_files
-from ansible_collections.pgha.cluster.tests.support.labs import some_lab
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
 
 
 def ensure(root: Path, check_mode: bool = False, state: str = "present", name: str = "demo") -> dict[str, Any]:

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.modules import lab_guest
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
 
 
 class Podman:

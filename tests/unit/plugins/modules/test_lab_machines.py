@@ -16,8 +16,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.lab import gateway
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.gateway import Claims
 from ansible_collections.pgha.cluster.plugins.modules import lab_machines
-from ansible_collections.pgha.cluster.tests.support.labs import some_lab
-from ansible_collections.pgha.cluster.tests.support.modules import module_with
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.modules import module_with
 
 
 class FakeHost:

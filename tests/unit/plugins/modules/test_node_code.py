@@ -8,10 +8,10 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import releases
+from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy import releases
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.modules import node_code
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 OLD = {"__init__.py": "", "eyes.py": "", "tool.py": "def main(argv):\n    print('old')\n"}
 NEW = {"__init__.py": "", "collector.py": "", "tool.py": "def main(argv):\n    print('new')\n"}

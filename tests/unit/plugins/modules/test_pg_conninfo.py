@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def test_the_stored_timeout_shrinks_only_when_allowed_and_never_changes_in_check_mode(tmp_path: Path) -> None:

@@ -4,9 +4,9 @@
 """The module pg_grant_check on a real PostgreSQL."""
 
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import grants
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import grants
 from ansible_collections.pgha.cluster.plugins.modules import pg_grant_check
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
 def test_objects_are_found_by_schema_and_each_type_of_revoke_is_checked():

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import locales
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import locales
 from ansible_collections.pgha.cluster.plugins.modules import pg_locales
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
 @pytest.mark.parametrize(

@@ -8,9 +8,9 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.standby_progress import Progress, follow
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.standby_progress import Progress, follow
 from ansible_collections.pgha.cluster.plugins.modules.pg_standby_wait import work
-from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
 
 NEAR = Progress(near=True)
 

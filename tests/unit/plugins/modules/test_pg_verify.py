@@ -6,14 +6,14 @@
 import functools
 import time
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
-from ansible_collections.pgha.cluster.plugins.module_utils.node import inspection
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import damage, verification
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state import inspection
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import damage, verification
 from ansible_collections.pgha.cluster.plugins.modules import pg_verify
-from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def verified(node, rate=0):

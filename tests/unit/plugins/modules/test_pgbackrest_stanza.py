@@ -8,7 +8,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.modules.pgbackrest_stanza import work
-from ansible_collections.pgha.cluster.tests.support.backup_repository import Repository
+from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository import Repository
 
 
 def test_the_stanza_of_another_database_is_changed_only_for_an_upgrade(monkeypatch):

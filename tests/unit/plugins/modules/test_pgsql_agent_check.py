@@ -8,7 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.agent_hooks import HOOKS, missing
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def test_a_hook_counts_as_code_in_its_function_only() -> None:

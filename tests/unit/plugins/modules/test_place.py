@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.module_process import ask_ansible
+from ansible_collections.pgha.cluster.tests.support.local.module_process import ask_ansible
 
 
 class Places:

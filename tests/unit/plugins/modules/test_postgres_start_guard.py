@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.start_guard import NAME, PERMIT, StartGuard
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show_templates
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.start_guard import NAME, PERMIT, StartGuard
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show_templates
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 class Node:

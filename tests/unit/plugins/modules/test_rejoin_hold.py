@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.ledger import LedgerFile
 from ansible_collections.pgha.cluster.plugins.modules.rejoin_hold import work
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def test_it_waits_for_a_running_rejoin_and_then_holds_the_next(tmp_path):

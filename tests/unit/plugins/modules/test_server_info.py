@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.report import M
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
 from ansible_collections.pgha.cluster.plugins.modules import server_info
-from ansible_collections.pgha.cluster.tests.support.module_process import start_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import start_module
 
 LINKS = [
     {"ifname": "lo", "addr_info": [{"local": "127.0.0.1", "scope": "host"}, {"local": "::1", "scope": "host"}]},

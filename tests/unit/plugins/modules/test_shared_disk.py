@@ -12,8 +12,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.modules import shared_disk
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.shared_disk import MIB, SIZE, FileDisk, disk_in
+from ansible_collections.pgha.cluster.tests.support.fakes.shared_disk import MIB, SIZE, FileDisk, disk_in
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def prepare(disk: FileDisk, *, check_mode: bool = False, **changes: str) -> dict[str, Any]:

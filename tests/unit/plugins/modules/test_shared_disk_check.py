@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import DiskView, FileSystem
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def server(name: str, uuid: str = "", *, size: int = 100) -> dict[str, Any]:

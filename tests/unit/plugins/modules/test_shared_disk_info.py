@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.modules import shared_disk_info
-from ansible_collections.pgha.cluster.tests.support.module_process import run_module
-from ansible_collections.pgha.cluster.tests.support.shared_disk import SIZE, disk_in, mark
+from ansible_collections.pgha.cluster.tests.support.fakes.shared_disk import SIZE, disk_in, mark
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 
 
 def test_a_blank_disk_is_seen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

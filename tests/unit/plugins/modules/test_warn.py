@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
 
 def test_it_warns_in_check_mode_without_connecting(tmp_path: Path) -> None:

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.common.systemd import PROPERTIES
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.systemd import PROPERTIES
 from ansible_collections.pgha.cluster.plugins.modules import watchdog_info
 
 

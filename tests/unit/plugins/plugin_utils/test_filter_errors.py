@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
 
 def test_an_error_of_a_filter_is_printed_once_with_its_next_step(tmp_path):

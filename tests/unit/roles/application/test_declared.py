@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The role on a real PostgreSQL: complete lists, PUBLIC, and privileges on what does not exist yet."""
 
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
-from ansible_collections.pgha.cluster.tests.support.playbooks import play_here
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
 ROLES = """SELECT string_agg(concat_ws(' ', rolname, rolsuper, rolcreatedb,
 pg_has_role(oid, 'pg_monitor', 'USAGE')), ',' ORDER BY rolname)

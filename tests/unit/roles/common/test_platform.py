@@ -9,7 +9,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import canonical
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_promotion import _constraint
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from jinja2 import Environment
 
 HELPER = PROJECT / "roles/drbd/files/cibadmin"

@@ -5,8 +5,8 @@
 
 import psycopg
 import pytest
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_proxies import NODES, PORTS, READ_PORT, local_proxies
+from ansible_collections.pgha.cluster.tests.support.local.proxies import NODES, PORTS, READ_PORT, local_proxies
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 WRITE_PORT = PORTS["haproxy"]
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 ROLE = PROJECT / "roles/host"
 SERVERS = {"orders": "10.78.0.11", "stock": "10.79.0.11"}

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 INSTALLED = {
     "none": "procps systemd",

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.playbooks import play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
 
 def test_a_host_without_podman_has_nothing_to_remove(tmp_path: Path) -> None:

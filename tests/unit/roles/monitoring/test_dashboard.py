@@ -4,16 +4,16 @@
 import json
 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
-from ansible_collections.pgha.cluster.plugins.module_utils.node import metrics
-from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import (
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import metrics
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import (
     PRIMARY,
     STANDBY,
     ManagerView,
     ServiceView,
     Snapshot,
 )
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.promtool import must_pass, needs_promtool
+from ansible_collections.pgha.cluster.tests.support.local.promtool import must_pass, needs_promtool
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 DASHBOARD = json.loads((PROJECT / "roles/monitoring/files/pgha-dashboard.json").read_text(encoding="utf-8"))
 QUERIES = [target["expr"] for panel in DASHBOARD["panels"] for target in panel["targets"]]

@@ -6,8 +6,8 @@ from __future__ import annotations
 import re
 
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.promtool import must_pass, needs_promtool
+from ansible_collections.pgha.cluster.tests.support.local.promtool import must_pass, needs_promtool
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 PATH = PROJECT / "roles/monitoring/files/pgha-rules.yml"
 RULES = {one["alert"]: one for one in yaml.safe_load(PATH.read_text(encoding="utf-8"))["groups"][0]["rules"]}

@@ -8,9 +8,9 @@ from types import SimpleNamespace
 
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import health
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
-from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.rendering import render
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.local.rendering import render
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def test_a_queue_is_archived_in_one_run_and_dropped_only_beyond_its_limit(tmp_path):

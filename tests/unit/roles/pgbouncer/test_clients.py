@@ -13,9 +13,8 @@ import psycopg
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Login
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
-from ansible_collections.pgha.cluster.tests.support import drivers
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_proxies import (
+from ansible_collections.pgha.cluster.tests.support.clients import drivers
+from ansible_collections.pgha.cluster.tests.support.local.proxies import (
     CLIENT,
     CONSOLE,
     OUTCAST,
@@ -24,7 +23,8 @@ from ansible_collections.pgha.cluster.tests.support.local_proxies import (
     READ_PORT,
     local_proxies,
 )
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 STATEMENTS = ("SELECT 'account ' || ?::int", "SELECT 'document ' || ?::int")
 POOLERS = (PORTS["pgbouncer"], PORTS["pgpool"])

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.pgha.cluster.tests.support.rendering import render
+from ansible_collections.pgha.cluster.tests.support.local.rendering import render
 
 
 def test_the_archive_library_replaces_an_existing_archive_command(tmp_path: Path) -> None:

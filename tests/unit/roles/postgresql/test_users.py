@@ -9,7 +9,7 @@ import re
 
 import yaml
 from ansible_collections.pgha.cluster.plugins.filter.postgres_session import session_options
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 # Each of these settings can record a statement by itself (checked on PostgreSQL 15).
 LOGGING_OFF = {

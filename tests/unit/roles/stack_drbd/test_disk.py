@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 NEW: dict[str, Any] = {"generations": None, "configured": False}
 IN_USE: dict[str, Any] = {"generations": {"current": "B5"}, "configured": True}

@@ -10,8 +10,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 OVERRIDES = PROJECT / "roles/stack_drbd/files/ocf-shellfuncs"
 PACKAGED = "action=$1; ocf_version_cmp() { return 9; }; ocf_local_nodename() { echo asked; }"

@@ -9,7 +9,7 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.playbooks import play_here
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import play_here
 
 MARK = ".pgha-unfinished"
 

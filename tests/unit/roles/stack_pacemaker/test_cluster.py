@@ -14,7 +14,7 @@ import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.filter.stacks import safety_constraints
 from ansible_collections.pgha.cluster.plugins.module_utils.common.timeouts import derive
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from jinja2 import ChainableUndefined, Environment
 
 # The advised timeouts in the agents' metadata, identical in resource-agents 4.12 and 4.16 and Pacemaker 2.1 and 3.0.

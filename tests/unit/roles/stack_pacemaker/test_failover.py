@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan_node import REBOOT, Wanted, make_plan
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
 def test_the_target_is_marked_current_until_its_next_boot() -> None:

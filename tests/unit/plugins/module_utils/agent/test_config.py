@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import C
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Timing
 from ansible_collections.pgha.cluster.plugins.module_utils.common.agent_timing import STORED_KEYS
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.tests.support.agents import SECRET, settings
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import SECRET, settings
 
 
 def error_of(data: Any) -> str:

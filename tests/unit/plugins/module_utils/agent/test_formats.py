@@ -10,7 +10,7 @@ import re
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import load_record, store_record
-from ansible_collections.pgha.cluster.tests.support.agent_formats import FIXTURE, KINDS, record_formats
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_formats import FIXTURE, KINDS, record_formats
 
 RELEASED = json.loads(FIXTURE.read_text(encoding="utf-8"))
 ADDED = r'"(?:forced|switchover|was_primary|may_rejoin|switched_over|etcd|store|admission|owner)": ?(?:true|false|""|0)'

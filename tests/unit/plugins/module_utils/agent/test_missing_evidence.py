@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.protocol import PeerSession, sign
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_monitor import of_control
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import Answer, ping_tcp
-from ansible_collections.pgha.cluster.tests.support.agents import (
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import (
     agents,
     await_status,
     form_cluster,
@@ -25,7 +25,7 @@ from ansible_collections.pgha.cluster.tests.support.agents import (
     start_agent,
     wait_until,
 )
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
 @pytest.fixture

@@ -8,8 +8,14 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup import catalog
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import Archive
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.tests.support.backup_repository import NOON, Repository, backup, segment, segments
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository import (
+    NOON,
+    Repository,
+    backup,
+    segment,
+    segments,
+)
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 FORK = {"00000002.history": "1\t0/5000100\tno recovery target specified\n"}
 

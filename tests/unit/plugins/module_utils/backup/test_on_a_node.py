@@ -20,9 +20,16 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup import (
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, private_instance
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.clone import write_json
-from ansible_collections.pgha.cluster.tests.support.backup_repository import NOON, Repository, backup, segment, segments
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import private_instance
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.clone import write_json
+from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository import (
+    NOON,
+    Repository,
+    backup,
+    segment,
+    segments,
+)
 
 FORK = "1\t0/5000100\tno recovery target specified\n"
 

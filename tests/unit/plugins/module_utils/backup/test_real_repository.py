@@ -25,12 +25,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest imp
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import NAME, Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
-from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
-from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.local_postgres import OWNER
-from ansible_collections.pgha.cluster.tests.support.local_publisher import REPORTED, STATE, publisher_of
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.local.postgres import OWNER
+from ansible_collections.pgha.cluster.tests.support.local.publisher import REPORTED, STATE, publisher_of
 
 
 @contextlib.contextmanager

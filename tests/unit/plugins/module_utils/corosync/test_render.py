@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.corosync.parse import
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.plan import plan_config
 from ansible_collections.pgha.cluster.plugins.module_utils.corosync.render import sections
-from ansible_collections.pgha.cluster.tests.support.rendering import render
+from ansible_collections.pgha.cluster.tests.support.local.rendering import render
 from hypothesis import given, settings
 from hypothesis import strategies as st
 

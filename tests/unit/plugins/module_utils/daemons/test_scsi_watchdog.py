@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons import scsi_watchdog
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.scsi_watchdog import Registrations, Watch
-from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
 
 OWN, OTHER = "a676b8bb", "a0480a93"
 # Built from the messages of sg_persist 1.46, which prints keys without leading zeros.

@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
     State,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import classify
-from ansible_collections.pgha.cluster.tests.support import holders
+from ansible_collections.pgha.cluster.tests.support.clients import holders
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill import faults, html, measure, verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Attempt, Outcome, Sample, State
-from ansible_collections.pgha.cluster.tests.support import browser
+from ansible_collections.pgha.cluster.tests.support.local import browser
 
 # Ten commits a second for 20 s, except from 5 s to 8 s.
 TIMES = [tenth / 10 for tenth in range(200) if not 50 < tenth < 80]

@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.fencing import gatewa
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import fingerprint
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fence_probe import look
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import Cluster
-from ansible_collections.pgha.cluster.tests.support.hypervisor import OFF, ON, SUSPENDED, Hypervisor, serving
+from ansible_collections.pgha.cluster.tests.support.fakes.hypervisor import OFF, ON, SUSPENDED, Hypervisor, serving
 
 pytestmark = pytest.mark.skipif(not Path("/usr/sbin/fence_pve").exists(), reason="needs the package fence-agents")
 AGENTS = pytest.mark.parametrize("agent", ["fence_vmware_rest", "fence_pve"])

@@ -17,9 +17,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.device import device_of
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.properties import milliseconds
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.race import fence_delay, race
-from ansible_collections.pgha.cluster.tests.support.agent_reports import view_of
-from ansible_collections.pgha.cluster.tests.support.agents import STATUS, settings
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT, play_here
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import STATUS, settings
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
 
 BMC, VM, PDU = ({"agent": f"fence_{name}"} for name in ("ipmilan", "pve", "apc_snmp"))
 

@@ -9,9 +9,11 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.filter.backups import FilterModule
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import backup_layout, backup_readers, times
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup_rules import backup_problems
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory.restore_target import restore_target
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import layout as backup_layout
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import readers as backup_readers
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup import times
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.restore_target import restore_target
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.backup.rules import backup_problems
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical, with_defaults
 from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory
 

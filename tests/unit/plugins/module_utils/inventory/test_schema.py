@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables i
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.drill import DATA_LOSS
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import ACCEPTABLE
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
 @pytest.mark.parametrize("name", VARIABLES)

@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.pgha.cluster.plugins.filter.variables import normalise
-from ansible_collections.pgha.cluster.plugins.module_utils.common import spellings
+from ansible_collections.pgha.cluster.plugins.module_utils.common.text import spellings
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.schema import VARIABLES
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.conf_file import canonical_settings
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.conf_file import canonical_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 from hypothesis import given
 from hypothesis import strategies as st

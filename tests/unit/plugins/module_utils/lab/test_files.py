@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.files import (
     LabFiles,
     bmc_configuration,
 )
-from ansible_collections.pgha.cluster.tests.support.labs import some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import some_lab
 
 
 def fake_keygen(

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.files import directories
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.hardware import MIN_MEMORY
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import ServerTemplate, create_argv, lab_problems
-from ansible_collections.pgha.cluster.tests.support.labs import server, some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import server, some_lab
 
 DATA = {"name": "data", "megabytes": 256}
 SHARED = {"name": "all", "megabytes": 64, "shared": True}

@@ -12,7 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import (
     is_unambiguous,
     lab_of,
 )
-from ansible_collections.pgha.cluster.tests.support.labs import server, some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import server, some_lab
 
 
 def test_a_claim_is_read_back_as_it_was_written() -> None:

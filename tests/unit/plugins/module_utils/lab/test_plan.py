@@ -22,7 +22,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import (
     lab_problems,
     present_plan,
 )
-from ansible_collections.pgha.cluster.tests.support.labs import lab_options, server, some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import lab_options, server, some_lab
 
 LAB = some_lab()
 NAMES = [one.name for one in LAB.servers]

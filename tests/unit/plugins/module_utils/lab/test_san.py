@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.lab import san
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.model import Lab, lab_of
 from ansible_collections.pgha.cluster.plugins.module_utils.lab.plan import ServerTemplate, create_argv, lab_problems
-from ansible_collections.pgha.cluster.tests.support.labs import server, some_lab
+from ansible_collections.pgha.cluster.tests.support.fakes.labs import server, some_lab
 
 INVENTORY = Path(__file__).parents[5] / "inventories" / "lab_san" / "hosts.yml"
 SERVED = {"name": "data", "server": "s1"}

@@ -10,7 +10,7 @@ import re
 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code, Severity
 from ansible_collections.pgha.cluster.plugins.module_utils.model.findings import Finding, actions, problems, warnings
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
 def first_arguments() -> list[str]:

@@ -11,9 +11,9 @@ import sys
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common import hooks
 from ansible_collections.pgha.cluster.plugins.module_utils.node import alerts
-from ansible_collections.pgha.cluster.plugins.module_utils.node.events import Event, Kind
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.listener import Listener
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring.events import Event, Kind
+from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EVENT = Event(Kind.FAILOVER, "n2", "$(reboot) 'é'\nBcc: someone").as_data("demo", "n2", 1, 1e9, 5.0)
 NOTIFY = (sys.executable, "-c", f"import sys; sys.path = {sys.path}; import {alerts.__name__} as it; it.main([])")

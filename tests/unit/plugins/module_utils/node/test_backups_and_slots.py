@@ -5,8 +5,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
-from ansible_collections.pgha.cluster.plugins.module_utils.node import backup_cli, backup_watch, failover_slots, metrics
-from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import (
+from ansible_collections.pgha.cluster.plugins.module_utils.node import backup_cli, failover_slots
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import backup_watch, metrics
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import (
     ManagerView,
     ServiceView,
     Snapshot,

@@ -16,15 +16,17 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import 
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.standby_copy import from_repository
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.node import catch_up
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, standby, wal_supply
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.plan import Source
-from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.backup_repository import Repository, segments
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import standby
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.plan import Source
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal import wal_supply
+from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository import Repository, segments
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 ARCHIVE = ArchivedWal(PgBackRest("main"))
 STREAMS = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"

@@ -7,9 +7,15 @@ import json
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.node import cli, config, events, nagios
-from ansible_collections.pgha.cluster.plugins.module_utils.node.snapshot import ManagerView, RejoinView
-from ansible_collections.pgha.cluster.tests.support.node_states import PRIMARY, STANDBY, with_manager, with_service
+from ansible_collections.pgha.cluster.plugins.module_utils.node import cli, config
+from ansible_collections.pgha.cluster.plugins.module_utils.node.monitoring import events, nagios
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state.snapshot import ManagerView, RejoinView
+from ansible_collections.pgha.cluster.tests.support.fakes.node_states import (
+    PRIMARY,
+    STANDBY,
+    with_manager,
+    with_service,
+)
 
 STOPPED = with_manager(with_service(STANDBY, state="stopped", streaming=False, lag_bytes=None), role="")
 

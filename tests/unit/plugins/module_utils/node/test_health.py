@@ -8,7 +8,7 @@ import socket
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.node import health
-from ansible_collections.pgha.cluster.tests.support.node_states import PRIMARY
+from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRIMARY
 
 
 class Service:

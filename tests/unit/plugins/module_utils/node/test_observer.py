@@ -9,11 +9,12 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import BackupState
-from ansible_collections.pgha.cluster.plugins.module_utils.node import observer, snapshot
+from ansible_collections.pgha.cluster.plugins.module_utils.node import observer
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import plan
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.ledger import LedgerFile
-from ansible_collections.pgha.cluster.tests.support.node_states import PRIMARY, STANDBY
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state import snapshot
+from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRIMARY, STANDBY
 
 
 class Source:

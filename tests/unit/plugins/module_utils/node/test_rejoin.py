@@ -12,7 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.node.config import No
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import data, plan, run
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.ledger import LedgerFile
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin.plan import Ledger, Situation
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import standby
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import standby
 
 NEEDED = Situation(needed=True)
 

@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.cluster import Cluster
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Membership, Postgres, Record, Report
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 FIXTURES = PROJECT / "tests/fixtures"
 QUORUM = (FIXTURES / "corosync/3.1.7/quorum.txt").read_text()

@@ -23,8 +23,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Mo
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.resource_agent import Resource
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Instance, Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 NAMES = ("n1", "n2")
 

@@ -9,7 +9,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.cluster import Cl
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.lease import Absence, Lease
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 BOTH = (PROJECT / "tests/fixtures/corosync/3.1.7/quorum.txt").read_text()
 ALONE = BOTH.replace("Nodes:            2", "Nodes:            1")

@@ -23,9 +23,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import 
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import pacemaker_cib
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 LAUNCHER = """#!{python}
 import sys

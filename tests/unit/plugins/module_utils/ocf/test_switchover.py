@@ -23,7 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Stor
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import maintenance, vips
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import FakePacemaker, fixture
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FakePacemaker, fixture
 
 STANDBY_STATE = (False, "streaming", "sync", 0, 0)
 SHUTDOWN = "rmgr: XLOG len (rec/tot): 114/114, tx: 0, lsn: 0/030001D0, prev 0/030001A8, desc: CHECKPOINT_SHUTDOWN redo"

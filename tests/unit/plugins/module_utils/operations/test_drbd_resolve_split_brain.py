@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.drbd_resol
     resolved,
     victim_verdict,
 )
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 
 FLAGS = ("consistent", "up_to_date", "was_primary", "was_connected", "peer_outdated", "crashed_primary")
 

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.drbd_verify import source, verification_verdict
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
-from ansible_collections.pgha.cluster.tests.support.drbd import disk
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
 
 
 def server(name: str, role: str, **changed: Any) -> dict[str, Any]:

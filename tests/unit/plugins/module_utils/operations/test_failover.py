@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value, Verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import HALF_REWOUND, REPLAYS, Lsn
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 from hypothesis import given
 from hypothesis import strategies as st
 

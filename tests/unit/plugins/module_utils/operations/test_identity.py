@@ -9,7 +9,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.operations import identity
 from ansible_collections.pgha.cluster.plugins.plugin_utils.secrets_file import as_written, previous_of, with_lineage
-from ansible_collections.pgha.cluster.tests.support.installed import (
+from ansible_collections.pgha.cluster.tests.support.fakes.installed import (
     KEYS,
     PASSWORDS,
     host_with,

@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.service import 
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.add_standby import add_verdict, joined
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.deploy import joining
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_standby import remove_verdict
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, discover, node_state
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, discover, node_state
 from hypothesis import given
 from hypothesis import strategies as st
 

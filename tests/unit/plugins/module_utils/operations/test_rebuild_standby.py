@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.rebuild_st
     rebuild_verdict,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import REPLAYS
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, discover, node_state
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, discover, node_state
 from hypothesis import given
 from hypothesis import strategies as st
 

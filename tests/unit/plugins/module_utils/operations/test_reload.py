@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.reload import pending_restarts, reload_verdict
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 
 READY = {"pgha-data": "ready"}
 PRIMARY = {"name": "n1", "postgres": {"role": "primary", "running": True}, "attributes": READY}

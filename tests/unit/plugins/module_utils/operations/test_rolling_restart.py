@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.rolling_restart import Order, Scope, restart_order
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import UPDATE
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 
 WAITS: dict[str, Any] = {"restart_pending": ["shared_buffers"]}
 COMMON = {"attributes": {"pgha-data": "ready", "pgha-current": "yes"}, "member": "online"}

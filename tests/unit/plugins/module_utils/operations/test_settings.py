@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.settings i
     refuse_without_logical,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import DEFAULT
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 
 WRITTEN = {
     "max_connections": 200,

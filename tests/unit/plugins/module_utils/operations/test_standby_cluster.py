@@ -9,7 +9,6 @@ from dataclasses import asdict, replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import SiteView
 from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import Vitals
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.drill import takeover_plan
@@ -20,10 +19,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.standby_cl
     refuse_operation,
     to_rebuild,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.status import site, text
 from ansible_collections.pgha.cluster.plugins.module_utils.status.json_report import as_json
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, node_state
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state
 
 DISASTER = ["source_down", "data_loss"]
 

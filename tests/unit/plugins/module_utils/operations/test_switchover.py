@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover
     choose,
     switchover_verdict,
 )
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 from hypothesis import given
 from hypothesis import strategies as st
 

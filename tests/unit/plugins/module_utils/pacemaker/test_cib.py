@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib import Key
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import VERSIONS, fixture
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, fixture
 from hypothesis import given
 from hypothesis import strategies as st
 

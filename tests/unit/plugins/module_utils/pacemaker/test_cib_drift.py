@@ -9,7 +9,7 @@ import xml.etree.ElementTree as ET
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.cib_drift import drift
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 DEPLOYED = (PROJECT / "tests/fixtures/pacemaker/2.1/configuration-deployed.xml").read_text(encoding="utf-8")
 

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway, Patched
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import IDLE, REST, fixture
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import IDLE, REST, fixture
 
 
 class Script:

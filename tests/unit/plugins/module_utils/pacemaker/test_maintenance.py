@@ -20,7 +20,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.maintenance
     window_end,
     window_xml,
 )
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import (
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import (
     VERSIONS,
     MaintenancePacemaker,
     fixture,

@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse impor
     parse_properties,
     parse_votes,
 )
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import FIXTURES, IDLE, VERSIONS, fixture
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FIXTURES, IDLE, VERSIONS, fixture
 from hypothesis import given
 from hypothesis import strategies as st
 

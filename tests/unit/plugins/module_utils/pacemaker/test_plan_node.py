@@ -10,7 +10,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import cib
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.parse import parse_attributes, parse_monitor
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.plan_node import Wanted, failures_of, make_plan
-from ansible_collections.pgha.cluster.tests.support.fake_pacemaker import VERSIONS, fixture
+from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import VERSIONS, fixture
 from hypothesis import given
 from hypothesis import strategies as st
 

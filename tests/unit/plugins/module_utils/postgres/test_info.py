@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, info, parse, pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import HALF_REWOUND, REPLAYS
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 FIXTURES = Path(__file__).resolve().parents[4] / "fixtures" / "postgres"
 VERSIONS = ("15", "17")

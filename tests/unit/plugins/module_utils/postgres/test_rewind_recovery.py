@@ -11,9 +11,9 @@ import signal
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import State
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rewind import Rewinder
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.rewind import Rewinder
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def test_a_crash_just_after_the_rollback_of_an_unlogged_table_is_recovered():

@@ -16,10 +16,11 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.filter.postgres_session import session_options
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import clone, gateway, info, session
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, info, session
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import clone
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 HOSTILE = {
     "statement_timeout": "200ms",
@@ -113,10 +114,10 @@ CLIENTS = r"psql|pg_basebackup|pg_receivewal|pg_rewind"
 PYTHON = {
     r"(import|from) (psycopg|pg8000|asyncpg)": ("postgres/gateway.py",),
     rf'(/ ?"?|\[")({CLIENTS})"(?!\), "--version"|\])|"({CLIENTS})", f?"-': (
-        "postgres/clone.py",
-        "postgres/rewind.py",
-        "postgres/privileges.py",
-        "postgres/verification.py",
+        "postgres/rebuild/clone.py",
+        "postgres/rebuild/rewind.py",
+        "postgres/contents/privileges.py",
+        "postgres/contents/verification.py",
         "site/receiver.py",
     ),
 }

@@ -22,8 +22,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdat
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, State
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import OldPrimary, senders
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 SETTINGS = ("wal_level = logical", "wal_sender_timeout = 0", "max_prepared_transactions = 2", "archive_mode = on")
 BULK = "CREATE TABLE bulk AS SELECT repeat('x', 500) FROM generate_series(1, 20000)"

@@ -8,11 +8,12 @@ from __future__ import annotations
 import contextlib
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.node.rejoin import data
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, pgdata, standby
-from ansible_collections.pgha.cluster.tests.support import busy_postgres as busy
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import standby
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def test_a_rewind_leaves_the_newest_wal_to_streaming():

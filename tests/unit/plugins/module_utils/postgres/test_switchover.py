@@ -21,8 +21,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover i
     ends_in_shutdown,
     stop_blocker,
 )
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 COMMIT = (
     "rmgr: Transaction len (rec/tot):     34/    34, tx:        741, lsn: 0/030001A8, prev 0/03000170, "

@@ -13,21 +13,18 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER, KEEP_THIS_SITE
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     copy,
     divergence,
     follower,
     received,
 )
-from ansible_collections.pgha.cluster.tests.support.lab import must_stay, wait_until
-from ansible_collections.pgha.cluster.tests.support.local_sites import (
-    INSERT,
-    local_sites,
-)
+from ansible_collections.pgha.cluster.tests.support.local.sites import INSERT, local_sites
+from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 
 def rows_moved_aside(site):

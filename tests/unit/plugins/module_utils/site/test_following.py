@@ -9,22 +9,18 @@ import time
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import site_state
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
-from ansible_collections.pgha.cluster.plugins.module_utils.node import site_view
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state import site_view
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime import site_state
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     receiver,
     state_repair,
 )
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_sites import (
-    FOREIGN,
-    INSERT,
-    local_sites,
-)
+from ansible_collections.pgha.cluster.tests.support.local.sites import FOREIGN, INSERT, local_sites
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def must_receive(a, b):

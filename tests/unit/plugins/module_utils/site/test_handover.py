@@ -9,9 +9,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, Position
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     config,
     copy,
@@ -26,8 +26,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     traits,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.site.protocol import Announcement, Answer
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_sites import FOREIGN, INSERT, local_sites, with_repository
+from ansible_collections.pgha.cluster.tests.support.local.sites import FOREIGN, INSERT, local_sites, with_repository
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 @pytest.fixture

@@ -12,14 +12,14 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER, KEEP_THIS_SITE
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     writable_copy,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.site.rehearsal import Rehearsal
 from ansible_collections.pgha.cluster.plugins.module_utils.site.takeover import Takeover
-from ansible_collections.pgha.cluster.tests.support.local_sites import (
+from ansible_collections.pgha.cluster.tests.support.local.sites import (
     INSERT,
     foreign_on_tcp,
     local_sites,

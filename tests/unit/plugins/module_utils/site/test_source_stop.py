@@ -12,9 +12,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     assessment,
     promotion,
@@ -23,14 +23,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     source_stop,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.site.protocol import Answer
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres
-from ansible_collections.pgha.cluster.tests.support.local_sites import (
-    FOREIGN,
-    INSERT,
-    foreign_on_tcp,
-    local_sites,
-)
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres
+from ansible_collections.pgha.cluster.tests.support.local.sites import FOREIGN, INSERT, foreign_on_tcp, local_sites
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 ROWS = "SELECT count(*), pg_is_in_recovery() FROM t"
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
 from ansible_collections.pgha.cluster.plugins.module_utils.site.standby import Standby
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_publisher import REPORTED, STATE, publisher_of
-from ansible_collections.pgha.cluster.tests.support.local_sites import local_sites
+from ansible_collections.pgha.cluster.tests.support.local.publisher import REPORTED, STATE, publisher_of
+from ansible_collections.pgha.cluster.tests.support.local.sites import local_sites
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 
 def follow(a, b):

@@ -19,10 +19,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DIS
 from ansible_collections.pgha.cluster.plugins.module_utils.site import collations, index_order, text_indexes
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import POSTGRESQL, REPOSITORY
 from ansible_collections.pgha.cluster.plugins.modules import _site
-from ansible_collections.pgha.cluster.tests.support import busy_postgres
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import LocalPostgres, local_postgres
-from ansible_collections.pgha.cluster.tests.support.local_sites import local_sites
+from ansible_collections.pgha.cluster.tests.support.local import busy_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.sites import local_sites
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 WORDS = """
 CREATE TABLE words AS SELECT n, nullif(mod(n, 3), 0) AS kind, encode(sha224(int4send(n)), 'base64') AS word

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import POSTGRESQL
-from ansible_collections.pgha.cluster.tests.support.local_sites import local_sites
+from ansible_collections.pgha.cluster.tests.support.local.sites import local_sites
 
 ORIGINS = """
 SELECT pg_replication_origin_create('o' || n) FROM generate_series(1, 11) AS n;

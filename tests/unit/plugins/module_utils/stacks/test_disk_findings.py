@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, on_topic
-from ansible_collections.pgha.cluster.tests.support.drbd import disk
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, on_topic
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset(), False, "play ")
 

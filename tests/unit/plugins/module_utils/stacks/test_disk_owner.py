@@ -15,8 +15,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_owner imp
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_preconditions import service_ids
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disks import owner_of
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, on_topic
-from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER, disk
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, discover, on_topic
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import MEMBER, disk
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset({"n1", "n2"}), False, "play ")
 FIND = "find / -ignore_readdir_race -path /proc -prune -o"

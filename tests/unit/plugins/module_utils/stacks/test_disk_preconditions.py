@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.m
     FileSystem,
     label_of,
 )
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import discover
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import discover
 
 BARE = {"installed": False, "module": {"loaded": "", "available": "8.4.11"}, "resource": None}
 CLOUD = {**BARE, "module": {"loaded": "", "available": ""}}

@@ -17,8 +17,14 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.rebuild_st
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import switchover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disks import read_disk
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, on_topic, status
-from ansible_collections.pgha.cluster.tests.support.drbd import MEMBER, disk
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import (
+    Answer,
+    Expected,
+    discover,
+    on_topic,
+    status,
+)
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import MEMBER, disk
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import deploy_record
+from ansible_collections.pgha.cluster.plugins.module_utils.common.deploy import record as deploy_record
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import drift
 
 

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.model import FenceEvent, Monitor, Node, Resource
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.fencing_state import of_agent, of_pacemaker
-from ansible_collections.pgha.cluster.tests.support.agent_reports import view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import view_of
 
 
 def event(target: str, status: str) -> FenceEvent:

@@ -4,7 +4,7 @@
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.config import ClusterConfig, Mode
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Commits, Membership
-from ansible_collections.pgha.cluster.plugins.module_utils.node.patroni_manager import view_of
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.patroni import view_of
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.remove_standby import remove_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.patroni import settings

@@ -9,7 +9,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.backups import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.replication import ReplicationState, Slot
 from ansible_collections.pgha.cluster.plugins.module_utils.operations import backup
 from ansible_collections.pgha.cluster.plugins.module_utils.status import backups, data, settings
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import cluster_of, node_state
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import cluster_of, node_state
 
 HEALTHY = BackupState(True, label="A", backup_age=10, oldest_age=10, queue_bytes=1, max_age=100, max_verified_age=500)
 

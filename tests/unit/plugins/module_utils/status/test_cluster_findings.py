@@ -15,7 +15,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report
     listed_nodes,
     membership,
 )
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, status
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
     SAFE,

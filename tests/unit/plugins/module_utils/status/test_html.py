@@ -5,12 +5,12 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common import html
+from ansible_collections.pgha.cluster.plugins.module_utils.common.text import html
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import read_observed
 from ansible_collections.pgha.cluster.plugins.module_utils.status.html import as_html
 from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
-from ansible_collections.pgha.cluster.tests.support import browser
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.local import browser
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
 def test_a_degraded_cluster_on_a_narrow_screen(tmp_path):

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.pgha.cluster.tests.support.agent_reports import view_of
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import status
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control.test_facts import EXPECTED as AGENTS
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.agent.control.test_facts import (
     N1,

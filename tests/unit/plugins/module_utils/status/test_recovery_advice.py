@@ -14,11 +14,11 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.wal import Copy, newest
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal_extent import Extent
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal.wal_extent import Extent
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import DATA_STATUS
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.node_facts import wal_of
 from ansible_collections.pgha.cluster.plugins.module_utils.status.recovery_advice import fallback_action
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, discover, observe, status
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, discover, observe, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import EXPECTED, crm, node
 from hypothesis import event, given, settings
 from hypothesis import strategies as st

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Topic
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, on_topic, status
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, on_topic, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
     crm,

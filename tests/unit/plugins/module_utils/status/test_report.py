@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
 from ansible_collections.pgha.cluster.plugins.module_utils.status.units import size
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, status
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, status
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.pgha.cluster.plugins.module_utils.inventory import setting_rules
+from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql import setting_rules
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import session
 from ansible_collections.pgha.cluster.plugins.module_utils.status import settings
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 VERSIONS = {
     int(path.stem): {

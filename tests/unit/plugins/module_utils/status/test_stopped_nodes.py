@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import REPLAYS
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, status
-from ansible_collections.pgha.cluster.tests.support.drbd import disk
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, status
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
 
 EXPECTED = Expected("demo", "drbd", "sync", {}, "v1", frozenset({"n1", "n2"}), False, "play ")
 

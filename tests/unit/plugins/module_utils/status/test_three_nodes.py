@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import status
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import status
 
 from .test_report import EXPECTED, crm, gone, mentions, node, primary, standby, stopped
 

@@ -31,8 +31,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.status import (
     settings,
     stopped_nodes,
 )
-from ansible_collections.pgha.cluster.tests.support.drbd import disk
-from ansible_collections.pgha.cluster.tests.support.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import disk
 
 
 @pytest.fixture(params=["pacemaker", "keepalived"])

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.status.vips import write_vip_reachable
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, observe, status
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, observe, status
 from ansible_collections.pgha.cluster.tests.unit.plugins.module_utils.status.test_report import (
     EXPECTED,
     SAFE,

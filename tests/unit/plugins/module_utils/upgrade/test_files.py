@@ -9,9 +9,9 @@ from dataclasses import asdict
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common import users
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.files import write_atomically
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system import users
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import (
     catalogs,
     link,
@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import (
     switch,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
-from ansible_collections.pgha.cluster.tests.support.local_postgres import binaries
+from ansible_collections.pgha.cluster.tests.support.local.postgres import binaries
 
 
 def upgrade_in(root):

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The real pg_upgrade on a subscriber. It accepts the installed version as both the old and the new one."""
 
-from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import subscriptions
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import subscriptions
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import link
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 TABLE, ROWS = "CREATE TABLE feed (id int PRIMARY KEY)", "SELECT count(*) FROM feed"
 

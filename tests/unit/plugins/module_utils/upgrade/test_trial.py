@@ -4,11 +4,11 @@
 """What would stop an upgrade after the primary has stopped, with the installed version as both the old and the new."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.common.users import as_owner
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade import catalogs, link, trial
 from ansible_collections.pgha.cluster.plugins.module_utils.upgrade.places import Places, Upgrade
-from ansible_collections.pgha.cluster.tests.support.local_postgres import local_postgres
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 
 def upgrade_of(server, monkeypatch, *settings):

@@ -24,7 +24,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.process
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
-from tests.support.fake_server import (
+from tests.support.fakes.server import (
     FakeProcesses,
     FakeRunner,
     FakeSession,

@@ -20,7 +20,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.hooks i
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import Hooks
 from ansible_collections.pgha.cluster.plugins.module_utils.common import hooks as delivery
 from ansible_collections.pgha.cluster.plugins.module_utils.common.hooks import mail_of
-from ansible_collections.pgha.cluster.tests.support.agents import wait_until
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import wait_until
 
 EVENT: dict[str, Any] = {"number": 1, "time": 1700000000.0, "kind": "decided", "action": "fence", "text": "it is lost"}
 

@@ -33,7 +33,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import SLOT
 
-from tests.support.fake_server import (
+from tests.support.fakes.server import (
     FakeProcesses,
     FakeRunner,
     FakeSession,

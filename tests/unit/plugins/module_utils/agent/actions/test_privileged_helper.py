@@ -29,7 +29,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 
-from tests.support.fake_server import FakeRunner
+from tests.support.fakes.server import FakeRunner
 
 FIXTURES = Path(__file__).parents[6] / "tests/fixtures/postgres"
 OFF, ON, SILENT, DONE = Completed(2, "", ""), Completed(0, "", ""), Completed(1, "", "timed out"), Completed(0, "", "")

@@ -28,7 +28,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     StateRecord,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag
-from ansible_collections.pgha.cluster.tests.support.agents import wait_until
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import wait_until
 
 OBSERVATION = Observation(strict=False, fencing=True, boot="b", record=StateRecord(), postgres=Postgres.STOPPED)
 

@@ -31,7 +31,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
-from tests.support.fake_server import FakeRunner, observed
+from tests.support.fakes.server import FakeRunner, observed
 
 STANDBY = PeerState(3, Role.STANDBY, Postgres.STANDBY)
 PRIMARY = PeerState(4, Role.PRIMARY, Postgres.PRIMARY)

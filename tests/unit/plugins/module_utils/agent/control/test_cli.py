@@ -15,12 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import cli, client
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import RefusedError
-from ansible_collections.pgha.cluster.tests.support.agents import (
-    RunningAgent,
-    agents,
-    settings,
-    wait_until,
-)
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import RunningAgent, agents, settings, wait_until
 
 SLOW_TO_LOAD = {"psycopg2", "urllib.request", "dataclasses", "subprocess", "email", "typing", "ssl", "threading"}
 

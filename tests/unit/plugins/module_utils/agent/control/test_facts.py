@@ -14,8 +14,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover i
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import membership
-from ansible_collections.pgha.cluster.tests.support.agent_reports import EMPTY, stopped, view_of
-from ansible_collections.pgha.cluster.tests.support.cluster_facts import Answer, Expected, discover, status
+from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import EMPTY, stopped, view_of
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, discover, status
 
 HEARD = {
     "n1": {"reign": 3, "role": "standby", "postgres": "standby", "eligible": True},

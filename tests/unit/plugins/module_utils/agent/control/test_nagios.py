@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.nagios import SUBJECTS, check
-from ansible_collections.pgha.cluster.tests.support.agents import some_status
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import some_status
 
 SILENT = {"fresh": False, "silent_for": 9.0, "heard": None}
 LINE = re.compile(r"PGHA \w+ (OK|WARNING|CRITICAL|UNKNOWN) - [^|\n]+ \| lag=(U|\d+B);\d+;\d+;0; [^|\n]+\Z")

@@ -14,7 +14,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.operati
     TIMED_OUT,
     OperationTracker,
 )
-from ansible_collections.pgha.cluster.tests.support.agents import some_status
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import some_status
 
 IN_PROGRESS = some_status(wanted="switchover")
 OFFERED = some_status(wanted="switchover", offered=True, write=False)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.text import status_text, why_text
-from ansible_collections.pgha.cluster.tests.support.agents import some_status
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import some_status
 
 
 def test_the_status_of_a_healthy_pair_is_four_lines() -> None:

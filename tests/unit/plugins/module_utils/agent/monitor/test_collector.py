@@ -21,9 +21,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.probes 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.daemon import node_components
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.tests.support.agents import settings
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import settings
 
-from tests.support.fake_server import FakeProcesses, FakeRunner, FakeSession, Settings, observed
+from tests.support.fakes.server import FakeProcesses, FakeRunner, FakeSession, Settings, observed
 
 STOPPED = json.dumps({"running": False, "state": "shut down", "clean": True, "timeline": 1, "checkpoint": 900})
 

@@ -32,7 +32,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgre
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
-from tests.support.fake_server import FakeProcesses, FakeRunner, FakeSession, Settings, refusal, silence
+from tests.support.fakes.server import FakeProcesses, FakeRunner, FakeSession, Settings, refusal, silence
 
 # No process has this PID.
 POSTMASTER = Postmaster(2**22 + 1, 5000)

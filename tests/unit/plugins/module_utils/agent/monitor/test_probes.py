@@ -31,7 +31,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.session
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 
-from tests.support.fake_server import FakeRunner, Settings
+from tests.support.fakes.server import FakeRunner, Settings
 
 NO_REPLY, NO_NETWORK = Completed(1, "", ""), Completed(2, "", "Network is unreachable")
 

@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.session
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 
-from tests.support.fake_server import Settings, refusal, silence
+from tests.support.fakes.server import Settings, refusal, silence
 
 
 def test_the_socket_and_pid_file_paths() -> None:

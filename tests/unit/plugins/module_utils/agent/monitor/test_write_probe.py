@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.write_p
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 
-from tests.support.fake_server import FakeSession, refusal, silence
+from tests.support.fakes.server import FakeSession, refusal, silence
 
 
 @pytest.mark.parametrize(

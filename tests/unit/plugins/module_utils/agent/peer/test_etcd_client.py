@@ -12,8 +12,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.arbitration import Kind, Outcome, Request
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.etcd_client import NAME, EtcdClient
 from ansible_collections.pgha.cluster.plugins.module_utils.common.tls import client_context
-from ansible_collections.pgha.cluster.tests.support.lab import wait_until
-from ansible_collections.pgha.cluster.tests.support.local_etcd import gateway_in, running
+from ansible_collections.pgha.cluster.tests.support.local.etcd import gateway_in, running
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 ENROL, READ = Request(Kind.ENROL, "store", 1, "n1"), Request(Kind.READ, "store")
 DROP = Request(Kind.DROP, "store", 1, "n1", admission=1)

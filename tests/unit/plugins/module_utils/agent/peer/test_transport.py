@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.transport 
     MAX_BATCH,
     Transport,
 )
-from ansible_collections.pgha.cluster.tests.support.agents import free_port
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import free_port
 
 
 def arrived(transport: Transport, opened: socket.socket) -> list[bytes]:

@@ -23,7 +23,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.vrrp_fifo import FIFO
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import loop
-from ansible_collections.pgha.cluster.tests.support.agents import (
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import (
     RunningAgent,
     agents,
     await_status,

@@ -21,7 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.state import holds_write_vip, may_hold_write_vip
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime import report
-from ansible_collections.pgha.cluster.tests.support.agents import SECRET, settings
+from ansible_collections.pgha.cluster.tests.support.fakes.agents import SECRET, settings
 
 PRIMARY = Observation(
     strict=False,

@@ -15,7 +15,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.block import MAX_BLANK_CHECK_BYTES
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.disk import Disk
-from ansible_collections.pgha.cluster.tests.support.drbd import MIB, FileDisk
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import MIB, FileDisk
 
 
 def _disk(tmp_path: Path, size: int = 3 * MIB) -> FileDisk:

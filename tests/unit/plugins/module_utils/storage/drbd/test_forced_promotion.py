@@ -12,7 +12,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.storage.drbd.forced_p
     allowed_node,
     promotion_change,
 )
-from ansible_collections.pgha.cluster.tests.support.drbd import FIXTURES
+from ansible_collections.pgha.cluster.tests.support.servers.drbd import FIXTURES
 
 # As DRBD's fence-peer handler wrote it for n1.
 BAR = (FIXTURES / "bar.xml").read_text()

@@ -18,7 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.p
     identity,
     mounted,
 )
-from ansible_collections.pgha.cluster.tests.support.shared_disk import CHECK, MIB, UNMOUNTED, mark
+from ansible_collections.pgha.cluster.tests.support.fakes.shared_disk import CHECK, MIB, UNMOUNTED, mark
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Validates ``pgha_backup`` and the group of that name.
+
+Pure. No message quotes a credential. This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...common.text.sizes import size_in_bytes
+from ...model.inventory import Inventory, Problem, mapping
+from ..network.node_service_rules import PORTS, TAKEN
+from ..schema import VARIABLES
+from . import calendar_events
+from .readers import AUTO, NEVER
+
+OWNED_SETTINGS = ("archive_mode", "archive_command", "archive_library")
+REPOSITORIES = ("host", "directory", "s3")
+RANGES = {
+    "port": PORTS,
+    "retention_full": range(1, 10000),
+    "processes": range(1, 1000),
+    "max_age_hours": range(1, 10000),
+    "max_verified_days": range(1, 1000),
+}
+MIN_QUEUE_BYTES = 64 * 2**20
+_PATH = re.compile(r"/|(/(?!\.\.?(/|$))[^/\x00-\x1f]+)+")
+_S3 = {
+    "s3_bucket": (r"[A-Za-z0-9][\w.-]*", "the name of a bucket"),
+    "s3_endpoint": (r"[a-z0-9.-]+(:\d{1,5})?", "a host name with an optional port; pgBackRest uses only HTTPS"),
+    "s3_region": (r"[\w-]+", "a region, such as us-east-1"),
+    "s3_uri_style": ("host|path", "host or path"),
+    "s3_key": (r"[!-~]+", "text without blanks"),
+    "s3_secret": (r"[ -~]+", "one line of text"),
+    "s3_ca_file": (_PATH.pattern, "the absolute path of a file on the nodes"),
+}
+
+
+def _s3(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    if backup.get("repository") != "s3":
+        yield from ((key, "applies only to the repository s3") for key in _S3 if key in backup)
+        return
+    for key, (pattern, meaning) in _S3.items():
+        required = key in ("s3_bucket", "s3_endpoint", "s3_region")
+        if (required or key in backup) and not re.fullmatch(pattern, str(backup.get(key, "")), re.ASCII):
+            yield key, f"must be {meaning}"
+        elif key in ("s3_key", "s3_secret") and not isinstance(backup.get(key, ""), str):
+            yield key, "is not a string; put it in quotes, because YAML reads 0123 as 83"
+    if ("s3_key" in backup) != ("s3_secret" in backup):
+        yield "s3_key", "and s3_secret go together; without both, the instance's role is used"
+
+
+def _keys(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    known = VARIABLES["backup"].keys
+    for key in (str(one) for one in backup if one not in known):
+        close = difflib.get_close_matches(key, known, n=1)
+        yield key, "is unknown" + (f"; did you mean {close[0]}?" if close else "")
+    if backup.get("repository") not in REPOSITORIES:
+        yield "repository", f"must be one of {', '.join(REPOSITORIES)}"
+    elif not _PATH.fullmatch(str(backup.get("path"))) or (backup["path"] == "/" and backup["repository"] != "s3"):
+        yield "path", "must be an absolute path, such as /mnt/backup"
+    if backup["verify_directory"] and not _PATH.fullmatch(str(backup["verify_directory"])):
+        yield "verify_directory", "must be an absolute path"
+    for key, allowed in RANGES.items():
+        if isinstance(backup[key], bool) or not isinstance(backup[key], int) or backup[key] not in allowed:
+            yield key, f"{backup[key]!r} is not a number from {allowed[0]} to {allowed[-1]}"
+    if not isinstance(backup["encrypt"], bool):
+        yield "encrypt", "is neither true nor false"
+    if backup["archive_queue_max"] != AUTO and (size_in_bytes(backup["archive_queue_max"]) or 0) < MIN_QUEUE_BYTES:
+        yield "archive_queue_max", f"{backup['archive_queue_max']!r} is neither auto nor a size of 64MB or more"
+    for key in ("full", "incremental", "verify"):
+        if backup[key] != NEVER and not calendar_events.is_valid(str(backup[key])):
+            yield key, f"{backup[key]!r} is neither never nor a systemd calendar event in quotes, such as 'Sun 01:00'"
+
+
+def _hosts(inventory: Inventory, backup: Mapping[str, Any]) -> Iterator[Problem]:
+    hosts, wanted = [one for one in inventory.hosts if one.get("backup")], backup.get("repository") == "host"
+    if wanted and len(hosts) != 1:
+        yield Problem("pgha_backup", f"the repository host needs one host in the group pgha_backup, not {len(hosts)}")
+    if hosts and not wanted:
+        yield Problem("pgha_backup", "the group of this name has a host, so set pgha_backup: {repository: host}")
+    for node in (one for one in hosts if one.get("role") == "database"):
+        yield Problem(str(node.get("name")), "is in pgha_database and in pgha_backup; its loss would take the backups")
+
+
+def backup_problems(inventory: Inventory) -> Iterator[Problem]:
+    """Check the variable, the group, and the settings that archiving needs."""
+    backup = inventory.values["backup"]
+    if not isinstance(backup, Mapping):
+        yield Problem("pgha_backup", "must be a mapping with at least the key repository")
+        return
+    yield from _hosts(inventory, backup)
+    if not backup:
+        if inventory.values.get("rebuild") == "backup":
+            yield Problem("pgha_rebuild", "backup needs a repository; set pgha_backup, or choose cheapest or clone")
+        return
+    yield from (Problem(f"pgha_backup.{key}", what) for key, what in (*_keys(backup), *_s3(backup)))
+    if backup["port"] in (*TAKEN, inventory.values["health_port"]):
+        yield Problem("pgha_backup.port", f"{backup['port']} is used by another service of the cluster")
+    if inventory.values["service"]:
+        yield Problem("pgha_backup", "backs up PostgreSQL, and pgha_service replaces that")
+    for name in OWNED_SETTINGS:
+        if any(name in mapping(node.get("settings")) for node in inventory.nodes):
+            yield Problem("pgha_postgresql_settings", f"{name} is refused: pgha_backup sets up archiving; remove it")

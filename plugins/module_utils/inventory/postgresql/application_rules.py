@@ -1,0 +1,157 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Validates ``pgha_databases``, ``pgha_users`` and the sizing variables.
+
+Pure. community.postgresql puts some names into SQL without escaping them, so only names that need none are accepted.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from ...common.text.sizes import size_in_bytes
+from ...model.inventory import Problem, mapping
+from ...postgres.config import locales
+from ...postgres.config.sizing import MIN_MEMORY
+from ...postgres.contents import grants
+from ..schema import VARIABLES
+from .application_readers import COMPLETE, PUBLIC, TYPES
+
+NAME = re.compile(r"\w[\w.@-]*")
+NAME_RULE = "up to 63 bytes of letters, digits and _ - . @"
+OWN_DATABASES = re.compile(r"postgres|template[01]|pgbouncer|pgha(_drill|_agent)?")
+OWN_ROLES = re.compile(r"postgres|none|pgbouncer|pg_.*|pgha[_-](replication|rewind|monitor|proxy|agent|drill)")
+_ATTRIBUTES = ("SUPERUSER", "CREATEROLE", "CREATEDB", "INHERIT", "LOGIN", "REPLICATION", "BYPASSRLS")
+ATTRIBUTES = (*_ATTRIBUTES, *(f"NO{one}" for one in _ATTRIBUTES))
+PRIVILEGES = {kind: (*names, "ALL") for kind, names in grants.PRIVILEGES.items()}
+GRANT_KEYS = ("database", "privileges", "type", "schema", "objects", "state")
+STATES = ("present", "absent")
+
+
+def _harmless(text: Any) -> str:
+    """Cut a name off where a mistyped entry may go on with a password."""
+    return re.sub(r"(?s)(?<=[:=]).+", "...", str(text))
+
+
+def _where(variable: str, entry: Mapping[str, Any]) -> str:
+    return f"pgha_{variable}[{_harmless(entry.get('name'))}]"
+
+
+def unknown_keys(where: str, entry: Mapping[str, Any], known: Collection[str]) -> Iterator[Problem]:
+    """Report each key that would have no effect."""
+    for key in entry:
+        if key not in known:
+            yield Problem(f"{where}.{_harmless(key)}", f"is unknown; valid keys are {', '.join(known)}")
+
+
+def _names(where: str, *names: Any) -> Iterator[Problem]:
+    for name in names:
+        if not isinstance(name, str) or not NAME.fullmatch(name) or len(name.encode()) > 63:
+            yield Problem(where, f"{_harmless(name)!r} is not a valid name; use {NAME_RULE}")
+
+
+def _among(where: str, words: list[Any], allowed: tuple[str, ...]) -> Iterator[Problem]:
+    for word in words:
+        if word not in allowed:
+            yield Problem(where, f"{word!r} is unknown; valid values are {', '.join(allowed)}")
+
+
+def _dropped(entries: list[dict[str, Any]]) -> list[Any]:
+    return [one.get("name") for one in entries if one["state"] == "absent"]
+
+
+def _common(variable: str, entries: list[dict[str, Any]], own: re.Pattern[str]) -> Iterator[Problem]:
+    names = [one.get("name") for one in entries]
+    for number, (name, entry) in enumerate(zip(names, entries, strict=True)):
+        where = f"pgha_{variable}[{_harmless(name or number)}]"
+        yield from _names(f"{where}.name", name)
+        yield from unknown_keys(where, entry, VARIABLES[variable].keys)
+        yield from _among(f"{where}.state", [entry["state"]], STATES)
+        if own.fullmatch(str(name)):
+            yield Problem(where, "belongs to PostgreSQL or to the cluster itself; use another name")
+        if name in names[:number]:
+            yield Problem(where, "is listed twice")
+
+
+def _database(entry: Mapping[str, Any], dropped_users: list[Any]) -> Iterator[Problem]:
+    where = _where("databases", entry)
+    yield from _names(f"{where}.extensions", *entry["extensions"])
+    for key in ("owner", "encoding", "locale"):
+        if key in entry:
+            yield from _names(f"{where}.{key}", entry[key])
+    if entry["state"] == "present" and "owner" in entry and entry["owner"] in dropped_users:
+        yield Problem(f"{where}.owner", f"{entry['owner']} is absent in pgha_users")
+
+
+def _grant(where: str, grant: Any, dropped_databases: list[Any]) -> Iterator[Problem]:
+    if not isinstance(grant, Mapping) or not grant.get("privileges") or "database" not in grant:
+        yield Problem(where, "each grant needs database and privileges, such as {database: shop, privileges: CONNECT}")
+        return
+    yield from unknown_keys(where, grant, GRANT_KEYS)
+    yield from _names(
+        where, grant["database"], grant["schema"], *(str(name).removesuffix(".*") for name in grant["objects"] or [""])
+    )
+    yield from _among(f"{where}.state", [grant["state"]], STATES)
+    yield from _among(f"{where}.type", [grant["type"]], TYPES)
+    if grant["type"] in TYPES:
+        yield from _among(f"{where}.privileges", grant["privileges"], PRIVILEGES[grant["type"]])
+    if grant["type"] == "function" and grant["objects"] != ["ALL_IN_SCHEMA"]:
+        yield Problem(f"{where}.objects", "single functions are not supported; remove it to grant on all in the schema")
+    if grant["database"] in dropped_databases:
+        yield Problem(where, f"{grant['database']} is absent in pgha_databases")
+
+
+def _public(where: str, entry: Mapping[str, Any]) -> Iterator[Problem]:
+    if entry["state"] != "present" or any(entry.get(key) for key in (*COMPLETE, "password", "connection_limit")):
+        yield Problem(where, "stands for all roles, and can only have privileges")
+    if any(OWN_DATABASES.fullmatch(str(mapping(grant).get("database"))) for grant in entry["privileges"]):
+        yield Problem(f"{where}.privileges", "cannot be changed in a database that the cluster itself uses")
+
+
+def _user(entry: Mapping[str, Any], dropped_databases: list[Any]) -> Iterator[Problem]:
+    where = _where("users", entry)
+    yield from _among(f"{where}.keep_unlisted", entry["keep_unlisted"], COMPLETE)
+    if entry.get("name") == PUBLIC:
+        yield from _public(where, entry)
+    yield from _among(f"{where}.attributes", entry["attributes"], ATTRIBUTES)
+    yield from _names(f"{where}.member_of", *entry["member_of"])
+    for grant in entry["privileges"] if entry["state"] == "present" else ():
+        yield from _grant(f"{where}.privileges", grant, dropped_databases)
+    limit = entry.get("connection_limit", -1)
+    if isinstance(limit, bool) or not isinstance(limit, int) or not -1 <= limit < 2**31:
+        yield Problem(f"{where}.connection_limit", f"{limit!r} is neither a number of connections nor -1")
+    password = entry.get("password", "unchanged")
+    if not isinstance(password, str):
+        # YAML reads 0123 as 83.
+        yield Problem(f"{where}.password", "is not a string; put it in quotes")
+    elif not password or "\0" in password or password.endswith("\n"):
+        yield Problem(f"{where}.password", "is empty, contains a NUL, or ends with a line break")
+    elif re.fullmatch("md5[0-9a-f]{32}", password):
+        yield Problem(f"{where}.password", "is an MD5 hash, with which SCRAM cannot work; use the password itself")
+
+
+def application_problems(values: Mapping[str, Any]) -> Iterator[Problem]:
+    """Check the canonical values."""
+    databases, users = values["databases"], values["users"]
+    if values["service"] and (databases or users):
+        yield Problem("pgha_databases and pgha_users", "have no effect: with pgha_service there is no PostgreSQL")
+    yield from _common("databases", databases, OWN_DATABASES)
+    yield from _common("users", users, OWN_ROLES)
+    for entry in databases:
+        yield from _database(entry, _dropped(users))
+        locale = entry.get("locale") or values.get("locale") or locales.DEFAULT
+        if entry["state"] == "present" and ("encoding" in entry or "locale" in entry):
+            why = locales.mismatch(str(entry.get("encoding", "UTF8")), str(locale))
+            yield from [Problem(_where("databases", entry), why)] if why else ()
+    for entry in users:
+        yield from _user(entry, _dropped(databases))
+        for group in (name for name in entry["member_of"] if name in _dropped(users) and entry["state"] == "present"):
+            yield Problem(f"{_where('users', entry)}.member_of", f"{_harmless(group)} is absent in pgha_users")
+    yield from _among("pgha_sizing", [values["sizing"]], VARIABLES["sizing"].allowed)
+    if values["memory"] and (size_in_bytes(values["memory"]) or 0) < MIN_MEMORY:
+        yield Problem("pgha_memory", f"{values['memory']!r} is not a size of at least 256MB, such as 8GB")

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Readers for the variables of the proxies, which also fill in the defaults.
+
+Pure. This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ...common.text import sizes, spellings
+from ..readers import fields
+
+HAPROXY: Mapping[str, Any] = {"write_port": 5000, "read_port": 5001, "max_lag": "16MB"}
+PGBOUNCER: Mapping[str, Any] = {"port": 6432, "settings": {}}
+PGPOOL: Mapping[str, Any] = {"port": 9999, "settings": {}}
+
+
+def _switched(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any], Any]) -> Any:
+    """Read a boolean, or a mapping that turns the proxy on; an empty mapping if it is off."""
+    if isinstance(switched := spellings.boolean(value), bool):
+        return dict(defaults) if switched else {}
+    found = fields(value, **readers)
+    return {**defaults, **found} if found and isinstance(found, Mapping) else found
+
+
+def _settings(value: Any) -> Any:
+    return spellings.mapping(value, spellings.text)
+
+
+def _pgbouncer_settings(value: Any) -> Any:
+    numbers = dict.fromkeys(("default_pool_size", "max_prepared_statements"), spellings.integer)
+    return fields(_settings(value), pool_mode=spellings.keyword, **numbers)
+
+
+def haproxy(value: Any) -> Any:
+    """Read the settings of HAProxy."""
+    return _switched(value, HAPROXY, write_port=spellings.integer, read_port=spellings.integer, max_lag=sizes.size)
+
+
+def pgbouncer(value: Any) -> Any:
+    """Read the settings of PgBouncer."""
+    return _switched(value, PGBOUNCER, port=spellings.integer, settings=_pgbouncer_settings)
+
+
+def pgpool(value: Any) -> Any:
+    """Read the settings of Pgpool-II."""
+    return _switched(value, PGPOOL, port=spellings.integer, settings=_settings)

@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""pgha-agent as the cluster manager of a node.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ...agent.control import client, facts
+from ...common.errors import PghaError
+from ..rejoin.plan import Situation
+from ..state.snapshot import PRIMARY, STANDBY, ManagerView
+
+STALE_SECONDS = 5.0
+"""A working main loop ticks several times a second."""
+_FENCING = {"off": "fenced", "failed": "failed"}
+
+
+def _heard(status: Mapping[str, Any]) -> Mapping[str, Any]:
+    return (status["peer_state"]["heard"] or {}) if status["peer_state"]["fresh"] else {}
+
+
+def view_of(status: Mapping[str, Any]) -> ManagerView:
+    """Convert the agent's status."""
+    name, peer, heard = status["name"], status["peer"], _heard(status)
+    peer_is_primary = heard.get("role") == heard.get("postgres") == PRIMARY and not heard.get("offered")
+    standby = status["role"] == STANDBY
+    absent = "offline" if facts.cannot_commit(status) else "lost"
+    return ManagerView(
+        running=True,
+        quorum=bool(heard) or status["arbiter"] != "silent",
+        paused=bool(status["paused"] or heard.get("paused")),
+        switchover=status["wanted"] == "switchover" or bool(heard.get("switchover")),
+        planned=bool(status.get("switched_over")),
+        primary=name if status["write"] else peer if peer_is_primary else "",
+        role=PRIMARY if status["write"] else STANDBY if standby else "",
+        synchronous=standby and bool(status["eligible"]),
+        candidates=[name if standby else peer] if status["redundant"] else [],
+        members={name: "online", peer: "online" if heard else absent},
+        fencing={peer: _FENCING[status["fenced"]]} if status["fenced"] in _FENCING else {},
+        etcd=(status.get("etcd") or {}).get("members", {}),
+    )
+
+
+def situation_of(status: Mapping[str, Any]) -> Situation:
+    """Return whether this node is a former primary that may rejoin. The agent has stored the proof."""
+    if status["role"] != "out" or not status.get("was_primary"):
+        return Situation()
+    view, obstacle = view_of(status), ""
+    if view.paused:
+        obstacle = "pgha-agent is paused"
+    elif not view.primary or _heard(status).get("reign") != status["reign"]:
+        obstacle = "there is no primary to stream from"
+    doubt = "the primary was promoted by the operator, so only this node may have some acknowledged commits"
+    return Situation(needed=True, doubt="" if status.get("may_rejoin") else doubt, obstacle=obstacle)
+
+
+class AgentManager:
+    """Implements :class:`.manager.Manager` over the agent's control socket."""
+
+    idle_seconds = 1.0
+
+    def __init__(self, run_directory: str = client.RUN_DIRECTORY) -> None:
+        self._run_directory = run_directory
+
+    def _ask(self, verb: str) -> dict[str, Any]:
+        try:
+            return client.ask(self._run_directory, verb)
+        except (client.NoResponseError, client.RefusedError, client.DeniedError) as error:
+            raise PghaError(str(error)) from error
+
+    def hint(self) -> object:
+        """A query is cheap enough."""
+        return None
+
+    def read(self, *, resuming: bool = False) -> tuple[ManagerView, Situation]:
+        """Query the state. The agent keeps a former primary out until it joins, so there is nothing to resume."""
+        status = self._ask("status")
+        if status["looked_ago"] > STALE_SECONDS:
+            raise PghaError(f"pgha-agent has been hanging for {status['looked_ago']:.0f} s.")
+        return view_of(status), situation_of(status)
+
+    def is_paused(self) -> bool:
+        """Return whether the agent of this node is paused."""
+        return bool(self._ask("status")["paused"])
+
+    def set_paused(self, paused: bool) -> str:
+        """Pause or resume the agent of this node only."""
+        verb = "pause" if paused else "resume"
+        self._ask(verb)
+        return f"pgha-agent on this node is {verb}d. Each node has its own: run 'pgha {verb}' on the other node too."
+
+    def leave(self) -> None:
+        """The agent does not start a node that is out. Its verb ``leave`` would discard the proof."""
+
+    def join(self) -> None:
+        """Make this node a standby in the primary's term."""
+        self._ask("join")

@@ -1,0 +1,99 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pacemaker as the cluster manager of a node.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+from pathlib import Path
+
+from ...common.errors import PghaError
+from ...common.runner import Runner
+from ...ocf import operator
+from ...ocf.settings import PATH
+from ...pacemaker import cib
+from ...pacemaker.forced_promotion import READY
+from ...pacemaker.gateway import DISCONNECTED, UNAVAILABLE, Gateway
+from ..config import NodeConfig
+from ..rejoin.plan import Situation
+from ..state.snapshot import ManagerView
+from .pacemaker_view import in_maintenance, situation_of, view_of
+
+CIB_FILE = Path("/var/lib/pacemaker/cib/cib.xml")
+RESOURCE_STATE = Path("/var/lib/pgha")
+RESOURCE = "postgresql"
+SETTLE_SECONDS = 180.0
+
+
+class PacemakerManager:
+    """Implements :class:`.manager.Manager` with Pacemaker's tools.
+
+    :param state: the state directory of the resource agent.
+    :param settings: its settings file.
+    """
+
+    idle_seconds = 5.0
+
+    def __init__(self, config: NodeConfig, runner: Runner, state: Path = RESOURCE_STATE, settings: Path = PATH) -> None:
+        self._config, self._run, self._settings = config, runner, settings
+        self._gateway, self._lock = Gateway(runner), state / "PGSQL.lock"
+
+    def hint(self) -> object:
+        """Pacemaker writes the CIB to disk after a change of a property, a constraint or a data status."""
+        with contextlib.suppress(OSError):
+            return CIB_FILE.stat().st_mtime_ns
+        return None
+
+    def read(self, *, resuming: bool = False) -> tuple[ManagerView, Situation]:
+        """Query the local copy of the CIB."""
+        argv = ["cibadmin", "--query"]
+        done = self._run(argv, timeout=self._config.tolerance)
+        if done.rc in (DISCONNECTED, UNAVAILABLE):
+            return ManagerView(), Situation()
+        if done.rc != 0:
+            raise PghaError("The CIB could not be read.", ran=argv, said=done.stderr)
+        root = cib.read(done.stdout)
+        view = view_of(root, self._config, datetime.datetime.now(datetime.UTC))
+        locked = self._lock.exists()
+        doubt = operator.doubt(operator.read(self._settings)) if locked or resuming else ""
+        return view, situation_of(root, view, self._config, locked=locked, doubt=doubt, resuming=resuming)
+
+    def _must(self, *argv: str) -> None:
+        done = self._run(argv, timeout=SETTLE_SECONDS)
+        if done.rc != 0:
+            raise PghaError(f"{argv[0]} failed.", ran=list(argv), said=done.stderr or done.stdout)
+
+    def is_paused(self) -> bool:
+        """Return whether the whole cluster is in maintenance mode."""
+        return in_maintenance(cib.read(self._gateway.query_cib()))
+
+    def set_paused(self, paused: bool) -> str:
+        """Turn maintenance mode on or off for the whole cluster."""
+        if paused and self.read()[0].switchover:
+            raise PghaError("A switchover is in progress.", next_step="run this again when it has finished")
+        # With the name of the set: otherwise it could change that of an expired switchover, which has no effect.
+        where = ("--type=crm_config", "--set-name=cib-bootstrap-options", "--name=maintenance-mode")
+        self._must("crm_attribute", *where, "--update=true" if paused else "--delete")
+        if paused:
+            return "The cluster is in maintenance mode: there is no failover until 'pgha resume'."
+        return "Maintenance mode of the cluster is off."
+
+    def leave(self) -> None:
+        """Remove ``pgha-data``, and wait for a start or stop that is in progress."""
+        self._gateway.set_attribute(self._config.name, READY, None, "forever")
+        self._gateway.settle(SETTLE_SECONDS)
+        if settings := operator.installed(self._settings):
+            operator.forget(settings)
+
+    def join(self) -> None:
+        """Clear the lock, the ban and the failures of the old data. ``pgha-data`` comes last, as it allows a start."""
+        name = self._config.name
+        self._lock.unlink(missing_ok=True)
+        self._gateway.clear(RESOURCE, name)
+        self._gateway.clean(RESOURCE, name, refresh=False)
+        self._gateway.set_attribute(name, READY, "ready", "forever")

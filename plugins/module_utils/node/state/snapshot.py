@@ -1,0 +1,158 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The state of a node, which pgha-observer publishes and the health service and the command ``pgha`` read.
+
+Readers never query PostgreSQL or the cluster manager, so no number of them can disturb a failover.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field, fields
+from pathlib import Path
+from typing import Any
+
+from ...model.backups import BackupState
+from ...model.vitals import Vitals
+from ..config import RUN_DIRECTORY
+
+PATH = RUN_DIRECTORY / "state.json"
+PRIMARY, STANDBY = "primary", "standby"
+STOPPED, STARTING, UNRESPONSIVE = "stopped", "starting or stopping", "not responding"
+
+
+@dataclass(frozen=True)
+class ManagerView:
+    """What the cluster manager on this node reports.
+
+    :ivar paused: failover is suspended by the operator, for the cluster or for a node.
+    :ivar switchover: a switchover is in progress.
+    :ivar planned: the current primary is being, or was, promoted by a switchover.
+    :ivar primary: the name of the primary; empty if it knows none.
+    :ivar role: ``primary`` or ``standby`` if it runs the service in that role on this node, else empty.
+    :ivar synchronous: this standby has every acknowledged commit.
+    :ivar candidates: the nodes that could take over.
+    :ivar members: ``online``, ``offline`` or ``lost``, by node.
+    :ivar fencing: the result of the last attempt to fence each absent node: ``fenced`` or ``failed``.
+    :ivar etcd: whether each member of etcd has a quorum; empty without etcd.
+    """
+
+    running: bool = False
+    quorum: bool = False
+    paused: bool = False
+    switchover: bool = False
+    planned: bool = False
+    primary: str = ""
+    role: str = ""
+    synchronous: bool = False
+    candidates: list[str] = field(default_factory=list)
+    members: dict[str, str] = field(default_factory=dict)
+    fencing: dict[str, str] = field(default_factory=dict)
+    etcd: dict[str, bool] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class ServiceView:
+    """What PostgreSQL on this node reports, or systemd about the service that replaces it.
+
+    :ivar lag_bytes: on a streaming standby, the WAL of the primary that it has not replayed.
+    :ivar replicas: on a primary, ``name``, ``state``, ``sync_state`` and ``lag_bytes`` of each standby.
+    """
+
+    state: str = STOPPED
+    timeline: int | None = None
+    lsn: str | None = None
+    streaming: bool = False
+    lag_bytes: int | None = None
+    replicas: list[dict[str, Any]] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class RejoinView:
+    """The state of the automatic rejoin; :mod:`.rejoin.plan` defines the values.
+
+    :ivar manual: it waits only because ``pgha_rejoin`` is ``manual``.
+    """
+
+    state: str = "idle"
+    reason: str = ""
+    attempts: int = 0
+    manual: bool = False
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """One node at one moment.
+
+    :ivar valid_until: the time on the monotonic clock after which this is stale.
+    :ivar events: how many events of each kind this node has recorded.
+    :ivar unmanaged: the service runs on, while the cluster manager was stopped in maintenance mode.
+    """
+
+    cluster: str
+    name: str
+    stack: str
+    manager: ManagerView = field(default_factory=ManagerView)
+    service: ServiceView = field(default_factory=ServiceView)
+    rejoin: RejoinView = field(default_factory=RejoinView)
+    redundant: bool = False
+    events: dict[str, int] = field(default_factory=dict)
+    valid_until: float = 0.0
+    backup: BackupState | None = None
+    unmanaged: bool = False
+    vitals: Vitals = field(default_factory=Vitals)
+
+    @property
+    def role(self) -> str:
+        """The role on which the cluster manager and the service agree; empty if they do not."""
+        return self.manager.role if self.manager.role == self.service.state else ""
+
+    @property
+    def synchronous(self) -> bool:
+        """Whether this is a standby that commits wait for."""
+        return self.role == STANDBY and self.manager.synchronous and self.service.streaming
+
+    @property
+    def lag_bytes(self) -> int | None:
+        """The lag of this standby, or on a primary that of its slowest standby; None if unknown."""
+        lags = [one["lag_bytes"] for one in self.service.replicas if one["lag_bytes"] is not None]
+        return max(lags, default=self.service.lag_bytes)
+
+    def as_json(self) -> str:
+        """Return the content of the file."""
+        return json.dumps(self, default=vars)
+
+    def report(self) -> dict[str, Any]:
+        """Return the public JSON of ``/status`` and ``pgha status --json``."""
+        data = json.loads(self.as_json())
+        del data["valid_until"], data["manager"]["planned"]
+        return {"stale": False, "role": self.role or None, **data}
+
+
+def _known(kind: type, data: dict[str, Any]) -> dict[str, Any]:
+    """During a deploy the writer may be of a newer release than the reader."""
+    return {one.name: data[one.name] for one in fields(kind) if one.name in data}
+
+
+def parse(text: str) -> Snapshot:
+    """Read what :meth:`Snapshot.as_json` returned."""
+    data = _known(Snapshot, json.loads(text))
+    for name, kind in (("manager", ManagerView), ("service", ServiceView), ("rejoin", RejoinView)):
+        data[name] = kind(**_known(kind, data[name]))
+    data["vitals"] = Vitals.of(data.get("vitals", {}))
+    return Snapshot(**data | {"backup": BackupState.of(data["backup"]) if data.get("backup") else None})
+
+
+def read(now: float, path: Path = PATH) -> Snapshot | None:
+    """Return the published state; None if there is none or it is stale.
+
+    :param now: the time on the monotonic clock.
+    """
+    try:
+        snapshot = parse(path.read_text(encoding="utf-8"))
+    except (OSError, ValueError, KeyError, TypeError):
+        return None
+    return snapshot if now <= snapshot.valid_until else None

@@ -1,0 +1,181 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Collects a node's vitals, and turns their problems into events.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import shutil
+import socket
+import ssl
+import struct
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ...common.errors import PghaError
+from ...common.runner import output_of
+from ...model.codes import Code
+from ...model.vitals import Vitals
+from ...postgres.contents import damage
+from ...postgres.rebuild.clone import links
+from ..config import PATH, NodeConfig
+from ..monitoring.events import Event, Kind
+from . import site_view
+
+INTERVAL_SECONDS = 15.0
+ANSWER_SECONDS = 3.0
+DEPLOY_SECONDS = 3600.0
+SSL_REQUEST = struct.pack("!II", 8, 80877103)
+CANCEL_NOTHING = struct.pack("!IIii", 16, 80877102, -1, -1)
+SERVER = """
+SELECT pg_is_in_recovery(), CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
+       coalesce(sum(checksum_failures), 0)::bigint, extract(epoch FROM max(checksum_last_failure))::float8,
+       (SELECT json_object_agg(lower(application_name), coalesce(extract(epoch FROM replay_lag), 0))
+        FROM pg_stat_replication)
+FROM pg_stat_database
+"""
+Ask = Callable[[str], list[Any]]
+
+
+@functools.lru_cache(maxsize=64)
+def expiry(pem: str) -> float:
+    """Return the Unix time at which the first of the certificates in a text expires."""
+    ends = (
+        output_of(["openssl", "x509", "-noout", "-enddate"], "A certificate cannot be read.", timeout=30, stdin=block)
+        for block in (ssl.PEM_HEADER + text for text in pem.split(ssl.PEM_HEADER)[1:])
+    )
+    return min((ssl.cert_time_to_seconds(end.strip().partition("=")[2]) for end in ends), default=float(2**40))
+
+
+def greet(host: str, port: int, *, pooler: bool) -> str | None:
+    """Return the certificate that a port presents; None without an answer. HAProxy answers only through a node."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    # No login follows, and a certificate that is no longer valid is what this looks for.
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    with contextlib.suppress(OSError), socket.create_connection((host, port), ANSWER_SECONDS) as plain:
+        plain.sendall(SSL_REQUEST)
+        if (answer := plain.recv(1)) != b"S":
+            return "" if answer else None
+        with context.wrap_socket(plain) as secured:
+            found = ssl.DER_cert_to_PEM_cert(secured.getpeercert(binary_form=True) or b"")
+            # Each is the way to leave that the server logs no warning for.
+            with contextlib.suppress(OSError):
+                if pooler:
+                    secured.sendall(CANCEL_NOTHING)
+                    secured.recv(1)
+                else:
+                    secured.unwrap().close()
+            return found
+    return None
+
+
+def _certificates(config: NodeConfig) -> Iterator[tuple[str, str]]:
+    paths = [*Path(config.config_directory).glob("pgha-*.crt")] if config.config_directory else []
+    paths += [
+        path
+        for name in ("agent", "backup", "etcd/*", "patroni", "zookeeper")
+        for path in PATH.parent.glob(f"{name}/*.crt")
+    ]
+    for path in sorted(paths):
+        with contextlib.suppress(OSError):
+            yield str(path), path.read_text(encoding="utf-8", errors="replace")
+
+
+def _space(data: Path) -> Iterator[tuple[str, dict[str, int]]]:
+    for name, path in {"data": data, "wal": data / "pg_wal", **{str(to): to for to in links(data).values()}}.items():
+        with contextlib.suppress(OSError):
+            usage = shutil.disk_usage(path)
+            yield name, {"bytes": usage.total, "free_bytes": usage.free}
+
+
+def of_server(config: NodeConfig, ask: Ask | None) -> Vitals:
+    """Return what PostgreSQL and the last verification know.
+
+    :param ask: None if PostgreSQL does not run.
+    """
+    verified = damage.recorded(Path(config.data_directory).resolve()) if config.data_directory else damage.Record()
+    known = Vitals(damage=verified.damage, site=site_view.read())
+    if ask is None:
+        return known
+    ((standby, paused, failures, last_failure, behind),) = ask(SERVER)
+    lags = {name: behind[name.lower()] for name in config.peers if name.lower() in (behind or ()) and not standby}
+    unexplained = failures if (last_failure or 0) > verified.sound_at else 0
+    return replace(known, replay_paused=paused, replay_seconds=lags, checksum_failures=unexplained)
+
+
+def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
+    """Return the fields that take files and the network, and so may take long."""
+    proxies = config.proxies if primary else []
+    with ThreadPoolExecutor(16) as pool:
+        answers = list(pool.map(lambda proxy: greet(proxy["host"], proxy["port"], pooler=proxy["tls"]), proxies))
+    presented = [(proxy["name"], pem) for proxy, pem in zip(proxies, answers, strict=True) if proxy["tls"] and pem]
+    seconds = {}
+    for name, pem in (*_certificates(config), *presented):
+        with contextlib.suppress(PghaError):
+            seconds[name] = int(expiry(pem) - time.time())
+    return {
+        "certificates": seconds,
+        "proxies": {proxy["name"]: pem is not None for proxy, pem in zip(proxies, answers, strict=True)},
+        "space": dict(_space(Path(config.data_directory))) if config.data_directory else {},
+    }
+
+
+def is_deploying(config: NodeConfig, settings: Path = PATH, records: Path = Path("/var/lib")) -> bool:
+    """Return whether a deploy has lately written the node's settings, and has not ended. It installs proxies last."""
+    record = records / f"pgha-deploy-{config.cluster}.json"
+    written, ended = (path.stat().st_mtime if path.exists() else 0.0 for path in (settings, record))
+    return ended < written and time.time() - written < DEPLOY_SECONDS
+
+
+class Watch:
+    """Keeps the vitals current without delaying the observer, and reports what lasts for two polls."""
+
+    def __init__(self, config: NodeConfig, clock: Callable[[], float]) -> None:
+        self.vitals = Vitals()
+        self._config, self._clock = config, clock
+        self._asked = clock()
+        self._thread: threading.Thread | None = None
+        self._before = set[str]()
+        self._fresh = False
+
+    def _collect(self, server: Vitals, primary: bool) -> None:
+        self.vitals = replace(server, **of_host(self._config, primary=primary))
+        self._fresh = True
+
+    def poll(self, ask: Ask | None, *, primary: bool) -> None:
+        """Start the next collection if it is due."""
+        if self._clock() - self._asked >= INTERVAL_SECONDS and not (self._thread and self._thread.is_alive()):
+            self._asked = self._clock()
+            self._thread = threading.Thread(
+                target=self._collect, args=(of_server(self._config, ask), primary), daemon=True
+            )
+            self._thread.start()
+
+    def events(self, reported: list[str]) -> Iterator[Event]:
+        """Yield the new problems and the end of the old.
+
+        :param reported: the codes that this node has reported; it is updated.
+        """
+        if not self._fresh:
+            return
+        vitals, name, self._fresh = self.vitals, self._config.name, False
+        expected = {Code.PROXY_DOWN.code, Code.SOURCE_NOT_STREAMING.code} if is_deploying(self._config) else set()
+        problems = [*vitals.problems(name), *vitals.space_problems(name)]
+        codes = {problem.code.code for problem in problems}
+        for code in sorted((codes & self._before) - set(reported) - expected):
+            reported.append(code)
+            yield Event(Kind[code.upper()], name, "; ".join(one.message for one in problems if one.code.code == code))
+        for code in sorted(set(reported) - codes - self._before):
+            reported.remove(code)
+            yield Event(Kind.PROBLEM_ENDED, name, f"{name} no longer reports {code}")
+        self._before = codes

@@ -1,0 +1,98 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which encodings and locales go together, and generates a locale that a node lacks.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from pathlib import Path
+
+from ...common.errors import PghaError
+from ...common.files import write_atomically
+from ...common.runner import Runner
+
+DEFAULT = "C.UTF-8"
+SUPPORTED, WANTED = Path("/usr/share/i18n/SUPPORTED"), Path("/etc/locale.gen")
+_ENCODINGS = re.compile(
+    r"utf8|sqlascii|muleinternal|euc(jp|cn|kr|tw|jis2004)|iso8859([1-9]|1[03-6])|koi8[ru]?|(win|cp)(866|874|125[0-8])?"
+)
+_LATIN = dict(zip(range(1, 11), (1, 2, 3, 4, 9, 10, 13, 14, 15, 16), strict=True))
+_ALIASES = {
+    "unicode": "utf8",
+    "gb2312": "euccn",
+    "koi8": "koi8r",
+    **{f"latin{n}": f"iso8859{m}" for n, m in _LATIN.items()},
+}
+
+
+def _charset(name: str) -> str:
+    bare = re.sub("^(windows|cp)", "win", re.sub("[^a-z0-9]", "", name.lower()))
+    return _ALIASES.get(bare, bare)
+
+
+def mismatch(encoding: str, locale: str, charset: str = "") -> str:
+    """Return why PostgreSQL would not create such a database; empty if it would, or the name does not tell.
+
+    :param charset: that of the locale, if its name has none.
+    """
+    if not _ENCODINGS.fullmatch(_charset(encoding)):
+        return f"{encoding} is not an encoding that PostgreSQL can store, such as UTF8 or LATIN1"
+    charset = locale.partition(".")[2].partition("@")[0] or charset
+    if not charset or _charset(encoding) in (_charset(charset), "sqlascii"):
+        return ""
+    return f"the encoding {encoding} does not match the locale {locale}; set both, or add locale: C"
+
+
+def _key(locale: str) -> str:
+    """The C library spells UTF-8 as utf8."""
+    return re.sub(r"\.[^@]+", lambda found: "." + re.sub("[^a-z0-9]", "", found[0].lower()), locale)
+
+
+def missing(runner: Runner, wanted: Iterable[str]) -> list[str]:
+    """Return the locales that this host lacks."""
+    present = set(map(_key, runner(["locale", "--all-locales"], timeout=60).stdout.split()))
+    return [locale for locale in dict.fromkeys(wanted) if _key(locale) not in present]
+
+
+def unknown(wanted: Iterable[str]) -> list[str]:
+    """Return the locales that cannot be generated. That is known only once the package locales is installed."""
+    sources = SUPPORTED.with_name("locales")
+    return [name for name in wanted if sources.is_dir() and not (sources / re.sub(r"[.][^@]+", "", name)).is_file()]
+
+
+def charset_of(runner: Runner, locale: str) -> str:
+    """Return the character set of a locale that exists; empty for C, which goes with any encoding."""
+    found = runner(["env", f"LC_ALL={locale}", "locale", "charmap"], timeout=60).stdout.strip()
+    return "" if found.startswith("ANSI_") else found
+
+
+def generate(runner: Runner, locale: str, wanted: Path = WANTED) -> None:
+    """Generate it outside the locale archive, which a running PostgreSQL does not read again.
+
+    It is also listed for ``locale-gen``, which runs after each update of the C library.
+    """
+    known = {_key(line.split()[0]): line.split()[1] for line in SUPPORTED.read_text(encoding="utf-8").splitlines()}
+    charset = known.get(_key(locale)) or locale.partition(".")[2].partition("@")[0].upper()
+    argv = [
+        "localedef",
+        "--no-archive",
+        f"--inputfile={re.sub(r'[.][^@]+', '', locale)}",
+        f"--charmap={charset}",
+        locale,
+    ]
+    done = runner(argv, timeout=300)
+    if done.rc != 0:
+        raise PghaError(
+            f"The locale {locale} cannot be generated.",
+            ran=argv,
+            said=done.stderr,
+            next_step=f"choose one from {SUPPORTED}",
+        )
+    listed = wanted.read_text(encoding="utf-8") if wanted.exists() else ""
+    if (line := f"{locale} {charset}") not in listed.splitlines():
+        write_atomically(wanted, f"{listed.rstrip()}\n{line}\n".lstrip(), 0o644)

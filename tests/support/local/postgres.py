@@ -1,0 +1,148 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A real PostgreSQL in a temporary directory, reached over its socket only."""
+
+from __future__ import annotations
+
+import atexit
+import contextlib
+import functools
+import os
+import shutil
+import signal
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+
+from ..servers.lab import wait_until
+
+OWNER = "postgres"
+
+
+def binaries() -> Path:
+    """Return the directory of PostgreSQL's binaries: PGHA_TEST_POSTGRES, or the newest installed version."""
+    installed = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"))
+    if os.geteuid() != 0 or not installed:
+        pytest.skip("NOT RUN: needs root and the package postgresql (tools/prerequisites)")
+    return Path(os.environ.get("PGHA_TEST_POSTGRES", installed[-1].parent))
+
+
+@dataclass(frozen=True)
+class LocalPostgres:
+    """One server. Servers in the same directory differ in name and port."""
+
+    directory: Path
+    bin: Path
+    name: str = "primary"
+    port: int = 5432
+
+    @property
+    def data(self) -> Path:
+        """Its data directory."""
+        return self.directory / self.name
+
+    @property
+    def login(self) -> dict[str, Any]:
+        """The parameters of a superuser's connection."""
+        return {"host": str(self.directory), "port": self.port, "user": OWNER}
+
+    @property
+    def version(self) -> int:
+        """Its major version."""
+        return int((self.data / "PG_VERSION").read_text())
+
+    def spawn(self, program: str, *words: object, **environment: str) -> subprocess.Popen[str]:
+        """Start one of PostgreSQL's programs, or any other by its absolute path, as the owner."""
+        place = {"PGHOST": str(self.directory), "PGPORT": str(self.port), "PGUSER": OWNER, "PGDATABASE": "postgres"}
+        return subprocess.Popen(
+            [str(self.bin / program), *map(str, words)],
+            env={"PATH": "/usr/bin:/bin", "LC_ALL": "C", **place, **environment},
+            cwd=self.directory,
+            user=OWNER,
+            group=OWNER,
+            extra_groups=[],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+        )
+
+    def must(self, program: str, *words: object, **environment: str) -> str:
+        """Run a program that has to succeed, and return its output."""
+        with self.spawn(program, *words, **environment) as process:
+            output, errors = process.communicate(timeout=120)
+        assert process.returncode == 0, errors
+        return output.strip()
+
+    def sql(self, *statements: str) -> str:
+        """Run statements one by one."""
+        words = [word for statement in statements for word in ("-c", statement)]
+        return self.must("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", *words)
+
+    def start(self, *settings: str) -> None:
+        """Start it, with these lines added to postgresql.conf."""
+        own = ("listen_addresses = ''", f"unix_socket_directories = '{self.directory}'", f"port = {self.port}")
+        with (self.data / "postgresql.conf").open("a") as conf:
+            conf.write("".join(f"{line}\n" for line in (*own, "fsync = off", *settings)))
+        self.must("pg_ctl", "start", "-D", self.data, "-l", self.directory / f"{self.name}.log")
+
+    def stop(self) -> None:
+        """Shut it down cleanly."""
+        self.must("pg_ctl", "stop", "-D", self.data, "-m", "fast")
+
+    def kill(self) -> None:
+        """Kill the postmaster, and wait until its children have ended."""
+        os.kill(int((self.data / "postmaster.pid").read_text().split()[0]), signal.SIGKILL)
+        wait_until(lambda: not pgdata.processes(self.data), 30, "PostgreSQL has ended")
+        # Without an init process to reap it, the postmaster's PID stays in use.
+        (self.data / "postmaster.pid").unlink()
+        (self.directory / f".s.PGSQL.{self.port}.lock").unlink()
+
+    def beside(self, name: str) -> LocalPostgres:
+        """Return a second server of this directory, without data yet."""
+        return LocalPostgres(self.directory, self.bin, name, self.port + 1)
+
+    def standby(self, name: str = "n2") -> LocalPostgres:
+        """Return a running standby of this server."""
+        other = self.beside(name)
+        self.must("pg_basebackup", "-D", other.data, "-R", "-c", "fast", "--no-sync", "-d", f"application_name={name}")
+        other.start("archive_mode = off")
+        return other
+
+
+@functools.cache
+def _new_data_directory(programs: Path) -> Path:
+    """Run initdb once per process, because a copy costs a tenth as much. All copies have one system identifier."""
+    directory = Path(tempfile.mkdtemp(prefix="pgha-", dir="/tmp"))
+    atexit.register(shutil.rmtree, directory)
+    shutil.chown(directory, OWNER, OWNER)
+    template = LocalPostgres(directory, programs)
+    template.must("initdb", "-D", template.data, "--no-sync", "--auth=trust", "--data-checksums", "-E", "UTF8")
+    return template.data
+
+
+@contextlib.contextmanager
+def local_postgres(*settings: str) -> Iterator[LocalPostgres]:
+    """Run a new primary. Afterwards every process in its directory is killed."""
+    programs = binaries()
+    # Not pytest's tmp_path, which PostgreSQL's user cannot enter.
+    with tempfile.TemporaryDirectory(prefix="pgha-", dir="/tmp") as name:
+        shutil.chown(name, OWNER, OWNER)
+        server = LocalPostgres(Path(name), programs)
+        try:
+            server.must("/bin/cp", "--archive", _new_data_directory(programs), server.data)
+            server.start("shared_buffers = 16MB", "shared_memory_type = mmap", *settings)
+            yield server
+        finally:
+            for pid_file in server.directory.glob("*/postmaster.pid"):
+                server.spawn("pg_ctl", "stop", "-D", pid_file.parent, "-m", "immediate").communicate()
+            for process in Path("/proc").glob("[0-9]*"):
+                with contextlib.suppress(OSError):
+                    if (process / "cwd").readlink().is_relative_to(name):
+                        os.kill(int(process.name), signal.SIGKILL)

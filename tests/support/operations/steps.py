@@ -1,0 +1,164 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Operations and faults on a cluster with the application. Each step ends with a redundant cluster."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Callable, Iterator
+
+from ..clients import drivers
+from ..clients.application import Application
+from ..clients.proxies import PORTS, READ_PORT
+from ..failures import faults
+from ..servers.lab import Server, wait_until
+from ..servers.reboots import rebooting
+
+OUTAGE_SECONDS = 120
+STARTED = "SELECT pg_postmaster_start_time()"
+ENTRIES = {
+    "write VIP": (5432, True),
+    "read VIP": (5432, False),
+    "HAProxy write": (PORTS["haproxy"], True),
+    "HAProxy read": (READ_PORT, False),
+    "PgBouncer": (PORTS["pgbouncer"], True),
+    "Pgpool-II": (PORTS["pgpool"], True),
+}
+"""The port of each way into the cluster, and whether it takes writes."""
+Fault = Callable[[Server], contextlib.AbstractContextManager[None]]
+
+
+def must_switch_over(application: Application) -> None:
+    """Switch over."""
+    with application.step("switchover") as run:
+        run.cluster.playbooks.must("switchover")
+        assert run.cluster.primary().name != run.primary.name
+
+
+def must_survive_crash(application: Application) -> None:
+    """Kill the primary's postmaster. Patroni and drbd restart it in place; the other stacks fail over."""
+    with application.step("crash") as run:
+        before = application.ask(STARTED, run.primary)
+        with faults.killed(run.primary, "postgres"):
+            run.writes_return(OUTAGE_SECONDS)
+        # The backends outlive the postmaster for a moment, and may have acknowledged those commits.
+        wait_until(lambda: run.cluster.sql(run.primary, STARTED) != before, OUTAGE_SECONDS, "the old instance is gone")
+
+
+def must_fail_over(application: Application, name: str, fault: Fault, *, resumes: bool = False) -> None:
+    """Keep a fault up on the primary until another node has taken over.
+
+    :param resumes: it is not fenced, and continues where it was when the fault ends.
+    """
+    with application.step(name) as run:
+        run.resumed = resumes
+        with fault(run.primary):
+            wait_until(
+                lambda: run.traffic.accepting_since(run.fault_time) - {run.primary.name},
+                OUTAGE_SECONDS,
+                "another node accepts writes",
+            )
+            run.writes_return(OUTAGE_SECONDS)
+
+
+def must_survive_power_cut(application: Application) -> None:
+    """Cut the primary's power."""
+    must_fail_over(application, "power cut", faults.power_cut)
+
+
+def must_archive_after_power_cut(application: Application, repository: Server) -> None:
+    """Cut the primary's power while it holds the archive lock. The next primary must archive before it is back."""
+    cluster = application.cluster
+    lock = f"flock --nonblock /var/lib/pgha-backup/{cluster.cluster_name}/lock/*-archive.lock true"
+    archived = "SELECT last_archived_wal ~ '^[0-9A-F]{24}$' AND last_archived_wal >= '%s' FROM pg_stat_archiver"
+
+    def holds_the_lock(primary: Server) -> bool:
+        primary.ssh("pkill -CONT -f 'archive-push:[l]ocal'")
+        application.ask("SELECT pg_switch_wal()", primary)
+        caught = primary.ssh("timeout 5 sh -c \"until pkill -STOP -f 'archive-push:[l]ocal'; do :; done\"")
+        return caught.rc == 0 and repository.ssh(lock).rc == 1
+
+    @contextlib.contextmanager
+    def fault(primary: Server) -> Iterator[None]:
+        wait_until(lambda: holds_the_lock(primary), 120, "the primary is archiving")
+        with faults.power_cut(primary):
+            yield
+            successor = cluster.other(primary)
+            segment = application.ask("SELECT pg_walfile_name(pg_switch_wal())", successor)
+            wait_until(lambda: application.ask(archived % segment, successor) == "t", 90, "the new primary archives")
+
+    must_fail_over(application, "power cut", fault)
+
+
+def must_survive_standby_loss(application: Application, name: str, fault: Fault) -> None:
+    """Keep a fault up on a standby until the load has gone on without it."""
+    with application.step(name) as run:
+        with fault(run.standby):
+            run.writes_return(OUTAGE_SECONDS)
+            application.wait_busy()
+        run.must_stay(1)
+
+
+def must_not_interrupt(application: Application, playbook: str, **variables: object) -> None:
+    """Run a playbook that must neither restart nor move the primary."""
+    with application.step(playbook) as run:
+        run.cluster.playbooks.must(playbook, **variables)
+        run.must_stay(1)
+
+
+def must_reboot(application: Application) -> None:
+    """Reboot every host with the playbook: the standby, the former primary, the witness."""
+    with application.step("reboot") as run, rebooting(run.cluster.lab) as order:
+        run.cluster.playbooks.must("rolling_restart", pgha_restart="reboot")
+    assert order == [run.standby.name, run.primary.name, *(server.name for server in list(run.cluster.lab)[2:])]
+
+
+def must_restore(application: Application) -> None:
+    """Restore a cluster without load to a restore point."""
+    cluster = application.cluster
+    application.ask("CREATE TABLE precious AS SELECT generate_series(1, 1000) AS n")
+    application.ask("SELECT pg_create_restore_point('before')")
+    application.ask("DROP TABLE precious")
+    cluster.playbooks.must("restore", pgha_confirm=cluster.cluster_name, pgha_restore_point="before")
+    assert application.ask("SELECT count(*) FROM precious") == "1000"
+    application.must_have_status_ok()
+
+
+def must_serve_driver(application: Application, driver: str, entry: str) -> None:
+    """Use one of the ENTRIES of a cluster with a proxy host, and require the right answers."""
+    cluster = application.cluster
+    port, writable = ENTRIES[entry]
+    host = {"write VIP": cluster.write, "read VIP": cluster.read}.get(entry) or cluster.lab["proxy1"].address
+    for statements in (drivers.WRITES, drivers.READS) if writable else (drivers.READS,):
+        assert drivers.DRIVERS[driver](host, application.login(port), statements) == drivers.EXPECTED, (driver, entry)
+
+
+def must_remove_cluster(application: Application) -> None:
+    """Remove the cluster, and reboot all servers. Only the primary may come up, and it needs no other host."""
+    cluster = application.cluster
+    primary, standby = cluster.primary(), cluster.other(cluster.primary())
+    application.ask("CREATE TABLE last_commit AS SELECT 1 AS n")
+    assert "not confirmed" in cluster.playbooks.run("remove_cluster", pgha_confirm="other").output
+    assert cluster.playbooks.interrupted("remove_cluster", "Restart the primary", pgha_confirm=cluster.cluster_name)
+    cluster.playbooks.must("remove_cluster", pgha_confirm=cluster.cluster_name)
+    for server in cluster.lab:
+        server.shutdown()
+    for server in cluster.lab:
+        server.power_on()
+    for server in cluster.lab:
+        server.wait_booted()
+    wait_until(lambda: cluster.sql(primary, "SELECT pg_is_in_recovery()") == "f", 60, "PostgreSQL starts at boot")
+    assert application.ask("INSERT INTO last_commit VALUES (2); SELECT sum(n) FROM last_commit", primary) == "3"
+    assert application.ask("SELECT count(*) FROM pg_replication_slots", primary) == "0"
+    assert standby.must("ls /var/lib/postgresql/*/main/global/pg_control")
+    assert standby.ssh("pg_ctlcluster $(pg_lsclusters -h | cut -d' ' -f1) main start").rc != 0
+    for server in cluster.lab:
+        active = server.must(
+            "systemctl list-units --plain --no-legend --state=active --type=service,timer | cut -d' ' -f1"
+        )
+        left = re.findall(r"(?m)^(?:pgha-|pacemaker|corosync\.|patroni|keepalived).*", active)
+        assert set(left) <= {"pgha-rules.service"}, server.name
+    again = cluster.playbooks.must("remove_cluster", pgha_confirm=cluster.cluster_name)
+    assert not again.changed, again.changes

@@ -1,0 +1,53 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of the journeys that start from a release."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ...compat.shape import breaks, shape_of
+from ..clients.application import Application, must_deploy_and_start
+from ..fakes.installed import new_secrets, secrets_file
+from ..servers.examples import BACKUPS, PROXIES, Example, ExampleCluster
+from . import releases, steps
+
+
+def example_of(commit: str, directory: Path, lab: str, prefix: str) -> Example:
+    """Return the release's own example: an upgrade must need no edit."""
+    return Example("vote", lab, prefix, additions=(PROXIES, BACKUPS), tree=releases.export(commit, directory))
+
+
+def must_deploy_the_release(application: Application, example: Example) -> None:
+    """Deploy and take a backup with the release's playbooks."""
+    cluster = application.cluster
+    current = cluster.playbooks
+    cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, current.variables)
+    must_deploy_and_start(application)
+    # At this verbosity Ansible prints the file of each task.
+    assert f"task path: {example.tree}/.collections/" in cluster.playbooks.must("backup", "-vv").output
+    cluster.playbooks = current
+
+
+def must_upgrade(application: Application, example: Example) -> None:
+    """Deploy this tree, which must restart nothing and keep the status JSON."""
+    cluster = application.cluster
+    released = releases.playbooks_of(example.tree, cluster.inventory, cluster.playbooks.variables)
+    before, promised = cluster.instances(), shape_of(released.status())
+    steps.must_not_interrupt(application, "deploy")
+    assert cluster.instances() == before
+    assert not breaks(promised, shape_of(cluster.status()))
+
+
+def must_refuse(cluster: ExampleCluster, reason: str, playbook: str, *options: str, **variables: object) -> None:
+    """Run a playbook that must fail for this reason before any change."""
+    result = cluster.playbooks.run(playbook, *options, **variables)
+    assert not result.changed, result.changes
+    assert reason in result.errors, result.output[-3000:]
+
+
+def must_refuse_other_secrets(cluster: ExampleCluster, directory: Path, playbook: str, *options: str) -> None:
+    """Run a playbook with the secrets file of another cluster."""
+    path = secrets_file(directory / "other.yml", new_secrets())
+    must_refuse(cluster, "belongs to another cluster", playbook, *options, pgha_secrets_file=str(path))

@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A plain PostgreSQL from the Debian package on one server of a lab, with the application."""
+
+from __future__ import annotations
+
+from ..clients.application import Application
+from .examples import SHOP, ExampleCluster
+from .lab import Server
+
+USER = "mover"
+PASSWORD = r"it's a: p\ss"
+APT = "DEBIAN_FRONTEND=noninteractive apt-get -qq"
+
+
+def install(application: Application, client_prefixes: tuple[str, ...], packages: str = "") -> Server:
+    """Install it with the package's defaults, prepare it as the guide says, and start the application."""
+    cluster = application.cluster
+    cluster.database, cluster.vips = cluster.database[:1], {}
+    server = cluster.lab[cluster.database[0]]
+    server.must(
+        f"{APT} update && LANG=C.UTF-8 {APT} install --no-install-recommends postgresql {packages}", timeout=600
+    )
+    for prefix in client_prefixes:
+        line = f"hostssl replication,all all {prefix}.0.0/16 scram-sha-256"
+        server.must(f"cd /etc/postgresql/*/main && echo '{line}' >> pg_hba.conf")
+    server.must("pg_conftool set listen_addresses '*' && pg_conftool set shared_preload_libraries pg_stat_statements")
+    server.must("systemctl restart postgresql")
+    cluster.must_sql(
+        server,
+        f"CREATE ROLE {USER} LOGIN REPLICATION PASSWORD $${PASSWORD}$$ IN ROLE pg_read_all_settings;"
+        f"CREATE ROLE {SHOP} LOGIN PASSWORD '{cluster.password}'; CREATE DATABASE {SHOP} OWNER {SHOP};",
+    )
+    application.start()
+    return server
+
+
+def declare_application(standby: ExampleCluster, application: Application) -> None:
+    """Give the standby cluster what the application needs, and admit the clients of both labs."""
+    standby.declare("application", application.variables)
+    standby.playbooks.variables["pgha_client_networks"] = [
+        f"{one.prefix}.0.0/16" for one in (standby, application.cluster)
+    ]
