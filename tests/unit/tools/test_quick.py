@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.surface import PARTS
-from ansible_collections.pgha.cluster.tests.support.programs import FakePrograms
+from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
 from ansible_collections.pgha.cluster.tools import quick
 
 OURS = "from ansible_collections.pgha.cluster"
