@@ -4,6 +4,7 @@
 # tests/unit/meta/test_docs.py checks that the code mentions each file.
 ports:
   - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, proxies, `pgha_client_networks`, the nodes of the other site"}
+  - {port: TCP, variable: pgha_control_port, to: nodes, from: nodes}
   - {port: TCP, variable: pgha_health_port, to: nodes, from: "nodes, proxies, `pgha_client_networks`, `pgha_poolers`, `pgha_monitors`"}
   - {port: "TCP 9100, 9187 and 9664 (exporters, with `pgha_monitoring`)", to: nodes, from: the same}
   - {stacks: [pacemaker, drbd], port: UDP 5405-5412 (Corosync), to: nodes, from: nodes}
@@ -32,6 +33,7 @@ files:
   <data>.pgha-damage.json: what `verify_data.yml` has last found
   /etc/pgha/agent.json: the configuration and key of `pgha-agent`
   /etc/pgha/node.json: the configuration of `pgha`, the observer, the health service and the rejoin
+  /etc/pgha/control.json: the key of `pgha-control` and the logins of PgBouncer's consoles, readable only by root
   /etc/pgha/hooks.json: "`pgha_hooks`, readable only by root"
   /etc/pgha/backup: the configuration and certificate of `pgha-backup` and of pgBackRest's TLS server
   /etc/pgbackrest/conf.d: pgBackRest's configuration, with the repository's credentials

@@ -166,6 +166,9 @@ class Resolver:
         """Return this host's firewall rules for monitoring, backups and the other site."""
         values = {name: self[name] for name in ("health_port", "monitoring", "backup")}
         rules = monitoring_layout.firewall(self["topology"], self._host, values, self["health_sources"])
+        if self["control_port"] and self._host in self["topology"]["database"]:
+            nodes = self["topology"]["database_addresses"]
+            rules.append({"name": "control", "protocol": "tcp", "ports": [str(self["control_port"])], "sources": nodes})
         if (sources := self["peer"].get("sources")) and self._host in self["topology"]["database"]:
             port = str(self._first_node().get("postgresql_port", 5432))
             rules.append({"name": "peer", "protocol": "tcp", "ports": [port], "sources": sources})

@@ -88,6 +88,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.model.site import SiteView
+from ..module_utils.node.managers.base import manager_of
 from ..module_utils.node.state import site_view
 from ..module_utils.postgres import pgdata
 from ..module_utils.runtime import detached
@@ -97,7 +98,6 @@ from ..module_utils.site import config as site_config
 from ..module_utils.site import text_indexes
 from ..module_utils.site.config import SiteConfig
 from ..module_utils.site.copy import check_copy, copy, manage
-from ..module_utils.site.managers import manager_of
 from ..module_utils.site.promotion import STOP_THE_SOURCE, Promotion
 from ..module_utils.site.rehearsal import Rehearsal
 from ..module_utils.site.standby import Standby
@@ -115,7 +115,13 @@ def _promotion(params: dict[str, Any], config: SiteConfig) -> Promotion:
 
     progress = ProgressFile(config.file("progress"))
     return Promotion(
-        config, Standby(config), manager_of(config), Survey(config.peer), progress, attended, params["control_data"]
+        config,
+        Standby(config),
+        manager_of(config.node),
+        Survey(config.peer),
+        progress,
+        attended,
+        params["control_data"],
     )
 
 

@@ -59,32 +59,14 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.model.config import ClusterConfig, Mode
-from ..module_utils.operations.switchover import ACCEPTABLE, choose, refusal, switchover_verdict
+from ..module_utils.operations.switchover import ACCEPTABLE, plan_switchover
 from ..module_utils.stacks.registry import read_discovered
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
-    cluster, accepted = read_discovered(params["servers"], ClusterConfig(mode=Mode(params["mode"]))), params["accept"]
-    primary = cluster.primary.name if cluster.primary else ""
-    target = params["target"] or choose(cluster)
-    if target and target == primary and not cluster.manager.maintenance_until:
-        line = f"{target} is already the primary."
-        return {"changed": False, "needed": False, "primary": primary, "target": target, "lines": [line]}
-    if not target:
-        # No node was named and none is eligible, so report what blocks each of them.
-        verdicts = [switchover_verdict(cluster, node.name, accepted) for node in cluster.others(primary)]
-        raise refusal("switchover", [reason for verdict in verdicts for reason in verdict.reasons])
-    verdict = switchover_verdict(cluster, target, accepted)
-    if verdict.blocks:
-        raise refusal("switchover", verdict.reasons)
-    return {
-        "changed": False,
-        "needed": True,
-        "primary": primary,
-        "target": target,
-        "lines": [*(reason.message for reason in verdict.reasons), f"{target} takes over from {primary}."],
-    }
+    cluster = read_discovered(params["servers"], ClusterConfig(mode=Mode(params["mode"])))
+    return {"changed": False, **vars(plan_switchover(cluster, params["target"], params["accept"]))}
 
 
 ARGUMENTS: dict[str, Any] = {

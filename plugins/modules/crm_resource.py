@@ -88,12 +88,12 @@ from ..module_utils.common.runner import run
 from ..module_utils.pacemaker import cib, parse, plan_node
 from ..module_utils.pacemaker.gateway import Gateway
 from ..module_utils.pacemaker.model import Failure
+from ..module_utils.pacemaker.move import move as move_resource
+from ..module_utils.pacemaker.move import places
 from ..module_utils.postgres.pooler import OPTIONS as POOLER
 from ..module_utils.postgres.pooler import Poolers
 
 _DEFAULT_WAIT = 30
-_MONITOR_SECONDS = 45
-"""Twice the longest interval of a monitor that sets a promotion score."""
 
 
 def work(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
@@ -134,10 +134,7 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     name, node, wait = module.params["name"], module.params["node"], module.params["wait"] or _DEFAULT_WAIT
     gateway.ready(wait)
 
-    def places() -> list[str]:
-        return plan_node.nodes_of(parse.parse_monitor(gateway.must_monitor()), name, node)
-
-    before = places()
+    before = places(gateway, name, node)
     result = {
         "changed": before != [node],
         "nodes": before,
@@ -146,28 +143,7 @@ def move(module: AnsibleModule, gateway: Gateway) -> dict[str, Any]:
     if not result["changed"] or module.check_mode:
         return result
 
-    def not_moved() -> PghaError:
-        return PghaError(
-            f"{name} did not move to {node}: it is on {', '.join(places()) or 'no node'}.",
-            next_step="run the status playbook or 'crm_mon -1rf' to see what prevents the move",
-        )
-
-    poolers = Poolers(module.params["poolers"]).checked()
-    poolers.pause()
-    try:
-        gateway.move(name, node, wait)
-        gateway.settle(wait)
-        if places() == before:
-            # A disk that has just resynced gets its promotion score only at its next monitor.
-            gateway.wait_until(lambda: places() != before, min(wait, _MONITOR_SECONDS), not_moved)
-            gateway.settle(wait)
-    finally:
-        poolers.resume()
-        # A leftover constraint would pin the resource to that node in the next failure, too.
-        gateway.clear(name, node)
-    gateway.settle(wait)
-    if places() != [node]:
-        raise not_moved()
+    move_resource(gateway, name, before, node, Poolers(module.params["poolers"]), wait=wait)
     return result
 
 

@@ -69,23 +69,17 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.wait import wait_until
 from ..module_utils.postgres.gateway import Session
-from ..module_utils.postgres.pooler import OPTIONS, Poolers, SqlSession
+from ..module_utils.postgres.pooler import OPTIONS, Poolers, SqlSession, checkpoints
 
 
 def switch_over(
-    poolers: Poolers, connect: Callable[[], SqlSession], runner: Runner, command: Sequence[str], timeout: int
+    poolers: Poolers, login: dict[str, Any], runner: Runner, command: Sequence[str], timeout: int
 ) -> list[str]:
     """Run the old primary's side, and return the command's output."""
     poolers = poolers.checked()
-    # The first checkpoint may take minutes, for which no client has to wait.
-    with closing(connect()) as local:
-        for _checkpoint in range(2):
-            local.ask("CHECKPOINT", seconds=timeout)
-    poolers.pause()
-    try:
+    checkpoints(login, timeout)
+    with poolers.paused():
         done = runner(list(command), timeout=timeout)
-    finally:
-        poolers.resume()
     if done.rc != 0:
         said = f"{done.stdout}{done.stderr}"
         raise PghaError("The switchover failed.", ran=list(command), said=said, next_step="run the status playbook")
@@ -107,14 +101,15 @@ def resume_when_promoted(poolers: Poolers, connect: Callable[[], SqlSession], ti
 
 def _work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     poolers, lines = Poolers(params["poolers"]), []
+    login = {"user": "postgres", "host": "/var/run/postgresql", "port": params["port"]}
 
     def connect() -> SqlSession:
-        return Session(owner="postgres", user="postgres", host="/var/run/postgresql", port=params["port"])
+        return Session(owner="postgres", **login)
 
     if check_mode:
         poolers.checked()
     elif params["command"]:
-        lines = switch_over(poolers, connect, run, params["command"], params["timeout"])
+        lines = switch_over(poolers, login, run, params["command"], params["timeout"])
     else:
         resume_when_promoted(poolers, connect, params["timeout"])
     return {"changed": bool(params["command"]), "stdout_lines": lines}

@@ -54,5 +54,9 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     """Print the outages, and where the logs are."""
     for application in APPLICATIONS:
         terminalreporter.section("steps: longest write outage, longest read outage, time until redundant")
-        for line in (*application.faults.table(), f"The inventory and the logs are in {application.cluster.work}"):
+        for line in (
+            *application.faults.table(),
+            *application.notes,
+            f"The inventory and the logs are in {application.cluster.work}",
+        ):
             terminalreporter.write_line(line)

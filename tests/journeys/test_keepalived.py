@@ -18,6 +18,10 @@ def test_switchover(application):
     steps.must_switch_over(application)
 
 
+def test_switchover_from_a_node(application):
+    steps.must_switch_over_from_a_node(application)
+
+
 def test_crash(application):
     steps.must_survive_crash(application)
 

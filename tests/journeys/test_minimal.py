@@ -117,6 +117,10 @@ def test_switchover(cluster, application, home):
         assert cluster.primary().name != run.primary.name
 
 
+def test_switchover_from_a_node(application):
+    steps.must_switch_over_from_a_node(application)
+
+
 def test_crash_and_rejoin(application):
     steps.must_survive_crash(application)
 

@@ -28,6 +28,10 @@ def test_a_driver_gets_its_own_results(application, driver, entry):
     steps.must_serve_driver(application, driver, entry)
 
 
+def test_switchover_from_a_node(cluster, application):
+    steps.must_switch_over_from_a_node(application, cluster.lab["proxy1"])
+
+
 def test_power_cut(application):
     steps.must_survive_power_cut(application)
 

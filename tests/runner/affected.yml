@@ -92,7 +92,7 @@
   run: [unattended/test_prometheus.py]
 - paths: ["*drill*"]
   run: [unattended/test_drill.py]
-- paths: ["*switchover*", plugins/modules/pooler_pause.py]
+- paths: ["*switchover*", plugins/module_utils/control/*, plugins/modules/pooler_pause.py]
   run: [switchover/]
 - paths: ["*subscriptions*"]
   run: [unattended/test_rejoin.py]

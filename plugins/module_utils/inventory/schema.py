@@ -312,6 +312,15 @@ _CLUSTER = {
         default=8008,
         uniform=True,
     ),
+    "control_port": Variable(
+        "int",
+        Scope.CLUSTER,
+        "The TCP port on which `pgha why` and [`pgha switchover`](../guides/switchover.md) reach the other nodes, "
+        "from 1024 to 65535; 0 turns that off.",
+        spellings.integer,
+        default=5481,
+        uniform=True,
+    ),
     "monitors": Variable(
         "list",
         Scope.CLUSTER,

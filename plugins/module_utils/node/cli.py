@@ -20,7 +20,6 @@ from typing import Any
 from ..agent.control.nagios import UNKNOWN
 from ..common.errors import PghaError
 from . import config
-from .managers.base import manager_of
 from .monitoring import events, nagios
 from .monitoring.endpoints import lag_limit
 from .state import snapshot
@@ -30,6 +29,8 @@ FAILED, DENIED, STALE = 1, 3, 4
 """Exit statuses, as those of pgha-agent. 2 is a usage error, and ``check`` has those of a Nagios plugin."""
 HELP = {
     "status": "show the state of this node and the cluster",
+    "why": "explain the role of this node, what the cluster waits for, and the next command",
+    "switchover": "make a standby the primary, without losing a commit",
     "check": "run a monitoring check (Nagios plugin conventions)",
     "events": "list the latest events that this node has recorded",
     "pause": "suspend automatic failover and rejoin",
@@ -54,12 +55,24 @@ def parser() -> argparse.ArgumentParser:
     top = argparse.ArgumentParser(prog="pgha", description="The state of this node of a pgha.cluster cluster.")
     verbs = top.add_subparsers(dest="verb", required=True, metavar="COMMAND")
     commands = {name: verbs.add_parser(name, help=text) for name, text in HELP.items()}
-    for name in ("status", "events"):
+    for name in ("status", "why", "events"):
         commands[name].add_argument("--json", action="store_true", help="print JSON")
     commands["events"].add_argument("-n", "--last", type=count, default=20, metavar="COUNT", help="how many to list")
     for level, default in (("warning", "64MB"), ("critical", "256MB")):
         text = f"the {level} threshold for the replication lag"
         commands["check"].add_argument(f"--lag-{level}", type=size, default=default, metavar="SIZE", help=text)
+    add = commands["switchover"].add_argument
+    add("target", nargs="?", default="", help="the node to promote; by default the best standby")
+    add(
+        "--accept",
+        action="append",
+        default=[],
+        metavar="CODES",
+        help="accept these side effects, as a refusal names them",
+    )
+    add("--check", action="store_true", help="only check the preconditions")
+    add("--no-pause", action="store_true", help="do not pause PgBouncer")
+    add("-y", "--yes", action="store_true", help="do not ask for confirmation")
     return top
 
 
@@ -89,14 +102,29 @@ def event_line(event: dict[str, Any]) -> str:
     return f"{when}  {event['severity']:8}  {event['kind']}: {event['text']}"
 
 
+def _run_as_root(options: argparse.Namespace, node: config.NodeConfig, published: Path) -> str:
+    """These import their code late, because monitoring runs the other commands often."""
+    if options.verb in ("pause", "resume"):
+        from .managers.base import manager_of  # noqa: PLC0415
+
+        return manager_of(node).set_paused(options.verb == "pause")
+    from ..control import channel, commands  # noqa: PLC0415
+
+    if options.verb == "why":
+        commands.why(options, channel.Settings.load(), observed=snapshot.read(time.monotonic(), published) is not None)
+    else:
+        commands.switchover(options, channel.Settings.load())
+    return ""
+
+
 def _run(options: argparse.Namespace, node: config.NodeConfig, published: Path, log: Path) -> tuple[int, str]:
     if options.verb == "events":
         found = events.read_log(log)[-options.last :]
         return 0, json.dumps(found, indent=2) if options.json else "\n".join(map(event_line, found)) or "No events."
-    if options.verb in ("pause", "resume"):
+    if options.verb not in ("status", "check"):
         if os.geteuid() != 0:
             return DENIED, f"Only root may run 'pgha {options.verb}'."
-        return 0, manager_of(node).set_paused(options.verb == "pause")
+        return 0, _run_as_root(options, node, published)
     state = snapshot.read(time.monotonic(), published)
     if options.verb == "check":
         return nagios.check(state, options.lag_warning, options.lag_critical, streaming=node.streaming)
@@ -118,7 +146,9 @@ def main(
     except SystemExit as ended:
         # For Nagios, the 2 of a usage error would mean CRITICAL.
         return UNKNOWN if checking and ended.code else int(ended.code or 0)
+    except KeyboardInterrupt:
+        status, text = FAILED, "Interrupted. A switchover that has started continues: run 'pgha why'."
     except PghaError as error:
         status, text = (UNKNOWN, f"PGHA UNKNOWN - {error}") if checking else (FAILED, error.as_result()["msg"])
-    (sys.stdout if checking or not status else sys.stderr).write(text + "\n")
+    (sys.stdout if checking or not status else sys.stderr).write(text and text + "\n")
     return status

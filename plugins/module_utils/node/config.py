@@ -17,6 +17,8 @@ from ..common.errors import PghaError
 
 PATH = Path("/etc/pgha/node.json")
 RUN_DIRECTORY = Path("/run/pgha-node")
+SWITCHOVER = RUN_DIRECTORY / "switchover"
+"""Exists during a switchover. Patroni does not record why it promoted a member."""
 STATE_DIRECTORY = Path("/var/lib/pgha-node")
 EXPORTER_PORTS = {"node": 9100, "postgres": 9187, "hacluster": 9664}
 

@@ -42,7 +42,7 @@ MANAGERS = (
 """Whatever may start PostgreSQL."""
 ON_NODES = (
     "pgha-health", "pgha-watch", "pgha-guard", "corosync-qdevice", "corosync", "sbd", "pgha-boot-delay",
-    "pgha-disk-watch", "prometheus-hacluster-exporter",
+    "pgha-disk-watch", "prometheus-hacluster-exporter", "pgha-control.socket",
 )  # fmt: skip
 PROXIES = ("pgha-pgpool", "pgha-pgbouncer", "pgha-haproxy")
 MANAGER_STATE = (
@@ -50,7 +50,7 @@ MANAGER_STATE = (
     "/var/lib/pgha-guard", "/etc/pgha/node.json", "/var/lib/pgha-site",
 )  # fmt: skip
 """Set aside, so that a later deploy finds an existing database and no cluster."""
-CREDENTIALS_AND_HOLDS = ("/etc/pgha/fencing", "/etc/pgha/site", "/etc/apt/apt.conf.d/52pgha")
+CREDENTIALS_AND_HOLDS = ("/etc/pgha/fencing", "/etc/pgha/control.json", "/etc/pgha/site", "/etc/apt/apt.conf.d/52pgha")
 _STANDBY = (State.STANDBY, State.STANDBY_STOPPED)
 
 

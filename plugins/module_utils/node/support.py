@@ -39,7 +39,8 @@ FILES = """
 """
 COMMANDS = (
     "date --utc", "uname -a", "df -h", "free -m", "ip address", "dpkg-query --show", "systemctl list-units --all",
-    "pgha status", "pgha-agent status", "pgha-agent why", "crm_mon --one-shot --include=all", "cibadmin --query",
+    "pgha status", "pgha why", "pgha-agent status", "pgha-agent why",
+    "crm_mon --one-shot --include=all", "cibadmin --query",
     "corosync-quorumtool -s", "drbdsetup status --verbose", "patronictl -c /etc/patroni/config.yml list",
 )  # fmt: skip
 LOGS = "/var/log/postgresql/*.log* /var/log/pgbackrest/*.log* /var/log/pacemaker/pacemaker.log*"

@@ -119,7 +119,8 @@ def _network(name: str, found: Probes, ports: Sequence[Port], reached: set[str])
         yield unsafe("address", f"{name} does not have the address {address}; correct pgha_addresses.")
     for port in (port for port in ports if port.host == name):
         owner = found.listeners.get(f"{port.number}/{port.protocol}", "")
-        if owner and not _OURS.match(owner):
+        activated = port.service == "pgha-control" and owner == "systemd"
+        if owner and not _OURS.match(owner) and not activated:
             yield unsafe(
                 "port", f"On {name}, {owner} uses {port.protocol} port {port.number}, which {port.service} needs."
             )

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Preconditions of ``switchover.yml``: which standby may take over from the primary, and why the others may not.
+"""Preconditions of a switchover: which standby may take over from the primary, and why the others may not.
 
 A switchover is never urgent, so anything that would make it slow, lossy or incomplete blocks it. The operator can
 accept five things by their code: aborting long transactions, interrupting a base backup, leaving replication slots
@@ -13,12 +13,13 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from ..common.errors import PghaError
 from ..common.verdict import Reason, Value, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
+from ..model.manager import Membership
 from ..model.service import Role
 from ..postgres.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
 from .reasons import NO_QUORUM, SEE_STATUS, no_such_node
@@ -138,6 +139,8 @@ def _cluster(cluster: ClusterState) -> Iterator[Reason]:
         )
     elif manager.maintenance:
         yield unsafe("maintenance", "The cluster is in maintenance mode and would not restart the old primary.")
+    elif cluster.primary and cluster.primary.member.membership is Membership.MAINTENANCE:
+        yield unsafe("maintenance", f"The primary {primaries[0]} is in maintenance mode.")
 
 
 def switchover_verdict(cluster: ClusterState, target: str, accepted: Collection[str]) -> Verdict:
@@ -177,12 +180,42 @@ def choose(cluster: ClusterState) -> str:
     return min(eligible, key=rank, default="")
 
 
-def refusal(operation: str, reasons: Iterable[Reason]) -> PghaError:
+def refusal(operation: str, reasons: Iterable[Reason], *, on_node: bool = False) -> PghaError:
     """Return the error that lists what blocks an operation, and what the operator can do about it."""
     blocking = [reason for reason in dict.fromkeys(reasons) if reason.value is not Value.SAFE]
     codes = sorted({reason.code for reason in blocking} & ACCEPTABLE)
+    option, otherwise = ("--accept ", "pgha why") if on_node else ("-e pgha_accept=", SEE_STATUS)
     return PghaError(
         f"The {operation} is refused: " + " ".join(reason.message for reason in blocking),
         expected="one primary, and a standby that streams from it, is a verified member and has little lag",
-        next_step=f"wait until it is over, or accept it: -e pgha_accept={','.join(codes)}" if codes else SEE_STATUS,
+        next_step=f"wait until it is over, or accept it: {option}{','.join(codes)}" if codes else otherwise,
+    )
+
+
+@dataclass(frozen=True)
+class Plan:
+    """A switchover that may run, or is not ``needed``, and the reasons as text."""
+
+    needed: bool
+    primary: str
+    target: str
+    lines: list[str]
+
+
+def plan_switchover(cluster: ClusterState, target: str, accepted: Collection[str], *, on_node: bool = False) -> Plan:
+    """Return the plan for a target, or for the best standby.
+
+    :param on_node: the advice is for the command ``pgha``, and not for the playbook.
+    :raises PghaError: it is refused.
+    """
+    primary, target = cluster.primary.name if cluster.primary else "", target or choose(cluster)
+    if [node.name for node in cluster.primaries] == [target] and not cluster.manager.maintenance_until:
+        return Plan(False, primary, target, [f"{target} is already the primary."])
+    # If no node was named and none is eligible, report what blocks each of them.
+    names = [target] if target else [node.name for node in cluster.others(primary)]
+    reasons = [reason for name in names for reason in switchover_verdict(cluster, name, accepted).reasons]
+    if not target or judge(reasons).blocks:
+        raise refusal("switchover", reasons, on_node=on_node)
+    return Plan(
+        True, primary, target, [*(reason.message for reason in reasons), f"{target} takes over from {primary}."]
     )

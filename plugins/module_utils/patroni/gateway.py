@@ -12,7 +12,7 @@ import http.client
 import json
 import socket
 import ssl
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, fields
 from functools import cached_property
 from http import HTTPStatus
@@ -79,16 +79,20 @@ class Gateway:
         :param node: by default this one.
         :raises PghaError: there is no answer in time, or it is not JSON.
         """
-        name = node or self.name
-        method, seconds = ("GET", QUERY_SECONDS) if patch is None else ("PATCH", CHANGE_SECONDS)
+        return self._send("GET" if patch is None else "PATCH", path, node or self.name, patch, json.loads)
+
+    def _send(
+        self, method: str, path: str, name: str, body: Mapping[str, Any] | None, parse: Callable[[bytes], Any]
+    ) -> tuple[int, Any]:
+        seconds = QUERY_SECONDS if body is None else CHANGE_SECONDS
         try:
             connection = http.client.HTTPSConnection(
                 self.nodes[name], self.port, timeout=seconds, context=self._context
             )
             try:
-                connection.request(method, path, None if patch is None else json.dumps(patch))
+                connection.request(method, path, None if body is None else json.dumps(body))
                 response = connection.getresponse()
-                return response.status, json.loads(response.read())
+                return response.status, parse(response.read())
             finally:
                 connection.close()
         except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
@@ -112,6 +116,15 @@ class Gateway:
         if status != HTTPStatus.OK:
             raise PghaError(f"Patroni has answered {status} for its dynamic configuration.", said=str(body))
         return dict(body)
+
+    def switch_over(self, candidate: str) -> str:
+        """Hand this member's lease to another, and return Patroni's answer."""
+        request = {"leader": self.name, "candidate": candidate}
+        status, answer = self._send("POST", "/switchover", self.name, request, bytes.decode)
+        # With "status unknown" it has only stopped waiting, and the promotion may follow.
+        if (status != HTTPStatus.OK and "status unknown" not in answer) or "instead of" in answer:
+            raise PghaError(f"Patroni did not promote {candidate}.", said=answer, next_step="pgha why")
+        return str(answer)
 
     def applied(self) -> dict[str, Any] | None:
         """Return the dynamic configuration that this member has saved, which it does after applying it."""

@@ -21,10 +21,10 @@ from typing import Any, Protocol
 
 from ..common.errors import PghaError
 from ..common.wait import listens, wait_until
-from .gateway import PoolerConsole
+from .gateway import SUPERUSER, PoolerConsole, Session
 
 CONSOLE = "pgbouncer"
-WITHOUT = 'without pausing it: -e \'{"pgha_poolers": [], "pgha_pgbouncer": false}\''
+WITHOUT = 'without pausing it: -e \'{"pgha_poolers": [], "pgha_pgbouncer": false}\', or pgha switchover --no-pause'
 LOGIN = ("host", "port", "user", "password")
 OPTIONS: dict[str, Any] = {
     "host": {"type": "str", "required": True},
@@ -46,6 +46,13 @@ class SqlSession(Protocol):
 
     def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5.0) -> list[Any]: ...
     def close(self) -> None: ...
+
+
+def checkpoints(login: Mapping[str, Any], seconds: float = 900.0) -> None:
+    """Shorten the shutdown before clients wait. The second checkpoint writes what changed during the first."""
+    with closing(Session(owner=SUPERUSER, **login)) as local:
+        for _checkpoint in range(2):
+            local.ask("CHECKPOINT", seconds=seconds)
 
 
 @dataclass(frozen=True)
@@ -114,6 +121,15 @@ class Poolers:
                     next_step="look for long transactions or pool_mode = session and run this again, "
                     f"or switch over {WITHOUT}",
                 ) from failed
+
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        """Pause all pools, and resume them whatever happens meanwhile."""
+        self.pause()
+        try:
+            yield
+        finally:
+            self.resume()
 
     def resume(self) -> None:
         """Resume all pools. Errors are ignored: such a pool was not paused, or is down and has no clients."""

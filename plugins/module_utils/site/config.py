@@ -18,6 +18,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..model.site import site_slot
+from ..node.config import NodeConfig
 from ..postgres.gateway import SUPERUSER
 from ..runtime import site_state
 from ..runtime.site_state import SiteState
@@ -108,6 +109,12 @@ class SiteConfig:
     def local(self) -> dict[str, Any]:
         """libpq's parameters for this node's PostgreSQL."""
         return {"host": self.socket_directory, "port": self.port, "user": SUPERUSER}
+
+    @property
+    def node(self) -> NodeConfig:
+        """What selects and locates the cluster manager."""
+        agent, patroni = self.manager == "agent", self.manager == "patroni"
+        return NodeConfig(self.cluster, self.name, "", agent=agent, patroni=patroni, data_directory=str(self.data))
 
     def file(self, name: str) -> Path:
         """Return the path of a state file."""

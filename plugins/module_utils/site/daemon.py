@@ -23,6 +23,7 @@ from pathlib import Path
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..model.site import SITE_PREFIX, SiteView
+from ..node.managers.base import Manager, manager_of, shut_down
 from ..node.state import site_view, snapshot
 from ..postgres import gateway, pgdata
 from ..postgres.model import Lsn
@@ -35,7 +36,6 @@ from .config import CLUSTER, SiteConfig, load
 from .copy import copy
 from .divergence import Divergence
 from .follower import LOG, Follower, Schedule
-from .managers import Manager, manager_of, shut_down
 from .protocol import Answer
 from .release import release
 from .standby import LONG_SECONDS, Local, Standby
@@ -148,7 +148,7 @@ class Site:
             standby.stop()
         self._enter(state)
         if state.phase is Phase.SUPERSEDED:
-            shut_down(config)
+            shut_down(config.data)
             return self._follower.superseded(state, protocol.primary_of(self._answers, self._own_identifier(local)))
         if state.phase in (Phase.FOLLOWING, Phase.PROMOTING):
             return self._follower.follow(state, local, self._answers, self._surveyed_at, self._own_identifier(local))
@@ -193,7 +193,7 @@ def main(arguments: Sequence[str]) -> int:
         return _rewind(config)
     # systemctl would write to it too, which systemd logs.
     os.environ.pop("NOTIFY_SOCKET", None)
-    site = Site(config, manager_of(config))
+    site = Site(config, manager_of(config.node))
     while True:
         site.step()
         systemd.ready()

@@ -18,6 +18,7 @@ from dataclasses import dataclass, replace
 from ..common.errors import PghaError
 from ..common.unknown import Unknown
 from ..model.site import KEEP_THIS_SITE, accepts_loss
+from ..node.managers.base import Manager
 from ..postgres import gateway
 from ..postgres.model import Lsn
 from ..postgres.shutdown import text_of
@@ -26,7 +27,6 @@ from ..postgres.wal.wal_extent import Extent
 from ..runtime.site_state import Phase, SiteState
 from . import assessment, protocol, received, source_stop
 from .config import CLUSTER, REPOSITORY, SiteConfig
-from .managers import Manager
 from .protocol import Answer
 from .repository import Repository
 from .standby import DISABLED, Local, Standby

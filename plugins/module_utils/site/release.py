@@ -14,13 +14,13 @@ import time
 from ..common.errors import PghaError
 from ..common.wait import wait_until
 from ..model.site import SITE_PREFIX
+from ..node.managers.base import STOP_SECONDS, Manager, shut_down
 from ..postgres import pgdata
 from ..postgres.gateway import CHECKPOINT_SECONDS
 from ..postgres.shutdown import Shutdown
 from ..runtime.site_state import Phase, SiteState
 from . import received
 from .config import SiteConfig
-from .managers import STOP_SECONDS, Manager, shut_down
 from .standby import Standby
 
 ARCHIVER_SECONDS = 2.0
@@ -42,14 +42,14 @@ def release(config: SiteConfig, state: SiteState, standby: Standby, manager: Man
         manager.let_go()
     finally:
         if state.superseded:
-            shut_down(config)
+            shut_down(config.data)
 
     def stopped() -> bool:
         shutdown.step()
         return not pgdata.in_use(config.data)
 
     wait_until(stopped, time.monotonic() + STOP_SECONDS, "the cluster manager has stopped PostgreSQL", 0.02)
-    manager.stopped()
+    manager.stopped(config.unit)
     if state.superseded:
         return SiteState(Phase.SUPERSEDED, state.term)
     extent = received.extent(config)

@@ -22,6 +22,7 @@ from ..common.files import sync
 from ..common.runner import run
 from ..common.system.identity import acting_as
 from ..common.wait import wait_until
+from ..node.managers.base import STOP_SECONDS, shut_down
 from ..postgres import gateway, pgdata
 from ..postgres.config import private_instance
 from ..postgres.rebuild import tablespace_isolation
@@ -32,7 +33,6 @@ from ..postgres.wal import wal_supply
 from ..runtime.site_state import SiteState
 from . import received
 from .config import SiteConfig
-from .managers import STOP_SECONDS, shut_down
 from .standby import LONG_SECONDS, Standby
 
 SKIPPED_TIMELINES = 100
@@ -128,7 +128,7 @@ def start(config: SiteConfig, standby: Standby, state: SiteState) -> None:
 
 def stop(config: SiteConfig, state: SiteState) -> None:
     """Shut it down, in whatever step the drill was interrupted."""
-    shut_down(config)
+    shut_down(config.data)
     wait_until(
         lambda: not pgdata.in_use(config.data), time.monotonic() + STOP_SECONDS, "the test copy has stopped", 0.05
     )

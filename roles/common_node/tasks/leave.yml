@@ -4,7 +4,7 @@
 - name: Find the node's services
   ansible.builtin.find:
     paths: /etc/systemd/system
-    patterns: [pgha-observer.service, pgha-health.service, pgha-site.service]
+    patterns: [pgha-observer.service, pgha-health.service, pgha-site.service, pgha-control.socket]
   register: __common_node_units
 
 - name: Stop and disable them

@@ -10,10 +10,11 @@
     files: "{{ __common_node_files }}"
 
 # The URL of a webhook is often its password.
-- name: Write the alert hooks
+- name: Write the alert hooks and the settings of pgha-control
   pgha.cluster.place:
     files:
       - {path: /etc/pgha/hooks.json, mode: "0600", content: "{{ pgha_config.hooks | to_nice_json }}\n"}
+      - {path: /etc/pgha/control.json, mode: "0600", content: "{{ lookup('ansible.builtin.template', 'control.json.j2') }}"}
   diff: false
 
 - name: Run pgha-observer, now and at boot
@@ -56,3 +57,26 @@
     state: stopped
     enabled: false
   when: pgha_config.health_port == 0 and 'pgha-health.service' in host_running.split()
+
+# Another program may have had the port before this release was deployed.
+- name: Open the port of pgha-control
+  when: pgha_config.control_port > 0
+  any_errors_fatal: false
+  block:
+    - name: Listen for pgha why and pgha switchover, now and at boot
+      pgha.cluster.daemon:
+        name: pgha-control.socket
+        files: [/etc/systemd/system/pgha-control.socket]
+  rescue:
+    - name: Warn about pgha-control
+      pgha.cluster.warn:
+        msg: >-
+          pgha-control cannot listen on port {{ pgha_config.control_port }} of {{ inventory_hostname }}, so `pgha switchover` does not
+          work. If another program uses that port, set pgha_control_port to a free one. See `journalctl -u pgha-control.socket`.
+
+- name: Stop pgha-control if it is turned off
+  ansible.builtin.systemd_service:
+    name: pgha-control.socket
+    state: stopped
+    enabled: false
+  when: pgha_config.control_port == 0 and not ansible_check_mode

@@ -4,6 +4,7 @@ __common_node_stack: "{{ pgha_config.capabilities }}"
 __common_node_programs:
   /usr/local/bin/pgha: node.cli
   /usr/local/sbin/pgha-catch-up: node.catch_up
+  /usr/local/sbin/pgha-control: control.service
   /usr/local/sbin/pgha-health: node.health
   /usr/local/sbin/pgha-notify: node.alerts
   /usr/local/sbin/pgha-observer: node.observer
@@ -62,6 +63,12 @@ __common_node_files:
   - path: /etc/systemd/system/pgha-health.service
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-health.service.j2') }}"
+  - path: /etc/systemd/system/pgha-control.socket
+    mode: "0644"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-control.socket.j2') }}"
+  - path: /etc/systemd/system/pgha-control@.service
+    mode: "0644"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-control.service.j2') }}"
   - path: /etc/systemd/system/pgha-rejoin.service
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'pgha-rejoin.service.j2') }}"

@@ -59,6 +59,7 @@ class Application:
     """
 
     def __init__(self, cluster: ExampleCluster) -> None:
+        self.notes: list[str] = []
         self.cluster, self.hosts = cluster, ""
         self.faults = FaultLog(cluster.work / "faults.json")
         self._load = contextlib.ExitStack()

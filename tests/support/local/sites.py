@@ -14,9 +14,10 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers import base as managers
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase
-from ansible_collections.pgha.cluster.plugins.module_utils.site import copy, managers
+from ansible_collections.pgha.cluster.plugins.module_utils.site import copy
 from ansible_collections.pgha.cluster.plugins.module_utils.site.config import (
     CLUSTER,
     POSTGRESQL,
@@ -62,9 +63,9 @@ class LocalSite:
 
     def let_go(self) -> None:
         """Begin a shutdown."""
-        managers.shut_down(self.config)
+        managers.shut_down(self.config.data)
 
-    def stopped(self) -> None:
+    def stopped(self, unit: str) -> None:
         """There is no unit to wait for."""
 
     def begin(self) -> None:

@@ -6,12 +6,17 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import re
+import time
 from collections.abc import Callable, Iterator
 
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
+
 from ..clients import drivers
-from ..clients.application import Application
+from ..clients.application import SHOP, Application
 from ..clients.proxies import PORTS, READ_PORT
+from ..clients.traffic import Endpoints
 from ..failures import faults
 from ..servers.lab import Server, wait_until
 from ..servers.reboots import rebooting
@@ -35,6 +40,48 @@ def must_switch_over(application: Application) -> None:
     with application.step("switchover") as run:
         run.cluster.playbooks.must("switchover")
         assert run.cluster.primary().name != run.primary.name
+
+
+def switch_over_on(server: Server) -> float:
+    """Run pgha switchover on a node, and return the seconds from Enter to the start."""
+    stamped = 'while read -r line; do echo "$EPOCHREALTIME $line"; done'
+    command = f"LC_ALL=C bash -o pipefail -c '(echo Enter; pgha switchover --yes 2>&1) | {stamped}'"
+    answer = server.ssh(command, timeout=600)
+    print(answer.stdout)
+    assert answer.rc == 0, answer
+    entered, started = map(float, re.findall(r"^(\S+) (?:Enter|The switchover has started)", answer.stdout, re.M))
+    return started - entered
+
+
+def must_switch_over_from_a_node(application: Application, pooler: Server | None = None) -> None:
+    """Use pgha why and pgha switchover on the standby. A client of the PgBouncer on ``pooler`` must see no error."""
+    cluster = application.cluster
+    with application.step("pgha switchover") as run, contextlib.ExitStack() as stack:
+        primary, standby = run.primary, run.standby
+        primary.must("pgha pause", timeout=60)
+        try:
+            wait_until(lambda: "maintenance" in standby.ssh("pgha status").stdout, 60, "the standby sees the pause")
+            why = json.loads(standby.must("pgha why --json", timeout=60))
+            refused = standby.ssh("pgha switchover --yes", timeout=60)
+        finally:
+            primary.must("pgha resume", timeout=60)
+        assert (why["role"], why["primary"], why["unreachable"]) == ("standby", primary.name, {}) and why["next"], why
+        assert refused.rc == 1 and re.search("refused.*maintenance", refused.stderr), refused
+        nodes = cluster.servers()
+        wait_until(lambda: all("; redundant" in node.ssh("pgha status").stdout for node in nodes), 120, "it resumes")
+        wait_until(lambda: primary.ssh("pgha switchover --check", timeout=60).rc == 0, 120, "nothing blocks it")
+        if pooler:
+            pooled, entry = cluster.traffic("pgbouncer"), (pooler.address, PORTS["pgbouncer"])
+            pooled.place = Endpoints({}, "", "", "", cluster.password, entry=entry, database=SHOP, user=SHOP)
+            pooled.answer_seconds = 100.0
+            stack.enter_context(pooled)
+        began = time.monotonic()
+        application.notes.append(f"pgha switchover: {switch_over_on(standby):.2f} s from Enter to the start")
+        assert cluster.primary().name != primary.name
+        if pooler:
+            pooled.wait_writes(time.monotonic(), OUTAGE_SECONDS, "clients commit through PgBouncer")
+            outcomes = {attempt.outcome for attempt in pooled.ledger() if attempt.started > began}
+            assert outcomes == {Outcome.ACKNOWLEDGED}, outcomes
 
 
 def must_survive_crash(application: Application) -> None:

@@ -43,6 +43,7 @@ STATE: Mapping[str, tuple[str, ...]] = {
     "/etc/hosts": ("hosts",),
     "/etc/pgha-rules*": ("hosts",),
     "/proc/sys/*": ("hosts",),
+    "/etc/pgha/control.json": ("services",),
     "/etc/pgha/node.json": ("services",),
     "pgha-observer.service": ("services",),
     "pgha-health.service": ("services",),

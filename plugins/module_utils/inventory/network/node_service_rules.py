@@ -22,11 +22,14 @@ TAKEN = {5432: "PostgreSQL", 7788: "DRBD", **dict.fromkeys(EXPORTER_PORTS.values
 
 def node_services(values: Mapping[str, Any]) -> Iterator[Problem]:
     """Check the cluster-wide variables."""
-    port = values["health_port"]
-    if isinstance(port, bool) or not isinstance(port, int) or (port and port not in PORTS):
-        yield Problem("pgha_health_port", f"{port!r} is neither a port from {PORTS[0]} to {PORTS[-1]}, nor 0 for none")
-    elif port in TAKEN:
-        yield Problem("pgha_health_port", f"{port} is reserved for {TAKEN[port]}; use another port")
+    for name in ("health_port", "control_port"):
+        port = values[name]
+        if isinstance(port, bool) or not isinstance(port, int) or (port and port not in PORTS):
+            yield Problem(f"pgha_{name}", f"{port!r} is neither a port from {PORTS[0]} to {PORTS[-1]}, nor 0 for none")
+        elif port in TAKEN:
+            yield Problem(f"pgha_{name}", f"{port} is reserved for {TAKEN[port]}; use another port")
+    if values["control_port"] and values["control_port"] == values["health_port"]:
+        yield Problem("pgha_control_port", "is also pgha_health_port; use another port")
     monitors = values["monitors"]
     for one in monitors if isinstance(monitors, list) else [monitors]:
         if network(one) is None:

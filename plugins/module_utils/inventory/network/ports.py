@@ -24,6 +24,8 @@ def _of_node(config: Any, name: str, public: str, variables: Mapping[str, Any]) 
         yield Port(name, "PostgreSQL", config["proxies"]["port"], address=peer)
     if config["health_port"]:
         yield Port(name, "pgha-health", config["health_port"], address=public)
+    if config["control_port"]:
+        yield Port(name, "pgha-control", config["control_port"], address=peer)
     if can["corosync"]:
         yield from (Port(name, "Corosync", COROSYNC + link, "udp") for link in range(len(config["topology"]["links"])))
     if can["agent"]:

@@ -8,16 +8,28 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import contextlib
+import functools
+import time
+from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
 from ...agent.control import client, facts
+from ...agent.control.gateway import STATE
+from ...agent.control.operation import DONE, OperationTracker
 from ...common.errors import PghaError
+from ...common.wait import wait_until
+from ...postgres.gateway import SUPERUSER
+from ...postgres.pooler import checkpoints
+from ..config import NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import PRIMARY, STANDBY, ManagerView
+from .base import Switchover, remove_durably, shut_down, systemctl
 
 STALE_SECONDS = 5.0
 """A working main loop ticks several times a second."""
+PAUSED_SECONDS, SWITCHOVER_SECONDS = 100.0, 900.0
 _FENCING = {"off": "fenced", "failed": "failed"}
 
 
@@ -60,19 +72,25 @@ def situation_of(status: Mapping[str, Any]) -> Situation:
     return Situation(needed=True, doubt="" if status.get("may_rejoin") else doubt, obstacle=obstacle)
 
 
+@contextlib.contextmanager
+def _agent_errors() -> Iterator[None]:
+    try:
+        yield
+    except (client.NoResponseError, client.RefusedError, client.DeniedError) as error:
+        raise PghaError(str(error)) from error
+
+
 class AgentManager:
-    """Implements :class:`.manager.Manager` over the agent's control socket."""
+    """Implements :class:`.base.Manager` over the agent's control socket."""
 
     idle_seconds = 1.0
 
-    def __init__(self, run_directory: str = client.RUN_DIRECTORY) -> None:
-        self._run_directory = run_directory
+    def __init__(self, config: NodeConfig, run_directory: str = client.RUN_DIRECTORY) -> None:
+        self._config, self._run_directory = config, run_directory
 
     def _ask(self, verb: str) -> dict[str, Any]:
-        try:
+        with _agent_errors():
             return client.ask(self._run_directory, verb)
-        except (client.NoResponseError, client.RefusedError, client.DeniedError) as error:
-            raise PghaError(str(error)) from error
 
     def hint(self) -> object:
         """A query is cheap enough."""
@@ -101,3 +119,42 @@ class AgentManager:
     def join(self) -> None:
         """Make this node a standby in the primary's term."""
         self._ask("join")
+
+    def hand_over(self, switchover: Switchover) -> None:
+        """The agent begins with a checkpoint, which may take minutes. Paused clients must not wait for that."""
+        poolers = switchover.poolers.checked()
+        if poolers.logins:
+            checkpoints(self._config.login(SUPERUSER))
+        tracker = OperationTracker(functools.partial(client.ask, self._run_directory), switchover.report)
+        with poolers.paused(), _agent_errors():
+            if tracker.track("switchover", PAUSED_SECONDS if poolers.logins else SWITCHOVER_SECONDS) != DONE:
+                raise PghaError("pgha-agent has aborted the switchover.", next_step="pgha why")
+
+    def take_over(self, switchover: Switchover) -> None:
+        """The two agents arrange that."""
+
+    def let_go(self) -> None:
+        """A standby leaves, which tells its primary at once. A primary cannot, and loses its state file."""
+        try:
+            self._ask("leave")
+        except PghaError:
+            systemctl("stop", "pgha-agent.service")
+            remove_durably(STATE / "record.json")
+        shut_down(Path(self._config.data_directory))
+
+    def stopped(self, unit: str) -> None:
+        """The unit's stop command would hit the next postmaster. The restarted agent removes the VIPs."""
+        systemctl("start", "--no-block", "pgha-agent.service")
+        systemctl("stop", unit)
+
+    def begin(self) -> None:
+        """Begin the first term."""
+
+        def begun() -> bool:
+            with contextlib.suppress(PghaError):
+                if not self._ask("status")["reign"]:
+                    self._ask("init")
+                return not self._ask("resume")["paused"]
+            return False
+
+        wait_until(begun, time.monotonic() + 30, "pgha-agent has begun its first term", 0.1)

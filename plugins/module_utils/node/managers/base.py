@@ -8,12 +8,38 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from typing import Protocol
+import signal
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Protocol
 
-from ...common.runner import Runner, run
+from ...common.files import sync
+from ...common.runner import Runner, output_of, run
+from ...postgres import pgdata
+from ...postgres.pooler import Poolers
+from ...postgres.shutdown import send_signal
 from ..config import NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import ManagerView
+
+STOP_SECONDS, PROMOTE_SECONDS = 600.0, 300.0
+
+
+@dataclass(frozen=True)
+class Switchover:
+    """A switchover whose preconditions hold.
+
+    :ivar vips: the ``resource``, ``ip`` and ``prefix`` of each VIP that runs on the primary.
+    :ivar report: shows a line to the operator.
+    """
+
+    primary: str
+    target: str
+    poolers: Poolers
+    vips: Sequence[Mapping[str, Any]]
+    password_file: str
+    report: Callable[[str], None]
 
 
 class Manager(Protocol):
@@ -45,17 +71,50 @@ class Manager(Protocol):
     def join(self) -> None:
         """Declare this node's data a copy of the primary's, which starts PostgreSQL as a standby."""
 
+    def hand_over(self, switchover: Switchover) -> None:
+        """Run the primary's side of a switchover."""
+
+    def take_over(self, switchover: Switchover) -> None:
+        """Run the target's side at the same time, unless the cluster manager does that."""
+
+    def let_go(self) -> None:
+        """For a standby cluster: record durably that PostgreSQL must not run here, and begin a clean shutdown."""
+
+    def stopped(self, unit: str) -> None:
+        """Wait until nothing acts on that shutdown any more, not even PostgreSQL's systemd unit."""
+
+    def begin(self) -> None:
+        """Start the stopped primary in a new term. The stack's operation ``halt`` has run on all nodes."""
+
+
+def systemctl(*words: str) -> None:
+    """Start or stop a unit."""
+    output_of(["systemctl", *words], f"systemctl {words[0]} failed.", timeout=STOP_SECONDS)
+
+
+def remove_durably(path: Path) -> None:
+    """Remove a file that would permit a start after a power cut."""
+    if path.exists():
+        path.unlink()
+        sync(path.parent)
+
+
+def shut_down(data: Path) -> None:
+    """Begin a fast shutdown."""
+    if pid := pgdata.postmaster_pid(data):
+        send_signal(pid, signal.SIGINT)
+
 
 def manager_of(config: NodeConfig, runner: Runner = run) -> Manager:
     """Return the cluster manager of this node. The others are not imported, to save memory."""
     if config.agent:
         from .agent import AgentManager  # noqa: PLC0415
 
-        return AgentManager()
+        return AgentManager(config)
     if config.patroni:
         from .patroni import PatroniManager  # noqa: PLC0415
 
-        return PatroniManager(synchronous=config.mode != "async")
+        return PatroniManager(config)
     from .pacemaker import PacemakerManager  # noqa: PLC0415
 
     return PacemakerManager(config, runner)

@@ -10,28 +10,35 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import time
 from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
+from ...common.wait import wait_until
 from ...ocf import operator
 from ...ocf.settings import PATH
+from ...ocf.switchover import Options, run_candidate, run_old_primary
 from ...pacemaker import cib
-from ...pacemaker.forced_promotion import READY
+from ...pacemaker.forced_promotion import READY, promotion_change
 from ...pacemaker.gateway import DISCONNECTED, UNAVAILABLE, Gateway
+from ...pacemaker.move import move
+from ...postgres.gateway import SUPERUSER
+from ...postgres.pooler import checkpoints
 from ..config import NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import ManagerView
+from .base import PROMOTE_SECONDS, Switchover
 from .pacemaker_view import in_maintenance, situation_of, view_of
 
 CIB_FILE = Path("/var/lib/pacemaker/cib/cib.xml")
 RESOURCE_STATE = Path("/var/lib/pgha")
 RESOURCE = "postgresql"
-SETTLE_SECONDS = 180.0
+SETTLE_SECONDS, MAINTENANCE_SECONDS = 180.0, 90.0
 
 
 class PacemakerManager:
-    """Implements :class:`.manager.Manager` with Pacemaker's tools.
+    """Implements :class:`.base.Manager` with Pacemaker's tools.
 
     :param state: the state directory of the resource agent.
     :param settings: its settings file.
@@ -97,3 +104,72 @@ class PacemakerManager:
         self._gateway.clear(RESOURCE, name)
         self._gateway.clean(RESOURCE, name, refresh=False)
         self._gateway.set_attribute(name, READY, "ready", "forever")
+
+    def _options(self, switchover: Switchover, peer: str) -> Options:
+        config = self._config
+        return Options.of(
+            {
+                "primary": switchover.primary,
+                "standby": switchover.target,
+                "peer_host": config.peers[peer],
+                "port": config.port,
+                "user": config.standby["catalog_user"],
+                "password_file": switchover.password_file,
+                "ca_file": config.standby["sslrootcert"],
+                "mode": config.mode,
+                "data_directory": config.data_directory,
+                "bin_directory": config.standby["bin_directory"],
+                "socket_directory": config.socket_directory,
+                "state_directory": self._lock.parent,
+                "resource": RESOURCE,
+                "addresses": switchover.vips,
+                "poolers": switchover.poolers.logins,
+                "rest": MAINTENANCE_SECONDS,
+                "timeout": PROMOTE_SECONDS,
+            }
+        )
+
+    def hand_over(self, switchover: Switchover) -> None:
+        """Shut down for the standby, or have Pacemaker move the service with its disk."""
+        if self._config.streaming:
+            phases = run_old_primary(self._options(switchover, switchover.target), self._run)
+            switchover.report(", ".join(f"{phase} {milliseconds} ms" for phase, milliseconds in phases.items()))
+            self._gateway.settle(SETTLE_SECONDS)
+            return
+        if not self._config.unit:
+            checkpoints(self._config.login(SUPERUSER))
+        self._gateway.ready(SETTLE_SECONDS)
+        move(
+            self._gateway,
+            "service",
+            [switchover.primary],
+            switchover.target,
+            switchover.poolers,
+            wait=int(PROMOTE_SECONDS),
+        )
+
+    def take_over(self, switchover: Switchover) -> None:
+        """Promote this standby once it has the primary's shutdown checkpoint."""
+        if self._config.streaming:
+            run_candidate(self._options(switchover, switchover.primary), self._run)
+
+    def let_go(self) -> None:
+        """Remove the attribute."""
+        self._gateway.set_attribute(self._config.name, READY, None, "forever")
+
+    def stopped(self, unit: str) -> None:
+        """The resource agent ignores a standby cluster's PostgreSQL."""
+
+    def begin(self) -> None:
+        """Force the promotion, as after a restore."""
+        if settings := operator.installed(self._settings):
+            operator.force(settings, self._run)
+        if change := promotion_change(self._gateway.query_cib(), "postgresql", self._config.name):
+            self._gateway.modify(change)
+        locate = ["crm_resource", "--locate", "--resource=postgresql"]
+        wait_until(
+            lambda: f"{self._config.name} Promoted" in self._run(locate, timeout=30).stdout,
+            time.monotonic() + PROMOTE_SECONDS,
+            "Pacemaker has promoted this node",
+            0.5,
+        )

@@ -13,18 +13,21 @@ import time
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from http import HTTPStatus
+from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...patroni.gateway import Gateway
+from ...common.files import write_atomically
+from ...patroni.gateway import VERIFIED, Gateway
 from ...patroni.report import is_paused, leader_of, roles_of
 from ...patroni.store import CONNECT_SECONDS, LEADER, SYNCHRONOUS, Store
-from ..config import RUN_DIRECTORY
+from ...postgres.gateway import SUPERUSER
+from ...postgres.pooler import checkpoints
+from ..config import SWITCHOVER, NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import PRIMARY, STANDBY, ManagerView
+from .base import Switchover, remove_durably, systemctl
 
-SWITCHOVER = RUN_DIRECTORY / "switchover"
-"""Exists during switchover.yml. Patroni does not record why it promoted a member."""
 SWITCHOVER_SECONDS = 900
 STORE_SECONDS = 0.5
 
@@ -60,15 +63,12 @@ def _switching() -> bool:
 
 
 class PatroniManager:
-    """Implements :class:`.manager.Manager` over the REST API. Patroni rewinds a former primary itself.
-
-    :param synchronous: only a synchronous standby can take over.
-    """
+    """Implements :class:`.base.Manager` over the REST API. Patroni rewinds a former primary itself."""
 
     idle_seconds = 2.0
 
-    def __init__(self, *, synchronous: bool = True) -> None:
-        self._synchronous = synchronous
+    def __init__(self, config: NodeConfig) -> None:
+        self._config = config
         self._store: Store | None = None
         self._etcd: dict[str, bool] = {}
         self._probe: threading.Thread | None = None
@@ -98,7 +98,7 @@ class PatroniManager:
         cluster = self._store.read(seconds, max_age=2 * CONNECT_SECONDS)
         view = view_of(own, cluster, name=gateway.name, nodes=gateway.nodes, leads=status == HTTPStatus.OK)
         roles, switching = roles_of(cluster), _switching()
-        eligible = [one for one in view.candidates if not self._synchronous or roles[one] == SYNCHRONOUS]
+        eligible = [one for one in view.candidates if self._config.mode == "async" or roles[one] == SYNCHRONOUS]
         return replace(view, candidates=eligible, switchover=switching, planned=switching, etcd=self._etcd), Situation()
 
     def is_paused(self) -> bool:
@@ -115,3 +115,29 @@ class PatroniManager:
         raise PghaError("Patroni rejoins a former primary itself.")
 
     join = leave
+
+    def hand_over(self, switchover: Switchover) -> None:
+        """Request the switchover, which Patroni completes by itself."""
+        gateway, poolers = Gateway.load(), switchover.poolers.checked()
+        checkpoints(self._config.login(SUPERUSER))
+        with poolers.paused():
+            switchover.report(gateway.switch_over(switchover.target))
+
+    def take_over(self, switchover: Switchover) -> None:
+        """Patroni promotes this member."""
+
+    def let_go(self) -> None:
+        """Stop Patroni, which shuts PostgreSQL down."""
+        remove_durably(VERIFIED)
+        systemctl("stop", "--no-block", "patroni.service")
+
+    def stopped(self, unit: str) -> None:
+        """Wait for its end."""
+        systemctl("stop", "patroni.service")
+
+    def begin(self) -> None:
+        """Start Patroni, without the source's copy of the dynamic configuration."""
+        if not VERIFIED.exists():
+            Path(self._config.data_directory, "patroni.dynamic.json").unlink(missing_ok=True)
+            write_atomically(VERIFIED, "", 0o644)
+        systemctl("start", "patroni.service")

@@ -35,20 +35,24 @@ class World:
         )
 
 
-def test_clients_wait_only_for_the_command_and_for_the_way_to_the_new_primary():
+@pytest.fixture(name="world")
+def _world(monkeypatch):
     world = World()
-    assert pooler_pause.switch_over(world.poolers, world.connect, world.runner(0), ["switch"], 5) == ["done"]
+    monkeypatch.setattr(f"{Poolers.__module__}.Session", world.connect)
+    return world
+
+
+def test_clients_wait_only_for_the_command_and_for_the_way_to_the_new_primary(world):
+    assert pooler_pause.switch_over(world.poolers, {}, world.runner(0), ["switch"], 5) == ["done"]
     assert world.steps == ["SHOW CONFIG", "CHECKPOINT", "CHECKPOINT", "PAUSE", "command", "probe", "probe", "RESUME"]
 
 
-def test_a_failed_command_resumes_the_pools():
-    world = World()
+def test_a_failed_command_resumes_the_pools(world):
     with pytest.raises(PghaError, match="switchover failed"):
-        pooler_pause.switch_over(world.poolers, world.connect, world.runner(1), ["switch"], 5)
+        pooler_pause.switch_over(world.poolers, {}, world.runner(1), ["switch"], 5)
     assert world.steps[-1] == "RESUME"
 
 
-def test_the_candidate_resumes_them_once_it_is_promoted():
-    world = World()
+def test_the_candidate_resumes_them_once_it_is_promoted(world):
     pooler_pause.resume_when_promoted(Poolers([LOGIN], world.connect), world.connect, 5)
     assert world.steps == ["SELECT pg_is_in_recovery()", "probe", "probe", "RESUME"]

@@ -17,8 +17,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import Member
 from ansible_collections.pgha.cluster.plugins.module_utils.model.report import ManagerReport
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import info
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks import gather
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.crm_keys import crm_keys
-from ansible_collections.pgha.cluster.plugins.modules import server_info
 from ansible_collections.pgha.cluster.tests.support.local.module_process import start_module
 
 LINKS = [
@@ -49,15 +49,12 @@ class Tools:
 
 @pytest.fixture(autouse=True)
 def _no_agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(server_info, "which", lambda program: f"/usr/bin/{program}")
+    monkeypatch.setattr(gather, "which", lambda program: f"/usr/bin/{program}")
     monkeypatch.setattr(agent, "look", lambda _run, name="": ManagerReport(Member(name)))
 
 
 def look(**asked: Any) -> dict[str, Any]:
-    result = server_info.work({**NOTHING, **asked}, Tools())
-    assert result["changed"] is False
-    found: dict[str, Any] = result["server"]
-    return found
+    return gather.gather({**NOTHING, **asked}, Tools())
 
 
 def test_only_requested_facts_are_returned() -> None:
@@ -98,7 +95,7 @@ def test_a_new_node_reports_what_it_can(monkeypatch: pytest.MonkeyPatch) -> None
 
 def test_addresses_that_cannot_be_read_are_an_error() -> None:
     with pytest.raises(PghaError, match="addresses") as refused:
-        server_info.addresses(Tools(rc=1))
+        gather.addresses(Tools(rc=1))
     assert "no netlink" in str(refused.value.said)
 
 
@@ -116,9 +113,9 @@ def test_addresses_that_cannot_be_read_are_an_error() -> None:
 def test_an_address_counts_if_something_listens_on_it_or_on_all(ends: list[str], unheard: list[str]) -> None:
     tools = Tools()
     tools.ends = "".join(f"LISTEN 0      200    {end}    0.0.0.0:*\n" for end in ends)
-    assert server_info.unheard(tools, 5432, ["10.0.0.11", "fe80::1"]) == unheard
+    assert gather.unheard(tools, 5432, ["10.0.0.11", "fe80::1"]) == unheard
     with pytest.raises(PghaError, match="sockets"):
-        server_info.unheard(Tools(rc=1), 5432, [])
+        gather.unheard(Tools(rc=1), 5432, [])
 
 
 def test_listening_sockets_are_checked_only_if_postgresql_runs(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -132,7 +129,7 @@ def test_listening_sockets_are_checked_only_if_postgresql_runs(monkeypatch: pyte
 
 def test_a_unit_with_its_directory_is_the_primary(tmp_path: Path) -> None:
     tools = Tools()
-    found = server_info.unit({"unit": "nginx", "directory": "/proc"}, tools)
+    found = gather.unit({"unit": "nginx", "directory": "/proc"}, tools)
     assert found["role"] == "primary"
     assert tools.calls == [["systemctl", "show", "--property=LoadState,ActiveState,User,Group", "nginx.service"]]
     assert look(unit={"unit": "nginx", "directory": str(tmp_path)})["postgres"]["role"] == "outside the cluster"
@@ -149,7 +146,7 @@ def test_disk_facts_include_the_service_user_and_all_ids(tmp_path: Path) -> None
 
 def test_a_failing_systemctl_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(PghaError, match="Could not query the systemd unit nginx"):
-        server_info.unit({"unit": "nginx", "directory": str(tmp_path)}, Tools(rc=1))
+        gather.unit({"unit": "nginx", "directory": str(tmp_path)}, Tools(rc=1))
 
 
 def test_a_postgresql_node_has_no_unit() -> None:

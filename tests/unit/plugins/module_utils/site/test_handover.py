@@ -10,13 +10,13 @@ from dataclasses import replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import DISASTER
+from ansible_collections.pgha.cluster.plugins.module_utils.node.managers import base, patroni
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, Position
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase, SiteState
 from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     config,
     copy,
     daemon,
-    managers,
     promotion,
     received,
     release,
@@ -209,10 +209,10 @@ def test_a_superseded_primary_is_shut_down_even_if_its_cluster_manager_fails(mon
 def test_patroni_loses_its_permission_before_it_is_stopped(monkeypatch, tmp_path):
     verified, seen = tmp_path / "verified", []
     verified.touch()
-    monkeypatch.setattr(managers, "PATRONI_VERIFIED", verified)
-    monkeypatch.setattr(managers, "_systemctl", lambda *words: seen.append((words[0], verified.exists())))
-    manager = managers.manager_of(
-        config.SiteConfig("a", "n1", ["n1"], config.Peer("cluster", "b"), str(tmp_path), "", "", "patroni")
+    monkeypatch.setattr(patroni, "VERIFIED", verified)
+    monkeypatch.setattr(patroni, "systemctl", lambda *words: seen.append((words[0], verified.exists())))
+    manager = base.manager_of(
+        config.SiteConfig("a", "n1", ["n1"], config.Peer("cluster", "b"), str(tmp_path), "", "", "patroni").node
     )
     manager.let_go()
     manager.begin()

@@ -6,7 +6,13 @@ from __future__ import annotations
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.network.node_service_rules import node_services
 
-GOOD = {"health_port": 8008, "monitors": ["10.0.0.7/32", "fd00::/64"], "monitoring": False, "rejoin": "rewind"}
+GOOD = {
+    "control_port": 5481,
+    "health_port": 8008,
+    "monitors": ["10.0.0.7/32", "fd00::/64"],
+    "monitoring": False,
+    "rejoin": "rewind",
+}
 
 
 @pytest.mark.parametrize("change", [{}, {"health_port": 0}, {"rejoin": "manual"}])
@@ -17,6 +23,8 @@ def test_valid_values(change):
 @pytest.mark.parametrize(
     ("name", "value"),
     [
+        ("control_port", 80),
+        ("control_port", 8008),
         ("health_port", 80),
         ("health_port", 5432),
         ("health_port", True),

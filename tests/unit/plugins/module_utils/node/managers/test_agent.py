@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.node.managers.agent import (
     AgentManager,
     situation_of,
@@ -32,4 +33,4 @@ def test_a_former_primary():
 
 def test_an_agent_that_does_not_run_is_an_error(tmp_path):
     with pytest.raises(PghaError):
-        AgentManager(str(tmp_path)).read()
+        AgentManager(NodeConfig("demo", "n1", "vote"), str(tmp_path)).read()

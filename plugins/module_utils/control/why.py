@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""``pgha why``: the reason for a node's role, and what the status playbook would find and advise. Pure.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..model.cluster import ClusterState, NodeState
+from ..model.codes import Code
+from ..model.findings import actions
+from ..model.manager import Commits, Lockout
+from ..stacks.registry import read_observed, stack_named
+from ..status.report import assess
+from .channel import Settings
+
+PLAYBOOK = "ansible-playbook -i <inventory> pgha.cluster."
+_COMMITS = {
+    Commits.ALL: "it has every acknowledged commit",
+    Commits.QUORUM: "together with the other standbys it has every acknowledged commit",
+    Commits.UNKNOWN: "it is not known whether it has every acknowledged commit",
+}
+_LOCKOUTS = {
+    Lockout.CRASHED_AS_PRIMARY: "it did not shut down cleanly as the primary, so its WAL may have diverged",
+    Lockout.AHEAD_OF_PRIMARY: "it has WAL that the primary lacks",
+}
+
+
+def _reasons(cluster: ClusterState, node: NodeState, primary: str) -> Iterator[str]:
+    member, manager, streaming = node.member, cluster.advice.manager, cluster.capabilities.streaming
+    if node.site.phase.unmanaged:
+        yield f"it belongs to a standby cluster of {node.site.source} ({node.site.phase}), so it is not promoted"
+        return
+    if not node.manager_running:
+        yield f"{manager} does not answer on it, so its role does not change"
+    elif not node.is_primary:
+        yield f"{primary} is the primary" if primary else "no single node is known to be the primary"
+    elif not streaming:
+        yield "it has mounted the disk, and runs the service"
+    else:
+        yield (
+            f"{manager} has promoted it"
+            if member.promoted
+            else f"it accepts writes, but {manager} does not report it as promoted"
+        )
+    if node.is_standby:
+        yield "it receives the primary's changes" if node.replication.streaming else "it receives no changes"
+    if node.is_standby and streaming:
+        yield _COMMITS.get(member.commits if member.current else Commits.UNKNOWN, "it may lack acknowledged commits")
+    if member.lockout in _LOCKOUTS:
+        yield _LOCKOUTS[member.lockout]
+    if not member.priority:
+        yield "its pgha_failover_priority is 0, so it is never promoted"
+
+
+def explain(settings: Settings, facts: Mapping[str, dict[str, Any]], silent: Mapping[str, str]) -> dict[str, Any]:
+    """Return the JSON of the command.
+
+    :param silent: why a node has not reported its facts.
+    """
+    servers = stack_named(settings.expected["stack"]).observed(facts)
+    status = assess(read_observed(servers, {**settings.expected, "command": PLAYBOOK}))
+    cluster, primary = status.cluster, status.primary.name if status.primary else ""
+    (node,) = (node for node in cluster.nodes if node.name == settings.name)
+    reasons = list(_reasons(cluster, node, primary)) if node.reached else []
+    if decision := facts[node.name].get("crm", {}).get("decision"):
+        reasons.append(f"{cluster.advice.manager} has decided: {decision['text']}")
+    # No fence device was queried, which can take minutes.
+    findings = [finding for finding in status.findings if finding.code is not Code.FENCING_NOT_VERIFIED]
+    return {
+        "name": node.name,
+        "role": node.role.value,
+        "primary": primary or None,
+        "reasons": reasons,
+        "unreachable": dict(silent),
+        "findings": [
+            {"code": finding.code.code, "message": finding.message.replace(" over SSH", "")} for finding in findings
+        ],
+        "next": actions(findings),
+    }
+
+
+def lines(answer: Mapping[str, Any]) -> Iterator[str]:
+    """Return that as text."""
+    yield f"{answer['name']} (this node): {answer['role']}"
+    yield from (f"why: {reason}" for reason in answer["reasons"])
+    yield from (f"unknown: {reason}" for reason in answer["unreachable"].values())
+    yield from (f"problem: {text}" for text in dict.fromkeys(finding["message"] for finding in answer["findings"]))
+    yield from (f"next: {step}" for step in answer["next"])
+    if not answer["findings"]:
+        yield "Nothing is pending. The status playbook also checks fence devices, settings, certificates and proxies."

@@ -1,0 +1,137 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gathers the facts of this database node, for the module server_info and the command ``pgha``.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import grp
+import json
+import os
+import pwd
+import time
+from dataclasses import asdict, replace
+from pathlib import Path
+from shutil import which
+from typing import Any
+
+from ..common.errors import PghaError
+from ..common.runner import Runner
+from ..common.system.systemd import show
+from ..fencing import watchdog
+from ..node import config
+from ..node.monitoring.backup_watch import local_state
+from ..node.state import snapshot
+from ..node.state.inspection import inspect
+from ..ocf.operator import last_synchronous_standby
+from ..postgres import info as postgres
+from ..postgres.rebuild import pgdata_layout
+from ..storage.drbd import state as drbd
+from ..storage.shared_disk.gateway import SharedDisk
+from ..upgrade.places import JOURNAL
+from . import drift, fence_probe, managers
+from .systemd_service import PROPERTIES, service_of
+
+
+def addresses(runner: Runner) -> list[str]:
+    """Return the IP addresses of this node, except for loopback.
+
+    A new node may lack ``ip``, because this runs before the deploy installs it.
+    """
+    if which("ip") is None:
+        return []
+    argv = ["ip", "-json", "address", "show"]
+    result = runner(argv, timeout=10)
+    if result.rc != 0:
+        raise PghaError("The addresses of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
+    links = json.loads(result.stdout or "[]")
+    return [entry["local"] for link in links for entry in link.get("addr_info", []) if entry.get("scope") != "host"]
+
+
+def unheard(runner: Runner, port: int, own: list[str]) -> list[str]:
+    """Return those of a node's addresses on which nothing listens on a port."""
+    argv = ["ss", "--no-header", "--listening", "--tcp", "--numeric", f"sport = :{port}"]
+    result = runner(argv, timeout=10)
+    if result.rc != 0:
+        raise PghaError("The sockets of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
+    # Local address and port are the fourth column; an IPv6 one is in brackets, and may name its interface.
+    ends = [line.split()[3].rpartition(":")[0].partition("%")[0].strip("[]") for line in result.stdout.splitlines()]
+    return [address for address in own if not {address, "*", "::" if ":" in address else "0.0.0.0"} & set(ends)]
+
+
+def unit(given: dict[str, Any], runner: Runner) -> dict[str, Any]:
+    """Return the facts of a systemd unit and its mount point."""
+    shown = show(runner, f"{given['unit']}.service", PROPERTIES)
+    return service_of(given["unit"], shown, mounted=os.path.ismount(given["directory"]))
+
+
+def owner(user: str, group: str) -> dict[str, Any]:
+    """Return the service's user and group with all IDs of this node; empty for a service that runs as root."""
+    users = {entry.pw_name: entry.pw_uid for entry in pwd.getpwall()}
+    groups = {entry.gr_name: entry.gr_gid for entry in grp.getgrall()}
+    return {"user": user, "group": group or user, "users": users, "groups": groups} if user else {}
+
+
+def rejoin() -> dict[str, Any]:
+    """Return the state of the automatic rejoin, if it has anything to do."""
+    state = snapshot.read(time.monotonic())
+    return {"rejoin": asdict(state.rejoin)} if state is not None and state.rejoin.reason else {}
+
+
+def backup() -> dict[str, Any]:
+    """Return the state of the backups, if this node is set up for them."""
+    state = local_state()
+    return {"backup": asdict(state)} if state else {}
+
+
+def vitals(service: dict[str, Any], expected: dict[str, Any] | None) -> dict[str, Any]:
+    """Return the vitals of a deployed node."""
+    if not config.PATH.exists():
+        return {}
+    node = config.load()
+    # 0.2.0 has not written it.
+    node = replace(node, config_directory=node.config_directory or (expected or {}).get("config_directory") or "")
+    return {"vitals": asdict(inspect(node, str(service.get("role")), thorough=bool(expected)))}
+
+
+def gather(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
+    """Return the facts that the options of server_info ask for."""
+    name = params["name"]
+    found: dict[str, Any] = {
+        "postgres": postgres.observe_params(params["postgres"]) if params["postgres"] else {},
+        "addresses": addresses(runner),
+    }
+    if params["postgres"]:
+        place = params["postgres"]
+        found["postgres"]["ground"] = pgdata_layout.inspect(Path(place["data_directory"]), place["owner"])
+    found["crm"], cluster, observed = managers.look(params["manager"], name, runner)
+    if observed is not None and params["postgres"]:
+        found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()
+    if params.get("drift"):
+        data = Path(params["postgres"]["data_directory"]) if params["postgres"] else None
+        cib, fenced = observed.cib if observed else None, bool(params["fence_devices"] or params.get("watchdog"))
+        changes = drift.look(runner, params["drift"], name=name, data_directory=data, cib=cib, fenced=fenced)
+        found["crm"] = {**found["crm"], "drift": changes}
+    # PostgreSQL responds on its Unix socket even if it listens on no client address.
+    if found["postgres"].get("running") and which("ss"):
+        found["unheard"] = unheard(runner, params["postgres"]["port"], found["addresses"])
+    if params["unit"]:
+        found["postgres"] = unit(params["unit"], runner)
+    if params["drbd"]:
+        found["disk"] = drbd.read_state(runner, params["drbd"])
+    if params["shared_disk"]:
+        found["disk"] = SharedDisk(runner, params["shared_disk"]).probe().as_result()
+    if "disk" in found:
+        place, service = params["postgres"] or {}, found["postgres"]
+        found["disk"]["owner"] = owner(place.get("owner") or service.get("user", ""), service.get("group", ""))
+    if params["fence_devices"] is not None:
+        found["fencing"] = fence_probe.look(runner, params["fence_devices"], name, cluster)
+    if params.get("watchdog"):
+        properties = cluster.properties if cluster else None
+        found["watchdog"] = watchdog.verdict(name, watchdog.read(runner), properties).as_result()
+    if JOURNAL.exists():
+        found["upgrading"] = True
+    return found | rejoin() | backup() | vitals(found["postgres"], params.get("drift"))
