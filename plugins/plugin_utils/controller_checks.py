@@ -23,7 +23,7 @@ from ..module_utils.inventory.schema import PREFIX, RUN_OPTIONS
 from ..module_utils.inventory.unknown_variables import refuse_different, refuse_unknown
 from ..module_utils.inventory.validation import CHECKED
 from ..module_utils.inventory.variables import normalise
-from ..module_utils.operations.standby_cluster import refuse_operation
+from ..module_utils.operations.reasons import refuse_operation
 from ..module_utils.stacks.registry import read_discovered
 from .controller_files import read_text
 

@@ -21,9 +21,11 @@ from ..model.config import ClusterConfig, Mode
 from ..node import config
 from ..node.managers.base import PROMOTE_SECONDS, Manager, Switchover, manager_of
 from ..node.state.snapshot import STANDBY
+from ..operations.reasons import refuse_operation
 from ..operations.switchover import ACCEPTABLE, Plan, plan_switchover
 from ..postgres.pooler import OPTIONS, Poolers
 from ..stacks.gather import gather
+from ..stacks.registry import stack_named
 from .channel import WORK_SECONDS, Channel, Settings
 
 
@@ -42,14 +44,13 @@ def _poolers(settings: Settings, *, pause: bool) -> Poolers:
 
 def plan(settings: Settings, answers: Mapping[str, dict[str, Any]], request: Mapping[str, Any]) -> Plan:
     """Judge the facts as the playbook does."""
-    from ..stacks.registry import stack_named  # noqa: PLC0415  # only the coordinator needs the adapters
-
     if unknown := sorted(set(request["accept"]) - ACCEPTABLE):
         raise PghaError(f"--accept does not know {unknown[0]}. The codes are {', '.join(sorted(ACCEPTABLE))}.")
     if request["target"] not in ("", *settings.nodes):
         raise PghaError(f"There is no node {request['target']}. The database nodes are {', '.join(settings.nodes)}.")
     stack = stack_named(settings.expected["stack"])
     cluster = stack.read_discovered(stack.discovered(answers), ClusterConfig(mode=Mode(settings.expected["mode"])))
+    refuse_operation(cluster, request["target"])
     found = plan_switchover(cluster, request["target"], request["accept"], on_node=True)
     if request.get("primary", found.primary) != found.primary:
         raise PghaError(f"{found.primary} has become the primary in the meantime. {UNCHANGED}", next_step="pgha why")

@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from ..common.errors import UNCHANGED, PghaError
 from ..common.verdict import Reason, unknown, unsafe
 from ..model.cluster import ClusterState
 
@@ -25,3 +26,14 @@ def no_such_node(cluster: ClusterState, name: str, variable: str = "pgha_target"
 def no_postgresql(cluster: ClusterState) -> Reason:
     """Return the reason why a PostgreSQL operation does not apply to a cluster that runs a systemd unit."""
     return unsafe("no_postgresql", f"This cluster runs {', '.join(cluster.units)} and not PostgreSQL.")
+
+
+def refuse_operation(cluster: ClusterState, target: str = "") -> None:
+    """Refuse an operation that needs the cluster manager, or would make it start a second primary."""
+    if cluster.follows:
+        raise PghaError(
+            "This is a standby cluster, whose cluster manager is not in charge.",
+            next_step=f"run this on its source, or see docs/guides/standby-cluster.md. {UNCHANGED}",
+        )
+    if any(node.name.lower() == target.lower() and node.site.phase.forbids_start for node in cluster.nodes):
+        raise PghaError(f"{target} has been released by the cluster manager.", next_step=f"{SEE_STATUS}. {UNCHANGED}")

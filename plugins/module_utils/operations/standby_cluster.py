@@ -21,17 +21,6 @@ from .reasons import SEE_STATUS, no_such_node
 _BEGUN = (Phase.FINISHING, Phase.PROMOTED)
 
 
-def refuse_operation(cluster: ClusterState, target: str = "") -> None:
-    """Refuse an operation that needs the cluster manager, or would make it start a second primary."""
-    if cluster.follows:
-        raise PghaError(
-            "This is a standby cluster, whose cluster manager is not in charge.",
-            next_step=f"run this on its source, or see docs/guides/standby-cluster.md. {UNCHANGED}",
-        )
-    if any(node.name.lower() == target.lower() and node.site.phase.forbids_start for node in cluster.nodes):
-        raise PghaError(f"{target} has been released by the cluster manager.", next_step=f"{SEE_STATUS}. {UNCHANGED}")
-
-
 def held(cluster: ClusterState) -> str:
     """Return the node that is the test copy of a drill; empty if none is."""
     return next((node.name for node in cluster.nodes if node.site.phase is Phase.DRILL), "")

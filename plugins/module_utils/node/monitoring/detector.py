@@ -123,7 +123,7 @@ class Detector:
         if kind is Kind.PRIMARY_UNAVAILABLE and self._absence is None:
             yield Event(kind, last, f"{state.name} no longer sees {last} as primary")
         elif kind is Kind.NO_PRIMARY and self._absence is not kind:
-            text = f"{state.name} has seen no primary for {NO_PRIMARY_SECONDS:g} s: run the status playbook"
+            text = f"{state.name} has seen no primary for {NO_PRIMARY_SECONDS:g} s: run 'pgha why' on it"
             yield Event(kind, last, text)
         self._absence = kind
 

@@ -12,11 +12,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.site import SiteView
 from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import Vitals
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.drill import takeover_plan
+from ansible_collections.pgha.cluster.plugins.module_utils.operations.reasons import refuse_operation
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.standby_cluster import (
     PromotionPlan,
     deploy_steps,
     promotion_plan,
-    refuse_operation,
     to_rebuild,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime.site_state import Phase

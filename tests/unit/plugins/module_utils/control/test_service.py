@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""pgha-control acts only on an authentic message, and on fresh facts."""
+
+import contextlib
+import socket
+import threading
+from dataclasses import replace
+
+import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.control import service, switchover
+from ansible_collections.pgha.cluster.plugins.module_utils.control.channel import Channel, Settings
+
+SETTINGS = Settings("n1", "key", 0, {"n1": []}, {}, {"stack": "vote", "mode": "sync"}, [], {}, "")
+
+
+@pytest.fixture(name="call")
+def _call(monkeypatch, tmp_path):
+    monkeypatch.setattr(service, "LOCK", tmp_path / "lock")
+    monkeypatch.setattr(switchover, "facts", lambda _settings: {})
+    monkeypatch.setattr(switchover, "run_side", lambda channel, *_rest: channel.send(ran=True))
+    with contextlib.ExitStack() as stack:
+
+        def call(settings=SETTINGS):
+            near, far = socket.socketpair()
+            server = threading.Thread(target=service.serve, args=(far, SETTINGS))
+            server.start()
+            stack.callback(server.join)
+            return Channel(stack.enter_context(near), settings, settings.name, caller=True)
+
+        yield call
+
+
+@pytest.mark.parametrize("wrong", [{"key": "other"}, {"name": "n2"}])
+def test_another_key_or_another_node_is_rejected(call, wrong):
+    channel = call(replace(SETTINGS, **wrong))
+    channel.send(verb="facts", reserve=False)
+    with pytest.raises(PghaError, match="another key"):
+        channel.receive()
+
+
+def test_a_message_of_another_connection_is_rejected(call):
+    first, second = call(), call()
+    first._write = second._write
+    first.send(verb="facts", reserve=False)
+    with pytest.raises(PghaError, match="another key"):
+        second.receive()
+
+
+def test_an_order_on_old_facts_is_not_followed(call, monkeypatch):
+    monkeypatch.setattr(service, "FRESH_SECONDS", 0)
+    channel = call()
+    channel.send(verb="facts", reserve=True)
+    channel.send(primary="n1")
+    assert channel.receive() == {"facts": {}}
+    with pytest.raises(PghaError):
+        channel.receive()
+
+
+def test_a_standby_cluster_is_refused():
+    facts = {"postgres": {"role": "standby"}, "vitals": {"site": {"phase": "following"}}}
+    with pytest.raises(PghaError, match="standby cluster"):
+        switchover.plan(SETTINGS, {"n1": facts}, {"accept": [], "target": ""})
