@@ -42,6 +42,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.runner import run
+from ..module_utils.migrations import resource_agent
 from ..module_utils.ocf import operator
 
 
@@ -51,10 +52,10 @@ def work(state: str, *, check: bool) -> dict[str, Any]:
     if settings is None:
         return {"changed": False}
     if state == "cleaned":
-        return {"changed": operator.remove_former_files(check=check)}
+        return {"changed": resource_agent.remove_former_files(check=check)}
     if state == "rebuilt":
         return {"changed": operator.forget(settings, check=check)}
-    return {"changed": (operator.force if state == "primary" else operator.take_over)(settings, run, check=check)}
+    return {"changed": (operator.force if state == "primary" else resource_agent.take_over)(settings, run, check=check)}
 
 
 def main() -> None:

@@ -54,7 +54,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
-from ..module_utils.pacemaker.crm_attribute_workaround import Reading, WorkaroundGateway, plan_workaround
+from ..module_utils.migrations.crm_attribute import Reading, WorkaroundGateway, plan_workaround
 
 
 def _apply(module: AnsibleModule) -> dict[str, Any]:

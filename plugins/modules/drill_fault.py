@@ -63,6 +63,7 @@ from ..module_utils.drill.faults import ISOLATION_SECONDS, STALL_SHARE
 from ..module_utils.node import config
 from ..module_utils.node.state import snapshot
 from ..module_utils.postgres import pgdata
+from ..module_utils.postgres.local.processes import Processes
 
 NOTICE_SECONDS = 30.0
 TABLE = "inet pgha_drill"
@@ -80,7 +81,7 @@ def stall_command(pids: list[int], seconds: float) -> list[str]:
 def _stall(node: config.NodeConfig, runner: Runner) -> None:
     shown = show(runner, node.membership_unit, ["MainPID"])
     # PID 0 would signal the whole process group.
-    pids = [pid for pid in (int(shown.partition("=")[2]), *pgdata.processes(Path(node.data_directory))) if pid]
+    pids = [pid for pid in (int(shown.partition("=")[2]), *Processes(Path(node.data_directory)).all()) if pid]
     argv = stall_command(pids, STALL_SHARE * node.tolerance)
     done = runner(argv, timeout=node.tolerance + NOTICE_SECONDS)
     if done.rc != 0:

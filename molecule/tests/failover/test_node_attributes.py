@@ -53,7 +53,7 @@ def test_a_removed_node_does_not_block_recovery_after_a_power_loss(clients: Clus
     """
     with fault_log.run(clients, "both lost, one remembered") as run:
         for server in clients.servers():
-            server.must("systemctl stop pgha-recall")
+            server.must("systemctl stop pgha-guard")
         # As the controller writes it.
         run.primary.must("""cibadmin --create --scope nodes --xml-text '<node id="9" uname="n9"/>'""")
         run.mark_fault()

@@ -49,16 +49,16 @@ def failures(server: Server) -> str:
 
 @full_only
 def test_a_killed_standby_and_its_failed_start_are_detected_at_once(clients: Cluster, fault_log: FaultLog) -> None:
-    """pgha-watch reports the crash before a monitor could, pg_ctl reports the failed start, and writes continue."""
+    """pgha-guard reports the crash before a monitor could, pg_ctl reports the failed start, and writes continue."""
     with fault_log.run(clients, "standby's postgres killed") as run:
         standby = run.standby
         begun = standby.must("date +%s").strip()
         with unstartable(standby):
             run.mark_fault()
             with faults.killed(standby, "postgres"):
-                journal = f"journalctl --no-pager -o cat -u pgha-watch --since @{begun}"
+                journal = f"journalctl --no-pager -o cat -u pgha-guard --since @{begun}"
                 wait_until(
-                    lambda: "failure reported to Pacemaker" in standby.must(journal), 10, "pgha-watch has reported"
+                    lambda: "failure reported to Pacemaker" in standby.must(journal), 10, "pgha-guard has reported"
                 )
                 run.writes_return(30)
                 run.primary_is(run.primary)

@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.scenarios("pacemaker"), pytest.mark.usefixtures("heale
 CHANGES = {
     "rm /etc/postgresql/*/main/pgha-start-guard.conf": "pgha-start-guard.conf is missing or disabled",
     "sed -i /pgha-start-guard/d /var/lib/postgresql/*/main/postgresql.conf": "does not include the start guard",
-    "systemctl stop pgha-watch": "pgha-watch.service is not running",
+    "systemctl stop pgha-guard": "pgha-guard.service is not running",
     "systemctl disable pgha-guard": "pgha-guard.service does not start at boot",
     "echo '# edited' >> /usr/lib/ocf/resource.d/pgha/pgsql": "/usr/lib/ocf/resource.d/pgha/pgsql has changed",
     "rm /etc/systemd/system/pacemaker.service.d/pgha-data.conf": "pgha-data.conf is missing",

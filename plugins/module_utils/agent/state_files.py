@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files that outlive the agent's process: the state record, the session counter, the boot ID and the flags.
+"""The files that outlive the agent's process: the state record, the session counter and the boot ID.
 
 This module util is private to the collection.
 """
@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import time
 import uuid
 from collections.abc import Callable
@@ -18,28 +17,15 @@ from dataclasses import dataclass, fields
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..common.files import sync
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
-from ..runtime.records import read_object, typed_like
+from ..runtime.records import read_object, typed_like, write
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
 
 ADDED_IN_FORMAT_2 = ("forced", "was_primary", "may_rejoin")
 ADDED_IN_FORMAT_10 = {"store": "", "admission": 0}
 KERNEL_BOOT = Path("/proc/sys/kernel/random/boot_id")
-
-
-def write(path: Path, text: str) -> None:
-    """Replace a file atomically. The new content is durable when this returns."""
-    temporary = path.with_name(f".{path.name}.new")
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o640)
-    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.replace(path)
-    sync(path.parent)
 
 
 @dataclass(frozen=True)
@@ -65,9 +51,9 @@ def load_record(path: Path) -> Stored | Unknown:
     return record if isinstance(record, Unknown) else Stored(record, str(values.get("owner", "")))
 
 
-def store_record(path: Path, record: StateRecord, owner: str) -> None:
-    """Write a state file. A power cut leaves either the old record or the new one."""
-    write(path, json.dumps({**to_json_fields(record), "owner": owner}))
+def store_record(path: Path, record: StateRecord, owner: str, copy: Path | None = None) -> None:
+    """Write a state file."""
+    write(path, json.dumps({**to_json_fields(record), "owner": owner}), copy=copy)
 
 
 def current_record(stored: Stored | Unknown, copy: Stored | Unknown, owner: str) -> StateRecord | Unknown:
@@ -83,7 +69,7 @@ def current_record(stored: Stored | Unknown, copy: Stored | Unknown, owner: str)
 
 
 class RecordFile:
-    """The state file, with a copy in ``/run``, which no backup or disk snapshot takes back."""
+    """The state file and its copy."""
 
     def __init__(self, state_directory: Path, run_directory: Path, owner: str) -> None:
         self.path, self._copy, self._owner = state_directory / "record.json", run_directory / "record.json", owner
@@ -101,12 +87,8 @@ class RecordFile:
         return record
 
     def store(self, record: StateRecord) -> None:
-        """Write both. An agent that dies in between has not acted on the new record, so the old one is still true."""
-        store_record(self.path, record, self._owner)
-        try:
-            store_record(self._copy, record, self._owner)
-        except OSError:
-            self._copy.unlink(missing_ok=True)
+        """Write both."""
+        store_record(self.path, record, self._owner, self._copy)
 
 
 def next_session(directory: Path, clock: Callable[[], float] = time.time) -> int:
@@ -151,21 +133,3 @@ def boot_id(run_directory: Path, kernel: Path = KERNEL_BOOT) -> str:
         random_part = uuid.uuid4().hex
         write(path, random_part + "\n")
     return f"{kernel.read_text(encoding='utf-8').strip()}/{random_part}"
-
-
-class Flag:
-    """A flag, such as the pause, that is stored as a file and so survives restarts and reboots."""
-
-    def __init__(self, directory: Path, name: str) -> None:
-        self._path = directory / name
-        self.on = self._path.exists()
-
-    def set(self, on: bool) -> None:
-        """Set or clear the flag."""
-        if on:
-            write(self._path, "")
-        else:
-            with contextlib.suppress(FileNotFoundError):
-                self._path.unlink()
-                sync(self._path.parent)
-        self.on = on

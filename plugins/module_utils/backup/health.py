@@ -20,6 +20,7 @@ from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..model.backups import BackupState
 from ..postgres import pgdata
+from ..postgres.local.processes import Processes
 from ..postgres.rebuild.clone import write_json
 from . import job_state
 from .archive_repair import repair
@@ -45,7 +46,7 @@ def stored(path: Path) -> dict[str, Any]:
 
 def is_primary(data: Path) -> bool:
     """Return whether PostgreSQL runs in a directory and accepts writes."""
-    running = pgdata.postmaster_pid(data) is not None and pgdata.postmaster_status(data) == "ready"
+    running = pgdata.postmaster_pid(data) is not None and Processes(data).status() == "ready"
     return running and not (data / "standby.signal").exists()
 
 

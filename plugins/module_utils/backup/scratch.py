@@ -25,6 +25,7 @@ from ..common.errors import PghaError
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.disk_space import spare_bytes
+from ..postgres.local.processes import Processes
 from ..postgres.rebuild.clone import links
 from .catalog import BackupSet
 from .config import BackupConfig
@@ -149,7 +150,7 @@ class Scratch:
     def _wait(self, process: subprocess.Popen[bytes], log: Path, *, stops: bool) -> None:
         with log.open(encoding="utf-8", errors="replace") as lines:
             while process.poll() is None:
-                if pgdata.postmaster_status(self.place) == "ready":
+                if Processes(self.place).status() == "ready":
                     return
                 if restored := re.findall(r'restored log file "(\w+)"', lines.read()):
                     self.progress(f"replaying WAL: {restored[-1]}")

@@ -17,16 +17,13 @@ from ..common.files import write_atomically
 from ..common.system.identity import acting_as
 from ..model.replication import slot_name
 from ..postgres.config import auto_conf
+from ..postgres.local.upstream import read, remove_overrides, set_upstream, write
 from .core.decide import Upstream
 from .settings import Instance, Settings
 
 HEADER = "# Written by ocf:pgha:pgsql.\n"
 CATCH_UP_NAME = "pgha+election"
 """The application_name of a candidate that fetches WAL. It is no host name, so no commit waits for it."""
-
-
-def _text(path: Path) -> str:
-    return path.read_text(encoding="utf-8", errors="surrogateescape") if path.exists() else ""
 
 
 class ConfFiles:
@@ -36,20 +33,15 @@ class ConfFiles:
         self._settings, self._instance = settings, instance
         self.recovery, self.synchronous = Path(instance.tmpdir, "recovery.conf"), Path(instance.tmpdir, "rep_mode.conf")
 
-    def _write(self, path: Path, text: str) -> bool:
-        with acting_as(self._settings.owner):
-            if changed := _text(path) != text:
-                write_atomically(path, text, 0o644)
-        return changed
-
     def set_synchronous(self, names: str) -> bool:
         """Set ``synchronous_standby_names``."""
-        return self._write(self.synchronous, auto_conf.assigned("", {"synchronous_standby_names": names}))
+        with acting_as(self._settings.owner):
+            return write(self.synchronous, auto_conf.assigned("", {"synchronous_standby_names": names}))
 
     def has_synchronous(self) -> bool:
         """Return whether the file names a standby."""
         with acting_as(self._settings.owner):
-            return '"' in _text(self.synchronous)
+            return '"' in read(self.synchronous)
 
     def _identity(self, upstream: Upstream) -> str:
         name = self._settings.name.lower() if upstream.confirms else CATCH_UP_NAME
@@ -57,32 +49,32 @@ class ConfFiles:
 
     def set_upstream(self, upstream: Upstream) -> bool:
         """Set where the standby streams from. The timeouts of an existing connection are left to the deploy."""
-        wanted = {"primary_conninfo": "", "primary_slot_name": "", "recovery_target_timeline": "latest"}
+        conninfo, slot = "", slot_name(self._settings.name) if upstream.confirms else ""
         if upstream.name in self._settings.addresses:
             identity = self._identity(upstream)
             with acting_as(self._settings.owner):
-                if identity in _text(self.recovery):
+                if identity in read(self.recovery):
                     return False
-            timeouts = _text(Path(self._settings.timeouts_file)).strip()
-            wanted["primary_conninfo"] = f"{identity}{self._settings.conninfo} {timeouts}".strip()
-            wanted["primary_slot_name"] = slot_name(self._settings.name) if upstream.confirms else ""
-        return self._write(self.recovery, auto_conf.assigned(HEADER, wanted))
+            timeouts = read(Path(self._settings.timeouts_file)).strip()
+            conninfo = f"{identity}{self._settings.conninfo} {timeouts}".strip()
+        with acting_as(self._settings.owner):
+            return set_upstream(self.recovery, conninfo, slot, HEADER)
 
     def is_from_former_agent(self) -> bool:
         """Return whether the resource agent of release 0.2.0 has set the upstream, which is then the VIP."""
         with acting_as(self._settings.owner):
-            return self.recovery.exists() and HEADER not in _text(self.recovery)
+            return self.recovery.exists() and HEADER not in read(self.recovery)
 
     def is_detached(self) -> bool:
         """Return whether the standby has no upstream."""
         with acting_as(self._settings.owner):
-            return "primary_conninfo = ''" in _text(self.recovery)
+            return "primary_conninfo = ''" in read(self.recovery)
 
     def include(self) -> bool:
         """Make postgresql.conf include both files, which must exist."""
         main = Path(self._instance.config)
         with acting_as(self._settings.owner):
-            text = _text(main)
+            text = read(main)
             missing = [
                 path
                 for path in (self.recovery, self.synchronous)
@@ -94,15 +86,12 @@ class ConfFiles:
         return bool(missing)
 
     def remove_overrides(self) -> bool:
-        """Remove what ALTER SYSTEM has set for replication, because that file outranks ours."""
+        """Remove what ALTER SYSTEM has set for replication."""
         with acting_as(self._settings.owner):
-            text = auto_conf.read(self._instance.data)
-            if found := any(map(auto_conf.is_connection, auto_conf.names(text))):
-                auto_conf.replace(self._instance.data, auto_conf.without(text, auto_conf.is_connection))
-        return found
+            return remove_overrides(self._instance.data)
 
     def mark(self, path: Path) -> None:
-        """Create an empty file durably, such as standby.signal."""
+        """Create an empty file durably, such as PGSQL.lock."""
         with acting_as(self._settings.owner):
             if not path.exists():
                 write_atomically(path, "", 0o600)

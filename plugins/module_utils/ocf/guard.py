@@ -4,7 +4,7 @@
 """The pgha-guard service: the resident part of the resource agent. See docs/adr/resource-agent.md.
 
 It connects a standby to its primary, keeps ``synchronous_standby_names``, takes part in elections, and writes the node
-attributes. It polls fast after any change and slowly otherwise. While it is down, PostgreSQL runs on unchanged.
+attributes. It also hosts the checks of :mod:`..daemons`. While it is down, PostgreSQL runs on unchanged.
 
 This module util is private to the collection.
 """
@@ -12,40 +12,43 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import logging
-import os
-import select
+import math
 import socket
 import sys
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
-from ..common.unknown import Unknown
-from ..daemons.attrd_resync import Members
+from ..daemons import attrd_resync
+from ..daemons.corosync_group import Group
+from ..daemons.postmaster_watch import Watch, report_failure
+from ..postgres.local.processes import ExitWatcher
+from ..runtime.loop import Loop, Worker
 from ..runtime.sd_notify import keep_alive
 from . import requests
-from .cluster import Cluster, View
-from .core import attributes, election, primary
-from .core.model import Membership, Observation, Postgres, Report
+from .cib_worker import CibWorker
+from .cluster import Cluster
+from .core import decide, election, primary
+from .core.model import Observation, Postgres
 from .lease import Absence, Lease, uptime
 from .node import LOG, Node
+from .reports import Reports
 from .settings import PATH, Settings
 from .store import Store
 
 USAGE = "usage: pgha-guard serve|show [SETTINGS_FILE]"
-PROMOTING_SECONDS, VOTING_PAUSE, WAITING_PAUSE, SHORTEST_PAUSE, LONGEST_PAUSE = 0.005, 0.03, 0.1, 0.2, 1.0
+PROMOTING_SECONDS, VOTING_PAUSE, WAITING_PAUSE, SHORTEST_PAUSE, LONGEST_PAUSE = 0.005, 0.02, 0.1, 0.2, 1.0
 QUIET_SECONDS = 3.0
 """During a failover the other nodes write their attributes this late: a change aborts Pacemaker's transition."""
-IDLE_REPORT_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
-REPEAT_SECONDS = 10.0
-"""An unchanged report is sent again: at a rejoin, pacemaker-attrd can replace it with an older one on the peers."""
+UNSETTLED_VIEW_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
 SHORTEST_VIEW_SECONDS, LONGEST_VIEW_SECONDS = 0.4, 2.0
-FRESH_VIEW_SECONDS = 2.5
+LATE_SECONDS = 10.0
 VOTE_SECONDS, VIP_SECONDS = 2.0, 1.0
 """How long an election, and then the start of the VIPs, usually take at most."""
 MEMBERSHIP_SECONDS = 15.0
@@ -59,12 +62,12 @@ ELECTION_SECONDS = 15.0
 class Promotion:
     """A request to promote.
 
-    :ivar term: the term that must still be the newest; None for any.
+    :ivar term: the term that must still be the newest; infinite for any.
     :ivar end: the end of the local WAL when it last grew, at ``advanced_at``.
     """
 
     client: socket.socket
-    term: int | None
+    term: float
     began: float
     advanced_at: float
     end: int | None = None
@@ -85,26 +88,29 @@ def is_settled(o: Observation) -> bool:
 
 
 class Guard:
-    """The main loop."""
+    """The main loop. It decides, and hands all else to workers."""
 
     def __init__(self, settings: Settings, runner: Runner = run, clock: Callable[[], float] = uptime) -> None:
         self._settings, self._run, self._clock = settings, runner, clock
         self._store, self._cluster = Store(settings), Cluster(runner)
         self._store.prepare()
         self._lease = Lease(self._store, settings.policy.lease_seconds, self._cluster.votes, clock)
-        self._absence, self._membership = Absence(settings.policy.lease_seconds), Membership()
+        self._loop, self._exits = Loop(), (ExitWatcher(), ExitWatcher())
+        self._group: Group = Group("pgha-guard", self._members_changed, self._news)
+        self._recall = Worker("recall", lambda: attrd_resync.poll(settings.name, self._group))
+        self._reports = Reports(self._cluster, self._group, settings.peers, clock)
+        self._cib = CibWorker(self._cluster, Absence(settings.policy.lease_seconds), clock, self._loop.wake)
+        self.workers = [self._reports.worker, self._cib.worker]
         self._node: Node | None = None
         self._promotion: Promotion | None = None
         self._refreshing: list[socket.socket] = []
-        self._reports: dict[str, Report] = {}
-        self._view: View | Unknown = Unknown("it has not been read yet")
-        self._written: dict[tuple[str, str], str | None] = {}
+        self._unanswered: set[socket.socket] = set()
         self._seen: object = None
         self._last: Observation | None = None
-        self._settled = self._may_vote = False
+        self._settled = self._may_vote = self._serving = self._late = False
         self._ran_at = self._elected_at = -1e9
         self._changed_at = self._members_changed_at = clock()
-        self._reports_at = self._published_at = self._view_at = self._repaired_at = -1e9
+        self._repaired_at = -1e9
 
     @property
     def _leads(self) -> bool:
@@ -112,23 +118,32 @@ class Guard:
 
     def _view_pause(self, now: float) -> float:
         """Only a primary that changes its quorum, and a node that may have lost its own, need a recent view."""
-        watching = (self._leads and not self._settled) or now - self._members_changed_at < MEMBERSHIP_SECONDS
-        if watching or isinstance(self._view, Unknown) or not self._view.votes.quorate:
-            return min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), LONGEST_VIEW_SECONDS)
-        return IDLE_VIEW_SECONDS if self._settled else IDLE_REPORT_SECONDS
-
-    def _read_view(self, now: float) -> None:
         # Clients wait for the election and then for the VIPs, and neither needs a view.
         electing = (self._promotion or self._may_vote) and now - self._changed_at < VOTE_SECONDS
-        elected = self._leads and now - self._elected_at < VIP_SECONDS
-        if now - self._view_at < self._view_pause(now) or (isinstance(self._view, View) and (electing or elected)):
-            return
-        self._view, self._view_at = self._cluster.view(), now
-        alone_for, self._membership = self._absence.observe(self._view, now, self._clock()), Membership()
-        if isinstance(self._view, View):
-            self._membership = replace(self._view.membership, alone_for=alone_for)
-            known = self._view.attributes
-            self._written = {(node, name): value for node in known for name, value in known[node].items()}
+        if self._cib.quorate and (electing or (self._leads and now - self._elected_at < VIP_SECONDS)):
+            return math.inf
+        watching = (self._leads and not self._settled) or now - self._members_changed_at < MEMBERSHIP_SECONDS
+        if watching or not self._cib.quorate:
+            return min(max((now - self._changed_at) / 10, SHORTEST_VIEW_SECONDS), LONGEST_VIEW_SECONDS)
+        return IDLE_VIEW_SECONDS if self._settled else UNSETTLED_VIEW_SECONDS
+
+    def _news(self) -> None:
+        self._changed_at, self._settled = self._clock(), False
+        self._loop.wake()
+
+    def _members_changed(self) -> None:
+        self._members_changed_at = self._clock()
+        self._recall.wake()
+        self._news()
+
+    def _note_lateness(self, seconds: float) -> None:
+        """The resource agent must not wait for a poll that hangs."""
+        text = f"the disk, PostgreSQL or a tool has not answered for {seconds:.0f} s"
+        before, self._late = self._late, seconds > LATE_SECONDS
+        if self._late and not before:
+            LOG.error("%s", text)
+        while self._late and self._refreshing:
+            _reply(self._refreshing.pop(), text)
 
     def _repair_record(self, now: float) -> None:
         if now - self._repaired_at < REPAIR_SECONDS:
@@ -139,21 +154,6 @@ class Guard:
                 LOG.warning("%s/record.json was missing, damaged or replaced: restored it", directory)
         except OSError as error:
             LOG.error("%s/record.json cannot be restored: %s", directory, error)
-
-    def _write_attributes(self, o: Observation) -> None:
-        wanted = {(o.name, name): value for name, value in attributes.of_node(o).items()}
-        wanted |= {(name, attributes.DATA_STATUS): attributes.DISCONNECTED for name in attributes.outdated(o)}
-        for (node, name), value in wanted.items():
-            known = isinstance(self._view, View) and node in self._view.attributes
-            if known and self._written.get((node, name)) != value:
-                if not self._cluster.set_attribute(node, name, value):
-                    return
-                self._written[node, name] = value
-
-    def _publish(self, own: Report, now: float) -> None:
-        due = self._reports.get(own.name) != own or now - self._published_at > REPEAT_SECONDS
-        if due and self._cluster.publish(own):
-            self._reports[own.name], self._published_at = own, now
 
     def _would_delay_failover(self, o: Observation, now: float) -> bool:
         if o.own.postgres is Postgres.STANDBY:
@@ -178,86 +178,112 @@ class Guard:
             return
         if answer := requests.OK if promoted else self._refusal(o, promotion):
             LOG.warning("%s", "promoted" if promoted else f"not promoted: {answer}")
-            _reply(promotion.client, answer)
+            self._end_promotion(answer)
+
+    def _end_promotion(self, answer: str) -> None:
+        if self._promotion:
+            self._loop.forget(self._promotion.client.fileno())
+            _reply(self._promotion.client, answer)
             self._promotion = None
 
-    def _step_node(self, node: Node, now: float) -> None:
-        name, promotion = self._settings.name, self._promotion
-        due = not self._settled or self._refreshing or promotion or now - self._reports_at > IDLE_REPORT_SECONDS
-        if due and not (promotion and self._last and election.may_promote(self._last)):
-            self._reports, self._reports_at = self._cluster.reports(), now
-        if self._leads:
-            self._read_view(now)
+    def _withdrawn(self) -> None:
+        LOG.warning("the request to promote was withdrawn")
+        self._end_promotion("")
+
+    def _observe(self, promotion: Promotion | None, *, refreshed: bool) -> Observation | None:
+        """Runs in a worker. None before Pacemaker's first probe."""
+        self._repair_record(now := self._clock())
+        instance = self._store.instance()
+        if instance and (self._node is None or self._node.instance != instance):
+            if self._node:
+                self._node.monitor.close()
+                self._node.write_probe.worker.stop()
+            self._node = Node(self._settings, instance, self._run, self._clock)
+            if self._serving:
+                self._node.write_probe.worker.start()
+        if self._node is None:
+            return None
+        if not (promotion and self._last and election.may_promote(self._last)):
+            self._reports.read(settled=self._settled and not promotion, forced=refreshed)
         leased = self._settings.policy.uses_lease and not self._leads and self._lease.renew()
-        others = {one: report for one, report in self._reports.items() if one in self._settings.peers}
-        terms = [one.record.config.term for one in others.values() if one.record.config.primary != name]
-        if promotion and promotion.term is not None and max(terms, default=0) > promotion.term:
-            _reply(promotion.client, "another node has been promoted in the meantime")
-            promotion = self._promotion = None
-        # A stale view must not let the primary drop a standby that has come back since.
-        membership = self._membership if self._clock() - self._view_at < FRESH_VIEW_SECONDS else Membership()
-        o = node.act(node.observe(others, membership, now - promotion.began if promotion else None, leased=leased))
-        if promotion:
+        candidate_for = max(now - promotion.began, 0) if promotion else None
+        return self._node.observe(self._reports.others(), self._cib.membership, candidate_for, leased=leased)
+
+    def _step_node(self, refreshing: list[socket.socket]) -> None:
+        promotion, now, wait_for = self._promotion, self._clock(), self._loop.wait_for
+        o = wait_for(lambda: self._observe(promotion, refreshed=bool(refreshing)), self._note_lateness)
+        if o is None or (node := self._node) is None:
+            return
+        terms = [one.record.config.term for one in o.others.values() if one.record.config.primary != o.name]
+        if promotion and promotion is self._promotion and max(terms, default=0) > promotion.term:
+            self._end_promotion("another node has been promoted in the meantime")
+        if promotion and promotion is not self._promotion:
+            self._step_node(refreshing)
+            return
+        o = wait_for(functools.partial(node.act, o, decide.advance(o)), self._note_lateness)
+        self._reports.send(o.own)
+        if promotion and promotion is self._promotion:
             self._answer_promotion(o, promotion)
         before, self._last = self._last or o, o
         if (before.record.term, before.config.start) != (o.record.term, o.config.start):
             self._elected_at = now
         self._ran_at = now if self._leads else self._ran_at
-        self._publish(o.own, now)
-        if not self._leads:
-            self._read_view(now)
-        if self._promotion is None and (self._refreshing or not self._would_delay_failover(o, now)):
-            self._write_attributes(o)
-        if o.own.token != before.own.token:
-            # A start has changed attributes.
-            self._view_at = -1e9
         self._note_changes(node, o)
+        self._unanswered.update(refreshing)
+        writes = self._promotion is None and (self._unanswered or not self._would_delay_failover(o, now))
+        answers = [functools.partial(self._refreshed, client) for client in refreshing]
+        self._cib.order(o if writes else None, self._view_pause(now), *answers)
+        refreshing.clear()
+
+    def _refreshed(self, client: socket.socket) -> None:
+        self._unanswered.discard(client)
+        _reply(client, requests.OK)
 
     def _note_changes(self, node: Node, o: Observation) -> None:
         others, standby = o.others, o.own.postgres is Postgres.STANDBY
         streams = bool(node.row and node.row.streaming)
         self._may_vote = standby and len(self._settings.addresses) > 2 and not (streams and o.primary_runs)
         receiver = node.row and (node.row.receiver, node.row.streaming)
-        seen = (o.own, others, o.setting, o.proof, receiver, self._membership.members, self._membership.gone)
+        membership = self._cib.reading[1]
+        seen = (o.own, others, o.setting, o.proof, receiver, membership.members, membership.gone)
         self._settled = seen == self._seen and is_settled(o) and (streams or not standby)
         if seen != self._seen:
             self._seen, self._changed_at = seen, self._clock()
 
     def step(self) -> None:
         """Observe and act once."""
-        self._repair_record(self._clock())
-        instance = self._store.instance()
-        if instance and (self._node is None or self._node.instance != instance):
-            if self._node:
-                self._node.monitor.close()
-            self._node = Node(self._settings, instance, self._run, self._clock)
+        refreshing, self._refreshing = self._refreshing, []
         try:
-            if self._node:
-                self._step_node(self._node, self._clock())
+            self._step_node(refreshing)
         except (PghaError, OSError) as error:
             # For example a full disk. Nothing was done that depends on what failed.
             LOG.error("%s", error)
-            time.sleep(LONGEST_PAUSE)
-        while self._refreshing:
-            _reply(self._refreshing.pop(), requests.OK)
+            self._loop.wait_for(lambda: time.sleep(LONGEST_PAUSE), self._note_lateness)
+        for client in refreshing:
+            self._refreshed(client)
 
-    def accept(self, listener: socket.socket) -> None:
-        """Take one request."""
+    def _accept(self, listener: socket.socket) -> None:
         client, _address = listener.accept()
-        client.settimeout(1.0)
+        self._loop.watch(client.fileno(), lambda: self.take_request(client), always=True)
+
+    def take_request(self, client: socket.socket) -> None:
+        """Read one that has arrived."""
+        self._loop.forget(client.fileno())
         words: list[str] = []
         with contextlib.suppress(OSError):
             words = client.recv(100).decode(errors="replace").split()
         if words[:1] == [requests.PROMOTE] and self._promotion is None:
-            term = int(words[1]) if words[1:] and words[1].isdigit() else None
+            term = int(words[1]) if words[1:] and words[1].isdigit() else math.inf
             self._promotion = Promotion(client, term, self._clock(), self._clock())
+            self._loop.watch(client.fileno(), self._withdrawn, always=True)
         elif words == [requests.REFRESH]:
             self._refreshing.append(client)
         else:
             client.close()
+        self._news()
 
     def _shortest_pause(self) -> float:
-        """Each poll starts a program, so only a vote that commits wait for is worth a very short pause."""
+        """A poll may start a program, so only a vote that commits wait for is worth a very short pause."""
         if not self._may_vote:
             return SHORTEST_PAUSE
         voting = self._last is not None and self._last.record.follows != self._last.record.term
@@ -269,38 +295,42 @@ class Guard:
             return min(max(growing, PROMOTING_SECONDS), WAITING_PAUSE)
         return LONGEST_PAUSE if self._settled else min(max(growing, self._shortest_pause()), LONGEST_PAUSE)
 
-    def wait(self, listener: socket.socket, members: Members) -> None:
-        """Sleep until the next poll, a request, a membership change, or the exit of the postmaster or WAL receiver."""
-        node, watched = self._node, [listener.fileno(), members.fileno()]
-        with contextlib.ExitStack() as opened:
-            for pid in filter(None, (node.postmaster, node.row.receiver if node.row else None) if node else ()):
-                with contextlib.suppress(ProcessLookupError):
-                    watched.append(os.pidfd_open(pid))
-                    opened.callback(os.close, watched[-1])
-            requester = [self._promotion.client.fileno()] if self._promotion else []
-            ready = select.select([*watched, *requester], [], [], self._pause())[0]
-        if ready:
-            self._changed_at, self._settled = self._clock(), False
-        if self._promotion and requester[0] in ready:
-            LOG.warning("the request to promote was withdrawn")
-            self._promotion.client.close()
-            self._promotion = None
-        if members.fileno() in ready and members.changed(0):
-            self._members_changed_at = self._clock()
-        if listener.fileno() in ready:
-            self.accept(listener)
+    def _sleep(self) -> None:
+        """Wait for the next poll, a request, news from Corosync, or the exit of the postmaster or the WAL receiver."""
+        node = self._node
+        pids = (node.postmaster, node.row.receiver if node.row else None) if node else ()
+        for exits, pid in zip(self._exits, pids, strict=False):
+            for handle in exits.handles():
+                self._loop.forget(handle)
+            exits.follow(pid)
+            for handle in exits.handles():
+                self._loop.watch(handle, self._news)
+        ends = time.monotonic() + self._pause()
+        while not self._loop.sleep(ends - time.monotonic()) and time.monotonic() < ends:
+            pass
 
     def serve(self, settings_file: Path) -> None:
         """Run until the settings change; systemd then starts the service again."""
+        settings, written, self._serving = self._settings, settings_file.stat().st_mtime_ns, True
+        report = functools.partial(report_failure, "postgresql", settings.name)
+        watch = Watch(lambda: self._node.instance.data if self._node else None, report, settings.disk_hang_file)
+
+        def is_outdated() -> bool:
+            return settings_file.stat().st_mtime_ns != written
+
         self._store.socket.unlink(missing_ok=True)
         with socket.socket(socket.AF_UNIX) as listener:
             listener.bind(str(self._store.socket))
             listener.listen()
-            members, written = Members(), settings_file.stat().st_mtime_ns
-            while self._promotion or settings_file.stat().st_mtime_ns == written:
+            self._loop.watch(listener.fileno(), lambda: self._accept(listener), always=True)
+            keep_alive()
+            for worker in (*self.workers, *watch.workers, self._recall, self._group.worker):
+                worker.start()
+            self._loop.wake()
+            while self._promotion or not self._loop.wait_for(is_outdated, self._note_lateness):
+                self._sleep()
                 keep_alive()
                 self.step()
-                self.wait(listener, members)
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -1,35 +1,40 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One step of pgha-guard on the local PostgreSQL: observe it, decide, store the record, and apply the result.
+"""One step of pgha-guard on the local PostgreSQL: observe it, and store and apply a decision.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
+import contextlib
 import logging
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 
+from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.unknown import Unknown
 from ..model.replication import slot_name
 from ..postgres.config import start_guard
-from ..postgres.switchover import PROMOTE, PROMOTE_RETRY_SECONDS, SLOT
+from ..postgres.local import slots
+from ..postgres.local.disk_probe import HANG_SECONDS
+from ..postgres.local.poll import Row
+from ..postgres.local.promotion import PROMOTE_RETRY_SECONDS
+from ..postgres.local.sync_proof import SettingProof
+from ..postgres.local.write_probe import PLAIN_QUERY, WriteProbe
 from . import overtaken
 from .conf_files import ConfFiles
 from .core import decide, election
 from .core.model import Data, Membership, Observation, Postgres, Quorum, Record, Report
-from .monitor import Monitor, Row
-from .progress import SettingProof, Standbys
+from .monitor import Monitor
+from .progress import Standbys
 from .settings import Instance, Settings
 from .store import Store
 
 LOG = logging.getLogger("pgha-guard")
-DROP_SLOTS = (
-    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ANY (%s) AND NOT active"
-)
+PROBE_SECONDS = 5.0
 SCAN_AFTER_SECONDS = 2.0
 """A stopped node reads its WAL only if there is no primary after this long, which leaves the CPU to a failover."""
 
@@ -63,7 +68,15 @@ class Node:
         self._proof, self._standbys = SettingProof(), Standbys(clock())
         self._advanced_at = -1e9
         self._served: set[str] = set()
-        self._slots_for: object = None
+        self._write_seconds = max(settings.hang_seconds, HANG_SECONDS)
+        self.write_probe = WriteProbe(
+            (PLAIN_QUERY, ()),
+            self.monitor.connect,
+            lambda: self._state is Postgres.PRIMARY and self.row is not None,
+            lambda: None,
+            slow_seconds=self._write_seconds,
+            interval=PROBE_SECONDS,
+        )
 
     def _poll(self, token: str) -> Postgres:
         processes = self.monitor.processes
@@ -152,7 +165,7 @@ class Node:
         if row is None or state is not Postgres.PRIMARY:
             return self._with_wal(o)
         tokens = {name: others[name].token if name in others else "" for name in self._settings.peers}
-        self._store.set_sender_pids([row.senders[name.lower()][0] for name in tokens if name.lower() in row.senders])
+        self._store.set_sender_pids([row.senders[name.lower()].pid for name in tokens if row.confirmed(name)])
         needs_start = not record.config.start or record.data is Data.NEW
         if needs_start and isinstance(start := self.monitor.start_of_timeline(), int):
             o = replace(o, start=start)
@@ -179,36 +192,26 @@ class Node:
             changed |= files.include()
         return changed
 
-    def _keep_slots(self, o: Observation) -> None:
-        """A primary has a slot for each standby. On a standby they would retain WAL forever."""
-        names = [slot_name(name) for name in self._settings.peers]
-        statements: list[tuple[str, tuple[object, ...]]]
-        if o.own.postgres is Postgres.PRIMARY:
-            running = [one for one in o.others.values() if one.name in self._settings.peers and one.token]
-            wanted: object = (self.postmaster, sorted((one.name, one.token) for one in running))
-            statements = [(SLOT, (slot_name(one.name),) * 2) for one in running]
-        elif o.own.candidate:
-            # Before the promotion, whose checkpoint is past the point from which the others need WAL.
-            wanted, statements = (self.postmaster, "candidate"), [(SLOT, (name, name)) for name in names]
-        elif self.row and self.row.streaming:
-            wanted, statements = (self.postmaster, o.config.term), [(DROP_SLOTS, ([*names, slot_name(o.name)],))]
-        else:
-            return
-        if self.row and wanted != self._slots_for:
-            self._slots_for = wanted
-            for statement, values in statements:
-                self.monitor.ask(statement, values)
+    def _keep_slots(self, o: Observation, row: Row) -> None:
+        """A primary has a slot for each running standby. On a standby they would retain WAL forever."""
+        link, peers = self.monitor.link, self._settings.peers
+        with contextlib.suppress(PghaError):
+            if o.own.postgres is Postgres.PRIMARY:
+                slots.create(link, (slot_name(one.name) for one in o.others.values() if one.token), row.slots)
+            elif o.own.candidate:
+                # Before the promotion, whose checkpoint is past the point from which the others need WAL.
+                slots.create(link, map(slot_name, peers), row.slots)
+            elif row.streaming and (left := set(row.slots).intersection(map(slot_name, self._settings.addresses))):
+                slots.drop(link, left)
 
     def _promote(self, o: Observation) -> None:
         quorum = o.record.enforced
         if (self.row and self.row.setting != quorum.setting) or (quorum.waits and not self._proof.waits):
             return
-        # Repeated: a request that arrives while recovery retries the lost primary is only seen after a sleep.
         if self._clock() - self._asked_at > (PROMOTE_RETRY_SECONDS if self.row else 1.0):
             self._asked_at = self._clock()
             self._files.mark(self.instance.lock)
-            if self.row is None or self.monitor.ask(PROMOTE) is None:
-                self.monitor.request_promotion()
+            self.monitor.request_promotion(connected=self.row is not None)
 
     def _stop_stale_primary(self) -> None:
         LOG.error("PostgreSQL runs as a primary here, but another node holds the term: stopping it")
@@ -220,8 +223,9 @@ class Node:
         self.monitor.processes.kill()
 
     def _watch_for_hang(self) -> None:
-        since = self.monitor.silent_since
-        if since is not None and self._clock() - since > self._settings.hang_seconds:
+        since, probe = self.monitor.link.silent_since, self.write_probe
+        stuck = self._state is Postgres.PRIMARY and not probe.last.works and probe.silent_for > self._write_seconds
+        if stuck or (since is not None and self._clock() - since > self._settings.hang_seconds):
             self._store.hangs.touch()
         else:
             self._store.hangs.unlink(missing_ok=True)
@@ -233,10 +237,9 @@ class Node:
         if self._settings.watchdog and o.own.postgres is Postgres.PRIMARY and suspect:
             overtaken.reset_if_overtaken(self._settings, self.instance, self._run)
 
-    def act(self, o: Observation) -> Observation:
-        """Decide, and apply the decision; return the observation with the new record."""
+    def act(self, o: Observation, record: Record) -> Observation:
+        """Store and apply a decision; return the observation with the new record."""
         self._watch_for_hang()
-        record = decide.advance(o)
         self._watch_for_successor(o, record)
         with self._store.locked():
             token = self._store.token() if o.own.postgres is not Postgres.STOPPED else ""
@@ -258,7 +261,8 @@ class Node:
                 self._files.mark(self.instance.lock)
             if self._configure(o):
                 self._reload()
-            self._keep_slots(o)
+            if self.row:
+                self._keep_slots(o, self.row)
             if election.may_promote(o) and o.own.postgres is Postgres.STANDBY:
                 self._promote(o)
         # It may have been connected just now.

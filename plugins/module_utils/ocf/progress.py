@@ -1,46 +1,22 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Follows a primary and its standbys over time: who keeps up, and from when on commits wait. No I/O.
+"""Follows a primary and its standbys over time: who keeps up. No I/O.
 
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 
-from ..postgres.switchover import MAX_FLUSH_LAG_BYTES
-from .core.model import Quorum, Sender
-from .monitor import Row
+from ..postgres.local.poll import Row
+from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES
+from .core.model import Sender
 
 FAR_BEHIND_BYTES = 4 * MAX_FLUSH_LAG_BYTES
 """A standby that falls this far behind another one does not keep up until it is close again. Commits, or a failover,
 would wait too long for it."""
-
-
-class SettingProof:
-    """Proves that the backends of one postmaster act on ``synchronous_standby_names``.
-
-    :param waits: the postmaster was started with a value that is not empty.
-    """
-
-    def __init__(self, *, waits: bool = False) -> None:
-        self.waits = waits
-        self._quorum: Quorum | None = None
-        self._seen = 0
-        self.position: int | None = None
-
-    def observe(self, row: Row, quorum: Quorum, checkpointer_has_reloaded: Callable[[], bool]) -> None:
-        """Take one poll into account. Two are needed, because each process reloads at its own time."""
-        self.waits = self.waits and bool(row.setting)
-        if quorum != self._quorum or row.setting != quorum.setting:
-            self._quorum, self._seen, self.position = quorum, 0, None
-        if row.setting != quorum.setting or self.position is not None:
-            return
-        self._seen = self._seen + 1 if not row.setting or self.waits or checkpointer_has_reloaded() else 0
-        if self._seen >= 2:
-            self.waits, self.position = bool(row.setting), row.position
 
 
 class Standbys:
@@ -58,7 +34,7 @@ class Standbys:
 
         :param tokens: that of each other node, as read before the poll; empty if it is not known.
         """
-        flushed = {name: row.senders[name.lower()][1] for name in tokens if name.lower() in row.senders}
+        flushed = {name: end for name in tokens if (end := row.confirmed(name)) is not None}
         best, found = max(flushed.values(), default=0), {}
         for name, token in tokens.items():
             position = flushed.get(name)

@@ -18,15 +18,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import fields, replace
 from pathlib import Path
 
-from ..agent.monitor.postgres_ping import forks
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
+from ..common.system.identity import acting_as
+from ..postgres.local.ping import forks
+from ..postgres.local.processes import Processes
 from ..runtime import site_state
 from . import metadata, requests
 from .conf_files import ConfFiles
 from .core import attributes, decide
 from .core.model import Observation, Postgres, Record, Report
-from .processes import Processes
 from .settings import PATH, Instance, Settings
 from .store import Store
 
@@ -83,7 +84,11 @@ class Resource:
 
     def _prepare_standby(self) -> None:
         """Every start is that of a standby without an upstream. pgha-guard connects it when that is safe."""
+        from ..postgres.local.startup import prepare_standby  # noqa: PLC0415  # too slow for the actions of a failover
+
         name, data, record = self._settings.name, self._instance.data, self._store.record()
+        with acting_as(self._settings.owner):
+            prepare_standby(data)
         if (data / "backup_label").exists() and (record.config.primary != name or record.config.start):
             self._store.write(record := decide.rebuilt(record))
         # During a migration, the connection of the former resource agent is kept until the primary has a term.
@@ -92,9 +97,6 @@ class Resource:
         standby = Observation(self._settings.policy, Report(name, record, Postgres.STANDBY))
         self._files.set_synchronous(decide.standby_quorum(standby).setting)
         self._files.include()
-        self._files.remove_overrides()
-        self._files.mark(data / "standby.signal")
-        (data / "postmaster.pid").unlink(missing_ok=True)
         self._store.hangs.unlink(missing_ok=True)
         self._store.renew_token(self._pacemaker)
 
@@ -199,7 +201,9 @@ class Resource:
     def _must_answer(self) -> None:
         """Wait for the postmaster to fork a backend, which needs no connection slot."""
         if self._store.hangs.exists() and requests.ask(self._store.socket, requests.REFRESH, REFRESH_SECONDS):
-            raise PghaError(f"PostgreSQL has answered no query for {self._settings.hang_seconds:g} seconds")
+            raise PghaError(
+                f"PostgreSQL has completed no query or no commit for {self._settings.hang_seconds:g} seconds"
+            )
         place = f"{self._instance.socketdir}/.s.PGSQL.{self._instance.pgport}"
         while self._processes.postmaster() and self._processes.status() == "ready" and not forks(place, self._left()):
             if time.monotonic() > self._ends:

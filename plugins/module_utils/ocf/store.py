@@ -16,26 +16,13 @@ from collections.abc import Callable, Iterator
 from dataclasses import asdict
 from pathlib import Path
 
-from ..common.files import write_atomically
 from ..common.unknown import Unknown
+from ..postgres.shutdown import text_of
+from ..runtime import records
 from .core.model import Record
 from .core.serialization import CHECKSUM, read_record, record_text
 from .requests import DEMOTED
 from .settings import Instance, Settings
-
-
-def _text(path: Path) -> str:
-    try:
-        return path.read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""
-
-
-def _replace(path: Path, text: str) -> None:
-    """Replace a file that need not survive a reboot."""
-    draft = path.with_name(f".{path.name}.{os.getpid()}")
-    draft.write_text(text, encoding="utf-8")
-    draft.replace(path)
 
 
 class Store:
@@ -73,7 +60,7 @@ class Store:
 
     def read(self) -> Record | Unknown:
         """Read the record."""
-        copy, text = read_record(_text(self._copy)), _text(self._record)
+        copy, text = read_record(text_of(self._copy)), text_of(self._record)
         if isinstance(copy, Unknown):
             return read_record(text, self._node)
         # The playbooks of release 0.3.0 write neither a checksum nor the copy.
@@ -86,18 +73,11 @@ class Store:
         record = self.read()
         return Record() if isinstance(record, Unknown) else record
 
-    def _write_copy(self, record: Record) -> None:
-        try:
-            _replace(self._copy, record_text(record))
-        except OSError:
-            # A full /run must not prevent a failover.
-            self._copy.unlink(missing_ok=True)
-
     def write(self, record: Record) -> None:
         """Store the record durably. The caller holds the lock."""
-        write_atomically(self._record, record_text(record, self._node), 0o600)
+        records.write(self._record, record_text(record, self._node), 0o600)
         if self._copy.exists():
-            self._write_copy(record)
+            records.write_copy(self._copy, record_text(record), 0o600)
 
     def repair(self) -> bool:
         """Make the file and its copy agree; return whether the file did not hold the record.
@@ -105,11 +85,11 @@ class Store:
         Only pgha-guard creates the copy, because that of release 0.3.0 would not keep it current.
         """
         with self.locked():
-            record, text = self.read(), _text(self._record)
+            record, text = self.read(), text_of(self._record)
             if isinstance(record, Unknown):
                 return False
-            if read_record(_text(self._copy)) != record:
-                self._write_copy(record)
+            if read_record(text_of(self._copy)) != record:
+                records.write_copy(self._copy, record_text(record), 0o600)
             if wrong := read_record(text, self._node) != record:
                 self.write(record)
         return wrong
@@ -126,14 +106,14 @@ class Store:
 
     def token(self) -> str:
         """Return the token of the current run of PostgreSQL; empty if Pacemaker has not started it."""
-        return _text(self._token)
+        return text_of(self._token)
 
     def renew_token(self, prefix: str = "") -> None:
         """Begin a new run, which no primary has admitted.
 
         :param prefix: identifies the run of Pacemaker; by default as before.
         """
-        _replace(self._token, f"{prefix or self.token().partition('.')[0]}.{os.urandom(6).hex()}")
+        records.publish(self._token, f"{prefix or self.token().partition('.')[0]}.{os.urandom(6).hex()}")
 
     def drop_token(self) -> None:
         """End the run."""
@@ -142,21 +122,21 @@ class Store:
     def instance(self) -> Instance | None:
         """Return the parameters of the last action; None before Pacemaker's first probe."""
         with contextlib.suppress(ValueError, TypeError):
-            return Instance(**json.loads(_text(self._instance)))
+            return Instance(**json.loads(text_of(self._instance)))
         return None
 
     def set_instance(self, instance: Instance) -> None:
         """Tell pgha-guard where PostgreSQL is."""
         if self.instance() != instance:
-            _replace(self._instance, json.dumps(asdict(instance)))
+            records.publish(self._instance, json.dumps(asdict(instance)))
 
     def sender_pids(self) -> list[int] | None:
         """Return the processes that a shutdown must spare; None if they are not known."""
         with contextlib.suppress(ValueError, TypeError):
-            return [int(pid) for pid in json.loads(_text(self.senders))]
+            return [int(pid) for pid in json.loads(text_of(self.senders))]
         return None
 
     def set_sender_pids(self, pids: list[int]) -> None:
         """Store them."""
         if self.sender_pids() != pids:
-            _replace(self.senders, json.dumps(pids))
+            records.publish(self.senders, json.dumps(pids))

@@ -27,13 +27,13 @@ from ..common.wait import wait_until
 from ..pacemaker import cib, parse
 from ..pacemaker.gateway import Gateway
 from ..pacemaker.maintenance import MaintenanceWindow
-from ..pacemaker.vips import Vip, acquire, interfaces, release
+from ..pacemaker.vips import Vip, interfaces, move, routes
 from ..postgres.gateway import Session
+from ..postgres.local.processes import Processes
+from ..postgres.local.switchover import APPLICATION, Candidate, OldPrimary
 from ..postgres.pooler import Poolers
-from ..postgres.switchover import APPLICATION, Candidate, OldPrimary
 from . import operator, requests
 from .core.attributes import STATUS
-from .processes import Processes
 from .store import Store
 
 OWNER = "postgres"
@@ -206,7 +206,7 @@ def _hand_over(
     except PghaError as late:
         raise _not_promoted(options) from late
     clock.end_phase("handover")
-    release(run, options.addresses, held)
+    move(run, options.addresses, held, take=False)
     # The other side waits for this, so that two nodes never hold the same VIP.
     old_primary.leave()
     clock.end_phase("addresses")
@@ -241,7 +241,7 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
     store, gateway = _store(), Gateway(run)
     window, term = MaintenanceWindow(gateway, run, options.resources), store.record().config.term
     # Read before the primary can see this node, and therefore before it starts maintenance mode.
-    before = window.stored_end()
+    before, places = window.stored_end(), routes(run, options.addresses)
     with _sessions(options) as (local, peer):
         candidate = Candidate(local, options.data_directory, options.bin_directory, run)
         wait_until(
@@ -272,7 +272,7 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
                 time.monotonic() + RELEASE_SECONDS,
                 "the VIPs are free",
             )
-        acquire(run, options.addresses)
+        move(run, options.addresses, places, take=True)
         options.poolers.resume()
         clock.end_phase("addresses")
     _refresh(store)

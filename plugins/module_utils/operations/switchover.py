@@ -21,7 +21,7 @@ from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
 from ..model.manager import Membership
 from ..model.service import Role
-from ..postgres.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
+from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
 from .reasons import NO_QUORUM, SEE_STATUS, no_such_node
 
 LONG_TRANSACTION_SECONDS = 30.0

@@ -3,19 +3,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Moves the VIPs during a switchover, while Pacemaker is in maintenance mode.
 
+IPaddr2 would add about 0.1 s to the write outage on each node.
+
 This module util is private to the collection.
 """
 
 from __future__ import annotations
 
+import ipaddress
+import json
 from collections.abc import Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
+from ..common.system.vips import InterfaceVips
 
-IPADDR2 = "/usr/lib/ocf/resource.d/heartbeat/IPaddr2"
 COMMAND_SECONDS = 20.0
 
 
@@ -42,42 +45,23 @@ def interfaces(run: Runner, addresses: Sequence[Vip]) -> dict[str, str]:
     return found
 
 
-def release(run: Runner, addresses: Sequence[Vip], held: Mapping[str, str]) -> None:
-    """Remove the VIPs directly: IPaddr2 would add about 0.1 s each to the write outage.
+def routes(run: Runner, addresses: Sequence[Vip]) -> dict[str, str]:
+    """Return the interface on which IPaddr2 will expect each VIP that this node lacks."""
+    found = {}
+    held = interfaces(run, addresses)
+    for address in (one for one in addresses if one.ip not in held):
+        network = ipaddress.ip_interface(f"{address.ip}/{address.prefix}").network
+        argv = ["ip", f"-{network.version}", "-json", "route", "list", "match", str(network)]
+        listed = json.loads(run(argv, timeout=COMMAND_SECONDS).stdout or "[]")
+        direct = [one for one in listed if "/" in one["dst"] and "dev" in one and "gateway" not in one]
+        if not direct:
+            raise PghaError(f"Nothing was stopped: this node has no route to the VIP {address.ip}.")
+        found[address.ip] = max(direct, key=lambda one: int(one["dst"].partition("/")[2]))["dev"]
+    return found
 
-    :param held: the interface of each VIP that this node holds.
-    """
+
+def move(run: Runner, addresses: Sequence[Vip], places: Mapping[str, str], *, take: bool) -> None:
+    """Add or remove the VIPs whose interface is given."""
     for address in addresses:
-        if address.ip in held:
-            argv = ["ip", "address", "delete", f"{address.ip}/{address.prefix}", "dev", held[address.ip]]
-            done = run(argv, timeout=COMMAND_SECONDS)
-            if done.rc != 0:
-                raise PghaError(f"The VIP {address.ip} could not be removed.", ran=argv, said=done.stderr)
-
-
-def acquire(run: Runner, addresses: Sequence[Vip]) -> None:
-    """Add and announce the VIPs through IPaddr2, in parallel."""
-
-    def one(address: Vip) -> None:
-        env = {
-            "OCF_ROOT": "/usr/lib/ocf",
-            "OCF_RESOURCE_INSTANCE": address.resource,
-            "OCF_RESKEY_ip": address.ip,
-            "OCF_RESKEY_cidr_netmask": str(address.prefix),
-            # The same as in the CIB for IPv6; IPaddr2 ignores it for IPv4.
-            "OCF_RESKEY_preferred_lft": "0",
-        }
-        # IPaddr2 keeps announcing in the background for a second; capturing its output would wait for that.
-        argv = ["sh", "-c", 'exec "$0" "$@" >/dev/null 2>&1', IPADDR2, "start"]
-        done = run(argv, timeout=COMMAND_SECONDS, env=env)
-        if done.rc != 0:
-            raise PghaError(
-                f"The VIP {address.ip} could not be added.",
-                ran=[IPADDR2, "start"],
-                said=f"exit status {done.rc}",
-                next_step="Pacemaker retries automatically; see 'journalctl -t IPaddr2'",
-            )
-
-    with ThreadPoolExecutor(len(addresses) or 1) as pool:
-        for _done in pool.map(one, addresses):
-            pass
+        if address.ip in places:
+            InterfaceVips((), "", run).change(address.ip, address.prefix, places[address.ip], take=take)

@@ -317,7 +317,9 @@ def ensure_slot(parameters: dict[str, Any], slot: str) -> bool:
             return False
         if exists:
             cursor.execute(f'DROP_REPLICATION_SLOT "{slot}"')
-        cursor.execute(f'CREATE_REPLICATION_SLOT "{slot}" PHYSICAL RESERVE_WAL')
+        # The cluster manager creates a missing slot too.
+        with contextlib.suppress(load_driver().errors.DuplicateObject):
+            cursor.execute(f'CREATE_REPLICATION_SLOT "{slot}" PHYSICAL RESERVE_WAL')
         return not exists
 
 

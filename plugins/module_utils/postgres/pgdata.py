@@ -18,6 +18,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import parse
+from .local.processes import Processes
 from .model import LIBRARIES, UPDATE, Backup, Control, History, Lsn, Position, State
 from .rebuild.plan import Target
 from .wal.wal_files import last_written, segment_name, waldump
@@ -30,40 +31,13 @@ READ_SECONDS = 86400
 
 
 def postmaster_pid(data_directory: Path) -> int | None:
-    """Return the PID of the directory's postmaster, or None if none is running.
-
-    A PID file survives a crash and the PID may be reused, so the process must have this working directory. A PostgreSQL
-    process that cannot be inspected counts as a match: a running server must never be reported as stopped.
-    """
-    try:
-        pid = int((data_directory / "postmaster.pid").read_text(encoding="ascii").split("\n", 1)[0])
-    except (FileNotFoundError, NotADirectoryError, ValueError):
-        return None
-    return pid if _has_cwd(pid, data_directory) in (True, None) else None
-
-
-def postmaster_status(data_directory: Path) -> str:
-    """Return ``starting``, ``ready``, ``standby`` or ``stopping`` from the PID file; empty if it has no status."""
-    try:
-        return (data_directory / "postmaster.pid").read_text(encoding="utf-8").split("\n")[7].strip()
-    except (FileNotFoundError, IndexError):
-        return ""
+    """Return the PID of the directory's postmaster, or None if none is running."""
+    return Processes(data_directory).postmaster()
 
 
 def replays(data_directory: Path) -> bool:
     """Return whether a running server is still in startup recovery. Its error to clients is localised."""
-    return postmaster_status(data_directory) == "starting"
-
-
-def _has_cwd(pid: int, directory: Path) -> bool | None:
-    """Return whether this is the process's working directory; None for a PostgreSQL that cannot be inspected."""
-    try:
-        return str(Path(f"/proc/{pid}/cwd").readlink()) == os.path.realpath(directory)
-    except (FileNotFoundError, ProcessLookupError):
-        return False
-    except PermissionError:
-        # PIDs start over at boot, so one left by a power failure soon belongs to another user's process.
-        return None if _is_postgres(pid) else False
+    return Processes(data_directory).status() == "starting"
 
 
 def outdated(pid: int) -> list[str]:
@@ -80,23 +54,7 @@ def outdated(pid: int) -> list[str]:
 
 def in_use(data_directory: Path) -> bool:
     """Return whether any PostgreSQL process runs in the directory, even without a PID file."""
-    return postmaster_pid(data_directory) is not None or bool(processes(data_directory))
-
-
-def processes(data_directory: Path) -> list[int]:
-    """Return the PostgreSQL processes in the directory that the current user can inspect."""
-    running = (int(entry.name) for entry in Path("/proc").iterdir() if entry.name.isdigit())
-    return [pid for pid in running if _has_cwd(pid, data_directory) and _is_postgres(pid)]
-
-
-def _is_postgres(pid: int) -> bool:
-    """Return whether a process is named like PostgreSQL; True if even its name is unreadable."""
-    try:
-        return Path(f"/proc/{pid}/comm").read_text(encoding="utf-8").strip() in ("postgres", "postmaster")
-    except (FileNotFoundError, ProcessLookupError):
-        return False
-    except PermissionError:
-        return True
+    return postmaster_pid(data_directory) is not None or bool(Processes(data_directory).all())
 
 
 def holder(directories: Sequence[Path], port: int) -> Path | None:
@@ -107,7 +65,7 @@ def holder(directories: Sequence[Path], port: int) -> Path | None:
     for directory in directories:
         try:
             pid, data = (directory / f".s.PGSQL.{port}.lock").read_text(encoding="utf-8").splitlines()[:2]
-            if _has_cwd(int(pid), Path(data)) in (True, None):
+            if Processes(Path(data)).includes(int(pid)) is not False:
                 return Path(data)
         except (OSError, ValueError):
             # Missing, or unreadable by this user.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a small JSON state file without guessing what a missing or damaged one held.
+"""The records that our services keep in small files. No reader guesses what a missing or damaged one held.
 
 This module util is private to the collection.
 """
@@ -9,10 +9,13 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+import os
+import threading
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any, TypeVar
 
+from ..common.files import sync
 from ..common.unknown import Unknown
 
 T = TypeVar("T")
@@ -35,3 +38,73 @@ def typed_like(example: T, values: Mapping[str, Any] | Unknown, path: Path) -> T
         if type(values.get(name)) is not type(value):
             return Unknown(f"{path} cannot be read: it has no valid {name}")
     return type(example)(**{name: values[name] for name in vars(example)})
+
+
+def _replace(path: Path, text: str, mode: int, suffix: str = "new") -> None:
+    draft = path.with_name(f".{path.name}.{suffix}")
+    draft.unlink(missing_ok=True)
+    with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
+        os.fchmod(file.fileno(), mode)
+        file.write(text.encode())
+        file.flush()
+        os.fsync(file.fileno())
+    draft.replace(path)
+
+
+def write(path: Path, text: str, mode: int = 0o640, copy: Path | None = None) -> None:
+    """Store a record. A power cut leaves the old one or the new one, and the new one once this has returned.
+
+    It has one writer at a time. The draft has a fixed name, so that a service that keeps being killed fills no disk.
+
+    :param copy: a place in ``/run`` for a second one, which no backup or disk snapshot takes back. A service that dies
+        between the two has not acted on the new record, so the old one is still true.
+    """
+    _replace(path, text, mode)
+    sync(path.parent)
+    if copy:
+        write_copy(copy, text, mode)
+
+
+def write_copy(copy: Path, text: str, mode: int) -> None:
+    """Update or else remove the copy of a record: a full ``/run`` must not prevent a failover."""
+    try:
+        _replace(copy, text, mode)
+    except OSError:
+        copy.unlink(missing_ok=True)
+
+
+def publish(path: Path, text: str, mode: int = 0o644) -> None:
+    """Replace a file in ``/run``, so that no reader sees a part of it."""
+    _replace(path, text, mode, str(threading.get_native_id()))
+
+
+def remove(path: Path) -> None:
+    """Remove a record durably."""
+    if path.exists():
+        path.unlink(missing_ok=True)
+        sync(path.parent)
+
+
+class Flag:
+    """A record that only exists or not, such as the pause.
+
+    :param wait_for: runs a write.
+    """
+
+    def __init__(
+        self, directory: Path, name: str, wait_for: Callable[[Callable[[], None]], None] = lambda work: work()
+    ) -> None:
+        self._path, self._wait_for = directory / name, wait_for
+        self.on = self._path.exists()
+
+    def set(self, on: bool) -> None:
+        """Set or clear the flag."""
+
+        def store() -> None:
+            if on:
+                write(self._path, "")
+            else:
+                remove(self._path)
+            self.on = on
+
+        self._wait_for(store)

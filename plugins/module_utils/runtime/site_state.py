@@ -16,8 +16,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..common.files import write_atomically
 from ..common.unknown import Unknown
+from . import records
 from .records import read_object, typed_like
 
 DIRECTORY = Path("/var/lib/pgha-site")
@@ -97,7 +97,7 @@ def read(directory: Path | None = None) -> SiteState:
 
 def write(state: SiteState, directory: Path | None = None) -> None:
     """Store the state durably."""
-    write_atomically((directory or DIRECTORY) / NAME, json.dumps(asdict(state)) + "\n", 0o644)
+    records.write((directory or DIRECTORY) / NAME, json.dumps(asdict(state)) + "\n", 0o644)
 
 
 def refuse_start() -> None:

@@ -22,6 +22,7 @@ from ..common.unknown import Unknown
 from ..common.wait import wait_until
 from ..postgres import gateway, pgdata
 from ..postgres.config import auto_conf
+from ..postgres.local.processes import Processes
 from ..postgres.model import State
 from ..postgres.rebuild import standby
 from ..postgres.rebuild.rewind import RewindRefusedError
@@ -156,7 +157,7 @@ def _wait_until_it_follows(config: SiteConfig, server: Standby) -> None:
 
 def _replaying(data: Path) -> str:
     """Return the title of the startup process, which shows its progress before connections are accepted."""
-    titles = (text_of(Path(f"/proc/{pid}/cmdline")) for pid in pgdata.processes(data))
+    titles = (text_of(Path(f"/proc/{pid}/cmdline")) for pid in Processes(data).all())
     return next((title for title in titles if "startup recovering" in title), "")
 
 

@@ -28,7 +28,7 @@ from ..node.state import site_view, snapshot
 from ..postgres import gateway, pgdata
 from ..postgres.model import Lsn
 from ..postgres.wal import wal_extent
-from ..runtime import detached
+from ..runtime import detached, records
 from ..runtime.sd_notify import SystemdNotifier
 from ..runtime.site_state import Phase, SiteState
 from . import divergence, protocol
@@ -113,7 +113,7 @@ class Site:
         ready = state.phase is Phase.MANAGED and self._ready()
         own = replace(self._standby.announcement(state), state=protocol.READY if ready else protocol.BUSY, end=None)
         ((_name, sessions, followers),) = self._standby.link.ask(
-            MANAGED, f"{protocol.APPLICATION}{own}", peer.user, SITE_PREFIX
+            MANAGED, (f"{protocol.APPLICATION}{own}", peer.user, SITE_PREFIX)
         )
         if protocol.request(config.cluster) in sessions:
             LOG.warning("handing over to %s", peer.name)
@@ -168,9 +168,7 @@ class Site:
                 if error != self._error:
                     LOG.error("%s", error)
                 view, self._error = SiteView(state.phase, self._config.peer.name, problem=error), error
-        draft = self._published.with_suffix(".new")
-        draft.write_text(json.dumps({**asdict(view), "at": time.monotonic()}), encoding="utf-8")
-        draft.replace(self._published)
+        records.publish(self._published, json.dumps({**asdict(view), "at": time.monotonic()}))
 
 
 def _rewind(config: SiteConfig) -> int:

@@ -21,6 +21,7 @@ from ..common.runner import Runner
 from ..common.unknown import Unknown
 from ..model.site import SiteView
 from ..postgres import gateway
+from ..postgres.local.link import Link
 from ..postgres.model import Lsn
 from ..postgres.wal import wal_extent
 from ..postgres.wal.wal_extent import Extent
@@ -32,7 +33,7 @@ from .lag import Lag
 from .protocol import Answer
 from .repository import Repository
 from .standby import Local, Standby
-from .survey import Link, Survey, brief
+from .survey import Survey, brief, link_to
 
 LOG = logging.getLogger("pgha-site")
 PROGRAM = "/usr/local/sbin/pgha-site"
@@ -129,7 +130,7 @@ class Follower:
         self._compared, self._description, notice = primary.host, "", None
         if isinstance(found := self._divergence, Divergence) and not found.harmless:
             self._description = found.describe(config.cluster, config.peer.name, primary.position, primary.next_xid)
-            notice = Link({**login, "application_name": found.application_name})
+            notice = link_to({**login, "application_name": found.application_name})
         self._notify(notice if config.peer.kind == CLUSTER else None)
 
     def _rewind(self, found: Divergence, local: Local | None) -> None:

@@ -20,9 +20,9 @@ from ..common.unknown import Unknown
 from ..model.site import KEEP_THIS_SITE, accepts_loss
 from ..node.managers.base import Manager
 from ..postgres import gateway
+from ..postgres.local.switchover import MAX_REPLAY_LAG_BYTES
 from ..postgres.model import Lsn
 from ..postgres.shutdown import text_of
-from ..postgres.switchover import MAX_REPLAY_LAG_BYTES
 from ..postgres.wal.wal_extent import Extent
 from ..runtime.site_state import Phase, SiteState
 from . import assessment, protocol, received, source_stop
@@ -30,7 +30,7 @@ from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Answer
 from .repository import Repository
 from .standby import DISABLED, Local, Standby
-from .survey import Link, Survey, brief
+from .survey import Survey, brief, link_to
 
 POLL_SECONDS = 0.1
 STALLED_SECONDS = 60.0
@@ -122,7 +122,7 @@ class Promotion:
         peer = self.config.peer
         with contextlib.ExitStack() as requests:
             for host in hosts:
-                link = Link({**peer.login(host), "application_name": protocol.request(peer.name)})
+                link = link_to({**peer.login(host), "application_name": protocol.request(peer.name)})
                 requests.callback(link.close)
                 link.ask("SELECT")
 

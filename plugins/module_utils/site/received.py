@@ -15,8 +15,8 @@ from ..common.errors import PghaError
 from ..common.runner import run
 from ..common.unknown import Unknown
 from ..postgres import pgdata
+from ..postgres.local.switchover import RECORD, ends_in_shutdown
 from ..postgres.model import Control, Lsn
-from ..postgres.switchover import RECORD, ends_in_shutdown
 from ..postgres.wal import wal_extent
 from ..postgres.wal.wal_extent import READ_SECONDS, Extent
 from ..postgres.wal.wal_files import waldump

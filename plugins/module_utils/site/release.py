@@ -35,7 +35,7 @@ def release(config: SiteConfig, state: SiteState, standby: Standby, manager: Man
         with contextlib.suppress(PghaError):
             # While clients still work, so that the shutdown has little to write.
             standby.link.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
-            spared = [pid for (pid,) in standby.link.ask(SENDERS, SITE_PREFIX)]
+            spared = [pid for (pid,) in standby.link.ask(SENDERS, (SITE_PREFIX,))]
     standby.link.close()
     shutdown = Shutdown(config.data, spared, archiver_seconds=ARCHIVER_SECONDS)
     try:

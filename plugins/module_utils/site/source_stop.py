@@ -11,11 +11,11 @@ from __future__ import annotations
 import enum
 from collections.abc import Sequence
 
-from ..agent.monitor import postgres_ping
 from ..common.errors import ParseError
 from ..common.runner import run
 from ..common.unknown import Unknown
 from ..postgres import parse
+from ..postgres.local import ping as postgres_ping
 from ..postgres.model import Lsn, Position, State
 from ..postgres.rebuild.clone import conninfo
 from ..postgres.wal.wal_extent import Extent

@@ -13,9 +13,8 @@ from __future__ import annotations
 
 import contextlib
 import shlex
-import signal
 import time
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -30,18 +29,22 @@ from ..patroni.settings import slot_of
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.contents import subscriptions
+from ..postgres.gateway import QUERY_SECONDS
+from ..postgres.local import slots
+from ..postgres.local.link import open_session
+from ..postgres.local.poll import Poller
+from ..postgres.local.processes import Processes
+from ..postgres.local.startup import prepare_standby
+from ..postgres.local.upstream import set_upstream, write
 from ..postgres.model import Lsn, Position
 from ..postgres.rebuild.clone import conninfo
-from ..postgres.rebuild.pgdata_swap import mark_standby
 from ..postgres.rebuild.rewind import ALL_WAL
-from ..postgres.shutdown import send_signal
-from ..postgres.switchover import SLOT
 from ..runtime.site_state import Phase, SiteState
 from . import received
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Announcement, term_comment, term_of
 from .receiver import Receiver
-from .survey import Link
+from .survey import PATIENCE_SECONDS
 
 UNIT = "pgha-standby.service"
 DISABLED = "subscriptions.txt"
@@ -49,11 +52,8 @@ DISABLED = "subscriptions.txt"
 LONG_SECONDS = 86400.0
 TIMEOUT = "15s"
 """For both ends of the stream. The cluster's own value suits a LAN."""
-STATE = """
-SELECT NOT pg_is_in_recovery(), coalesce(pg_last_wal_replay_lsn() - '0/0', 0)::bigint,
-       coalesce(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0', 0)::bigint,
-       coalesce((SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'), ''),
-       coalesce((SELECT max(wait_event) FROM pg_stat_activity WHERE backend_type = 'startup'), ''),
+DETAILS = """
+SELECT coalesce((SELECT max(wait_event) FROM pg_stat_activity WHERE backend_type = 'startup'), ''),
        greatest((SELECT received_tli FROM pg_stat_wal_receiver),
                 (SELECT min_recovery_end_timeline FROM pg_control_recovery()),
                 (SELECT timeline_id FROM pg_control_checkpoint())),
@@ -61,10 +61,6 @@ SELECT NOT pg_is_in_recovery(), coalesce(pg_last_wal_replay_lsn() - '0/0', 0)::b
        (SELECT system_identifier::text FROM pg_control_system()),
        (SELECT shobj_description(oid, 'pg_authid') FROM pg_roles WHERE rolname = %s),
        current_setting('pgha.site', true)
-"""
-DROP_SLOTS = """
-SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
-WHERE NOT active AND slot_type = 'physical' AND (slot_name = ANY (%s::text[]) OR starts_with(slot_name, %s))
 """
 
 
@@ -95,16 +91,13 @@ class Local:
         return bool(self.sender)
 
 
-def _is_overridden(name: str) -> bool:
-    return auto_conf.is_connection(name) or name in ("restore_command", "recovery_min_apply_delay")
-
-
 class Standby:
     """This node's PostgreSQL while no cluster manager is in charge."""
 
     def __init__(self, config: SiteConfig, runner: Runner = run) -> None:
         self._config, self._run = config, runner
-        self.link = Link({**config.local, "owner": config.owner})
+        login = {"patience": PATIENCE_SECONDS, "application_name": "pgha-survey", "owner": config.owner, **config.local}
+        self.link = Poller(lambda: open_session(login), QUERY_SECONDS)
         self.conf = config.file("postgresql.conf")
         self.receiver = Receiver(config)
 
@@ -114,15 +107,16 @@ class Standby:
 
     def local(self) -> Local | None:
         """Query it; None if it does not accept connections."""
-        if not self.runs() or pgdata.postmaster_status(self._config.data) not in ("ready", "standby"):
+        if not self.runs() or Processes(self._config.data).status() not in ("ready", "standby"):
             return None
         try:
-            *values, comment, announced = self.link.ask(STATE, self._config.peer.user)[0]
+            row = self.link.poll()
+            *values, comment, announced = self.link.ask(DETAILS, (self._config.peer.user,))[0]
         except PghaError:
             return None
         values += [term_of(comment), announced or ""]
-        local = Local(*values)
-        return replace(local, sender=local.sender or self.receiver.sender())
+        sender = row.upstream if row.streaming and row.upstream else self.receiver.sender()
+        return Local(not row.recovering, row.position, row.flushed, sender, *values)
 
     def announcement(self, state: SiteState) -> Announcement:
         """Return what it tells the peer."""
@@ -168,20 +162,13 @@ class Standby:
         :param upstream: the host to stream from; empty for none, and None for the same as before.
         """
         config, own = self._config, self._config.file("upstream.conf")
-        texts = {self.conf: auto_conf.assigned("", {**self._settings(state), "include_if_exists": str(own)})}
-        if upstream is not None:
-            wanted = {
-                "primary_conninfo": conninfo(self.stream_login(upstream)) if upstream else "",
-                "primary_slot_name": config.slot if upstream and slot else "",
-            }
-            texts[own] = auto_conf.assigned("", wanted)
-        stale = [path for path, text in texts.items() if not path.exists() or path.read_text(encoding="utf-8") != text]
-        if own in stale:
+        changed = write(self.conf, auto_conf.assigned("", {**self._settings(state), "include_if_exists": str(own)}))
+        wanted = conninfo(self.stream_login(upstream)) if upstream else ""
+        if upstream is not None and set_upstream(own, wanted, config.slot * slot):
+            changed = True
             self.receiver.stop()
-        for path in stale:
-            write_atomically(path, texts[path], 0o644)
-        if stale and (pid := pgdata.postmaster_pid(config.data)):
-            send_signal(pid, signal.SIGHUP)
+        if changed:
+            Processes(config.data).reload()
 
     def _systemctl(self, verb: str) -> None:
         argv = ["systemctl", verb, UNIT]
@@ -207,15 +194,12 @@ class Standby:
     def prepare(self) -> None:
         """Make the stopped data directory a standby's (S2) that can replay its WAL."""
         data = self._config.data
-        if pgdata.half_rewound(data) or not pgdata.has_data(data):
-            raise PghaError(f"{data} holds no usable data.", next_step="run rebuild_standby.yml")
+        with acting_as(self._config.owner):
+            prepare_standby(data, "restore_command", "recovery_min_apply_delay")
         # As if by ALTER SYSTEM, because a cluster manager needs them too when it starts this node as a standby.
         limits = self.lacking_limits()
         with acting_as(self._config.owner):
-            mark_standby(data)
-            auto_conf.replace(data, auto_conf.assigned(auto_conf.without(auto_conf.read(data), _is_overridden), limits))
-            for name in ("recovery.signal", "postmaster.pid"):
-                (data / name).unlink(missing_ok=True)
+            auto_conf.replace(data, auto_conf.assigned(auto_conf.read(data), limits))
 
     def start(self) -> None:
         """Start it, always as a standby."""
@@ -242,19 +226,18 @@ class Standby:
     def drop_slots(self) -> None:
         """Drop the slots from its time in a primary cluster, which would retain WAL up to their limit."""
         names = [name(node) for node in self._config.nodes for name in (slot_name, slot_of)]
-        self.link.ask(DROP_SLOTS, names, SITE_PREFIX)
+        slots.drop(self.link, names, SITE_PREFIX)
 
     def drop_peer_slots(self) -> bool:
         """Drop the slots of a former peer, unless it still uses them; return whether there were any."""
-        return bool(self.link.ask(DROP_SLOTS, [], SITE_PREFIX))
+        return bool(slots.drop(self.link, [], SITE_PREFIX))
 
     def reserve_slots(self) -> None:
         """Retain the WAL that the other nodes and the peer will need after a promotion."""
         config, peer = self._config, self._config.peer
         names = [slot_name(node) for node in config.nodes if node != config.name]
         names += [site_slot(peer.name, number + 1) for number in range(len(peer.hosts)) if peer.kind == CLUSTER]
-        for name in names:
-            self.link.ask(SLOT, name, name)
+        slots.create(self.link, names)
 
     def end_recovery(self, state: SiteState, **further: str) -> None:
         """Begin a new timeline, record the term in the data, and shut down, all without a client. Repeatable.

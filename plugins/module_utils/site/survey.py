@@ -8,15 +8,15 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ..common.errors import PghaError
 from ..postgres.gateway import QUERY_SECONDS, Session
+from ..postgres.local import slots
+from ..postgres.local.link import Link
 from ..postgres.model import Lsn
-from ..postgres.switchover import SLOT
 from .config import Peer
 from .protocol import APPLICATION, Announcement, Answer, term_of
 
@@ -50,44 +50,25 @@ def brief(error: PghaError) -> str:
     return " ".join((error.said or error.message).split())[:300]
 
 
-class Link:
-    """A connection that is opened when it is needed, and again after an error."""
-
-    def __init__(self, parameters: Mapping[str, Any]) -> None:
-        self._parameters = {"patience": PATIENCE_SECONDS, "application_name": "pgha-survey", **parameters}
-        self._session: Session | None = None
-
-    def ask(self, statement: str, *values: Any, seconds: float = QUERY_SECONDS) -> list[Any]:
-        """Run a statement and return its rows."""
-        if self._session is not None and self._session.has_pending_input():
-            self.close()
-        try:
-            self._session = self._session or Session(**self._parameters)
-            return self._session.ask(statement, values, seconds=seconds)
-        except PghaError:
-            self.close()
-            raise
-
-    def close(self) -> None:
-        """Close the connection."""
-        if self._session is not None:
-            self._session.close()
-        self._session = None
+def link_to(login: Mapping[str, Any]) -> Link:
+    """Return a connection to a host of the peer."""
+    parameters = {"patience": PATIENCE_SECONDS, "application_name": "pgha-survey", **login}
+    return Link(lambda: Session(**parameters), QUERY_SECONDS)
 
 
 class Survey:
     """The hosts of the peer."""
 
     def __init__(self, peer: Peer) -> None:
-        self.links = {host: Link(peer.login(host)) for host in peer.hosts}
+        self.links = {host: link_to(peer.login(host)) for host in peer.hosts}
 
     def _answer(self, host: str) -> Answer:
         try:
-            (row,) = self.links[host].ask(STATE, APPLICATION, seconds=PATIENCE_SECONDS)
+            (row,) = self.links[host].ask(STATE, (APPLICATION,), seconds=PATIENCE_SECONDS)
         except PghaError as error:
             return Answer(host, brief(error))
-        primary, position, identifier, names, bounded, comment, announced, slots, receives, next_xid = row
-        more = term_of(comment), Announcement.parse(announced), tuple(slots), receives, next_xid
+        primary, position, identifier, names, bounded, comment, announced, logical, receives, next_xid = row
+        more = term_of(comment), Announcement.parse(announced), tuple(logical), receives, next_xid
         return Answer(host, "", primary, position or 0, identifier, names, bounded, *more)
 
     def answers(self) -> list[Answer]:
@@ -98,13 +79,12 @@ class Survey:
     def keep_slot(self, answer: Answer, slot: str, received: int) -> None:
         """Keep a slot on a host, unless nothing limits it. On a standby it is advanced, and is ready for a failover."""
         link = self.links[answer.host]
-        link.ask(DROP_UNUSABLE, slot, answer.bounded)
+        link.ask(DROP_UNUSABLE, (slot, answer.bounded))
         if answer.bounded:
-            link.ask(SLOT, slot, slot)
-            link.ask(ADVANCE, str(Lsn(received)), slot)
+            slots.create(link, [slot])
+            link.ask(ADVANCE, (str(Lsn(received)), slot))
 
     def close(self) -> None:
         """Close all connections."""
         for link in self.links.values():
-            with contextlib.suppress(PghaError):
-                link.close()
+            link.close()

@@ -23,10 +23,10 @@ from ..common.errors import PghaError
 from ..common.runner import output_of
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
-from ..postgres import pgdata
 from ..postgres.config import private_instance
 from ..postgres.disk_space import spare_bytes
 from ..postgres.gateway import CATALOG, SUPERUSER, Session, connection
+from ..postgres.local.processes import Processes
 from ..postgres.session import pinned
 from . import collations
 from .compatibility import Collation, Rules, Traits
@@ -116,7 +116,7 @@ def _empty_instance(config: SiteConfig) -> Iterator[dict[str, Any]]:
         with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/") as process:
             try:
                 wait_until(
-                    lambda: process.poll() is not None or pgdata.postmaster_status(data) == "ready",
+                    lambda: process.poll() is not None or Processes(data).status() == "ready",
                     time.monotonic() + SECONDS,
                     "an empty instance has started",
                     0.05,

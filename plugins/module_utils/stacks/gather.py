@@ -22,11 +22,11 @@ from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.system.systemd import show
 from ..fencing import watchdog
+from ..migrations.resource_agent import last_synchronous_standby
 from ..node import config
 from ..node.monitoring.backup_watch import local_state
 from ..node.state import snapshot
 from ..node.state.inspection import inspect
-from ..ocf.operator import last_synchronous_standby
 from ..postgres import info as postgres
 from ..postgres.rebuild import pgdata_layout
 from ..storage.drbd import state as drbd

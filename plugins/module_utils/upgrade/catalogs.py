@@ -18,7 +18,7 @@ from ..common.runner import run
 from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import COPY_QUERY_SECONDS, Session
-from ..postgres.switchover import SLOT
+from ..postgres.local.slots import SLOT
 from .places import Places
 
 ANALYZE_SECONDS = 7 * 86400

@@ -1,3 +1,3 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-__failover_agent_packages: "{{ ['python3-psycopg2', 'sudo', 'iputils-ping'] + (['iputils-arping'] if failover_agent_stack == 'vote' else []) }}"
+__failover_agent_packages: [python3-psycopg2, sudo, iputils-ping]

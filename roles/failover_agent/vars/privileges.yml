@@ -12,6 +12,7 @@ __failover_agent_sudo_commands:
   - "/usr/bin/systemctl kill -s SIGQUIT {{ failover_agent_unit }}"
   - "/usr/bin/systemctl kill -s SIGKILL {{ failover_agent_unit }}"
   - /usr/lib/pgha/pgha-agent-hand control
+  - /usr/lib/pgha/pgha-agent-hand control wait
   - /usr/lib/pgha/pgha-agent-hand follow
   - /usr/lib/pgha/pgha-agent-hand kill
   - /usr/lib/pgha/pgha-agent-hand way

@@ -28,3 +28,7 @@ argument_specs:
         description: A command, with an absolute path, that runs for at most ten minutes before Pacemaker stops.
         type: str
         default: ""
+      pacemaker_with_guard:
+        description: The node runs pgha-guard, and needs neither the crm_attribute workaround nor a resident pgha-recall.
+        type: bool
+        default: false

@@ -49,6 +49,7 @@
     name: pgha.cluster.pacemaker
   vars:
     pacemaker_upholds: "{{ ['corosync-qdevice.service'] if pgha_topology.vote else [] }}"
+    pacemaker_with_guard: true
     pacemaker_before_stop: "{{ __stack_pacemaker_before_stop }}"
 
 - name: Install the cluster resources on the other nodes

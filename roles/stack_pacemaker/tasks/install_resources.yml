@@ -14,13 +14,13 @@
     fencing_devices: "{{ pgha_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
-- name: Install pgha-watch and pgha-guard
-  ansible.builtin.include_role:
-    name: pgha.cluster.common_pacemaker
-  vars:
-    __common_pacemaker_disk_hang_file: "{{ __stack_pacemaker_disk_hang_file }}"
-    __common_pacemaker_extra_programs: "{{ {__stack_pacemaker_guard: 'ocf.guard'} }}"
-    __common_pacemaker_extra_files: "{{ __stack_pacemaker_agent_files + __stack_pacemaker_guard_files }}"
+- name: Install pgha-guard
+  pgha.cluster.node_code:
+    programs: "{{ {__stack_pacemaker_guard: 'ocf.guard'} }}"
+
+- name: Install its unit and the files of the resource agent
+  pgha.cluster.place:
+    files: "{{ __stack_pacemaker_agent_files + __stack_pacemaker_guard_files }}"
 
 - name: Run pgha-guard, now and at boot
   pgha.cluster.daemon:

@@ -12,7 +12,11 @@
     name: "{{ item }}"
     state: stopped
     enabled: false
-  loop: "{{ ['pgha-watch', 'pgha-guard', 'pgha-recall', 'pacemaker'] + (['corosync-qdevice'] if pgha_topology.vote else []) + ['corosync'] }}"
+  loop: "{{ ['pgha-guard', 'pgha-recall', 'pacemaker'] + (['corosync-qdevice'] if pgha_topology.vote else []) + ['corosync'] }}"
+
+- name: Remove the services of earlier releases
+  pgha.cluster._pgsql_record:
+    state: cleaned
 
 - name: Wait until PostgreSQL has stopped
   pgha.cluster.postgres_info:

@@ -30,7 +30,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.transport import Transport
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import EventLog
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.handlers import Handlers
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag, store_record
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import store_record
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import Flag
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import FakeNode, settings
 
 FIXTURE = Path(__file__).parents[2] / "fixtures/agent/formats-0.1.0.json"

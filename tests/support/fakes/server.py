@@ -20,9 +20,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     Role,
     StateRecord,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
 
 
 class DriverError(Exception):
@@ -59,6 +59,9 @@ class FakeSession:
             raise found
         return list(found)
 
+    def has_pending_input(self) -> bool:
+        return False
+
     def close(self) -> None:
         """Mark the session as closed."""
         self.closed = True
@@ -70,11 +73,11 @@ class FakeProcesses:
     def __init__(self, *postmasters: Postmaster | None, left: Sequence[list[int]] = ([],)) -> None:
         self.postmasters, self.left = list(postmasters), list(left)
 
-    def postmaster(self) -> Postmaster | None:
+    def identify(self) -> Postmaster | None:
         """Return the next one."""
         return self.postmasters.pop(0) if len(self.postmasters) > 1 else self.postmasters[0]
 
-    def running(self) -> list[int]:
+    def all(self) -> list[int]:
         """Return the next ones."""
         return self.left.pop(0) if len(self.left) > 1 else self.left[0]
 

@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import gateway, pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import standby
 
 from ..servers.lab import wait_until
@@ -68,7 +69,7 @@ def advance(server: LocalPostgres, segments: int, *, checkpoint: bool = True) ->
 def wait_for_replay(primary: LocalPostgres, replica: LocalPostgres) -> None:
     """Wait until a standby has replayed what the primary has written by now."""
     replayed = f"SELECT pg_last_wal_replay_lsn() - '0/0' >= {position(primary)}"
-    wait_until(lambda: pgdata.postmaster_status(replica.data) == "ready", 60, f"{replica.name} is consistent")
+    wait_until(lambda: Processes(replica.data).status() == "ready", 60, f"{replica.name} is consistent")
     wait_until(lambda: replica.sql(replayed) == "t", 60, f"{replica.name} has caught up")
 
 
@@ -99,7 +100,7 @@ def follow(node: LocalPostgres, primary: LocalPostgres) -> None:
     with (node.data / "postgresql.conf").open("a") as conf:
         conf.write(f"port = {node.port}\nprimary_conninfo = '{conninfo}'\nprimary_slot_name = 'pgha_{node.name}'\n")
     node.must("pg_ctl", "start", "--no-wait", "-D", node.data, "-l", node.directory / f"{node.name}.log")
-    wait_until(lambda: pgdata.postmaster_pid(node.data) and pgdata.postmaster_status(node.data), 30, "it runs")
+    wait_until(lambda: pgdata.postmaster_pid(node.data) and Processes(node.data).status(), 30, "it runs")
 
 
 def stream(node: LocalPostgres, primary: LocalPostgres) -> None:

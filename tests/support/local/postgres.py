@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 
 from ..servers.lab import wait_until
 
@@ -99,7 +99,7 @@ class LocalPostgres:
     def kill(self) -> None:
         """Kill the postmaster, and wait until its children have ended."""
         os.kill(int((self.data / "postmaster.pid").read_text().split()[0]), signal.SIGKILL)
-        wait_until(lambda: not pgdata.processes(self.data), 30, "PostgreSQL has ended")
+        wait_until(lambda: not Processes(self.data).all(), 30, "PostgreSQL has ended")
         # Without an init process to reap it, the postmaster's PID stays in use.
         (self.data / "postmaster.pid").unlink()
         (self.directory / f".s.PGSQL.{self.port}.lock").unlink()

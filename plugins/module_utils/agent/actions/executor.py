@@ -26,8 +26,13 @@ class ActionExecutor:
     :param peer_answers: probes whether the peer responds on any address; None if that cannot be determined.
     """
 
-    def __init__(self, server: LocalPostgres, peer_answers: Callable[[], bool | None]) -> None:
-        self._server, self._peer_answers = server, peer_answers
+    def __init__(
+        self,
+        server: LocalPostgres,
+        peer_answers: Callable[[], bool | None],
+        expect_shutdown: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._server, self._peer_answers, self._expect_shutdown = server, peer_answers, expect_shutdown
 
     def execute(self, decision: Decision, observation: Observation, preempted: threading.Event) -> None:
         """Execute an action, and raise on failure. Once preempted, nothing more is started or changed."""
@@ -48,6 +53,7 @@ class ActionExecutor:
 
     def checkpoint(self) -> None:
         """Prepare a fast shutdown for a switchover."""
+        self._expect_shutdown()
         self._server.checkpoint()
         # Without this a replication client may delay the shutdown, but a failure here need not abort the switchover.
         with contextlib.suppress(PghaError):

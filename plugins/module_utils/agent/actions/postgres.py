@@ -18,20 +18,24 @@ from typing import Protocol
 from ...common.errors import PghaError
 from ...common.runner import Completed, Runner
 from ...common.wait import poll_until
-from ...postgres.switchover import BLOCKED, PROMOTE_RETRY_SECONDS, SLOT, SqlSession
+from ...postgres.gateway import CHECKPOINT_SECONDS, QUERY_SECONDS
+from ...postgres.local import promotion, slots
+from ...postgres.local.link import Connect, Link, SqlSession, code_of
+from ...postgres.local.processes import Processes
+from ...postgres.local.promotion import PROMOTE_RETRY_SECONDS
+from ...postgres.local.sync_proof import SyncProof, SyncProofHolder, force_reload
 from ..core.model import Observation, Postgres
-from ..monitor.health_query import SyncProof, SyncProofHolder, standby_names
-from ..monitor.processes import Processes
-from ..monitor.sessions import HELPER, HELPER_SECONDS, Connect, code_of
+from ..monitor.health_query import standby_names
+from ..monitor.sessions import HELPER, HELPER_SECONDS
 
 SYSTEMCTL = ["sudo", "-n", "/usr/bin/systemctl"]
 POLL_SECONDS = 0.02
+CONNECT_RETRY_SECONDS = 0.1
 COMMAND_SECONDS = 20.0
 BEGIN_SECONDS = 10.0
 """The timeout for the postmaster to appear after a start."""
 OPEN_SECONDS = 600.0
 """The timeout for a starting server to accept connections; it may have a lot of WAL to replay."""
-CHECKPOINT_SECONDS = 600.0
 CLEAN_SHUTDOWN_SECONDS = 60.0
 QUICK_SECONDS = 3.0
 """The timeout of a clean shutdown during an outage, when a quick takeover matters more."""
@@ -45,7 +49,6 @@ RESET = "ALTER SYSTEM RESET synchronous_standby_names"
 ALTER_SYSTEM_DISABLED = "0A000"
 """The SQLSTATE of ALTER SYSTEM with allow_alter_system = off."""
 RECOVERING = "SELECT pg_is_in_recovery()"
-PROMOTE = f"SELECT pg_promote(false), {BLOCKED}"
 POSITION = "SELECT (pg_current_wal_lsn() - '0/0')::bigint"
 
 
@@ -83,7 +86,7 @@ class LocalPostgres:
     ) -> None:
         self.start_request, self.start_pending = start_request, False
         self.settings, self.processes, self.sync_proof, self.changed = settings, processes, sync_proof, changed
-        self._runner, self._connect = runner, connect
+        self._runner, self.connect = runner, connect
 
     def run_helper(self, *arguments: str, seconds: float = HELPER_SECONDS) -> None:
         """Run a verb of the privileged helper."""
@@ -110,7 +113,7 @@ class LocalPostgres:
     @contextlib.contextmanager
     def session(self) -> Iterator[SqlSession]:
         """Open a short-lived session."""
-        with contextlib.closing(self._connect()) as session:
+        with contextlib.closing(self.connect()) as session:
             yield session
 
     def checkpoint(self) -> None:
@@ -147,10 +150,10 @@ class PostgresAction:
         self._preempted.wait(seconds)
 
     def _runs(self) -> bool:
-        return self._server.processes.postmaster() is not None
+        return self._server.processes.identify() is not None
 
     def _nothing_runs(self) -> bool:
-        return not self._runs() and not self._server.processes.running()
+        return not self._runs() and not self._server.processes.all()
 
     def start_standby(self) -> None:
         """Configure PGDATA to stream from the peer, and start PostgreSQL."""
@@ -214,7 +217,7 @@ class PostgresAction:
 
     def enable_sync(self) -> None:
         """Turn synchronous replication on, and verify that it is in effect."""
-        names, postmaster = standby_names(self._settings.peer), self._server.processes.postmaster()
+        names, postmaster = standby_names(self._settings.peer), self._server.processes.identify()
         if postmaster is None:
             raise PghaError("PostgreSQL is not running.")
         with self._server.session() as session:
@@ -225,10 +228,10 @@ class PostgresAction:
         self._server.checkpoint()
         self._set(names)
         with self._server.session() as session:
-            self._await_checkpointer(session)
+            force_reload(session, self._check_preempted)
             position = int(session.ask(POSITION)[0][0])
         self._check_preempted()
-        if self._server.processes.postmaster() != postmaster:
+        if self._server.processes.identify() != postmaster:
             raise PghaError("PostgreSQL was restarted meanwhile.")
         self._server.sync_proof.proven(SyncProof(postmaster, names, position), self._preempted)
 
@@ -250,16 +253,6 @@ class PostgresAction:
         # other processes to reload.
         self._until(lambda: self._shows(names), QUICK_SECONDS, "PostgreSQL has reloaded its configuration")
 
-    def _await_checkpointer(self, session: SqlSession) -> None:
-        """Make sure that commits wait from now on, which the setting alone does not prove.
-
-        It is the checkpointer that makes backends wait. It may have been about to start a checkpoint when the reload
-        signal arrived, but it has reloaded before it starts a second one.
-        """
-        for _number in range(2):
-            self._check_preempted()
-            session.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
-
     def _shows(self, names: str) -> bool:
         with self._server.session() as session:
             return bool(session.ask(NAMES)[0][0] == names)
@@ -275,38 +268,33 @@ class PostgresAction:
         In strict mode synchronous replication is turned on first, so that it never acknowledges a commit alone.
         """
         names = standby_names(self._settings.peer) if self._settings.strict else ""
-        slot = (self._settings.peer_slot, self._settings.peer_slot)
         self._server.sync_proof.forget()
         if not self._runs():
             self.start_standby()
-        self._until(self._accepts_connections, OPEN_SECONDS, "PostgreSQL accepts connections", PROMOTE_RETRY_SECONDS)
-        self._check_preempted()
-        # Create the slot first: an agent that died in between would leave a primary that the peer cannot stream from.
-        with contextlib.suppress(PghaError), self._server.session() as session:
-            session.ask(SLOT, slot)
-        with self._server.session() as session:
+        with contextlib.closing(Link(self._server.connect, QUERY_SECONDS)) as session:
+
+            def answers() -> bool:
+                with contextlib.suppress(PghaError):
+                    return bool(session.ask(RECOVERING))
+                return False
+
+            self._until(answers, OPEN_SECONDS, "PostgreSQL accepts connections", CONNECT_RETRY_SECONDS)
+            self._check_preempted()
+            # Before the promotion, whose checkpoint is past the point from which the peer needs WAL.
+            with contextlib.suppress(PghaError):
+                slots.create(session, [self._settings.peer_slot])
             recovering = session.ask(RECOVERING)[0][0]
             if recovering and session.ask(NAMES)[0][0] != names:
                 self._set(names)
             if recovering and names:
-                self._await_checkpointer(session)
+                force_reload(session, self._check_preempted)
 
             def promoted() -> bool:
                 if not session.ask(RECOVERING)[0][0]:
                     return True
-                # Repeat the request: one that arrives while recovery retries the lost primary is only seen after a
-                # sleep.
                 with contextlib.suppress(PghaError):
-                    if session.ask(PROMOTE)[0][1]:
-                        self._server.run_helper("way")
+                    promotion.request(session, lambda: self._server.run_helper("way"))
                 return False
 
-            self._until(promoted, PROMOTE_SECONDS, "this node is promoted")
-            session.ask(SLOT, slot)
-
-    def _accepts_connections(self) -> bool:
-        try:
-            with self._server.session():
-                return True
-        except PghaError:
-            return False
+            self._until(promoted, PROMOTE_SECONDS, "this node is promoted", PROMOTE_RETRY_SECONDS)
+            slots.create(session, [self._settings.peer_slot])

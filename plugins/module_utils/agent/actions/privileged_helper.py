@@ -6,7 +6,7 @@
 It runs as root through sudo (``pgha-agent-hand``, role ``failover_agent``) and takes nothing but the verb. All
 parameters come from root-owned files, never from the caller. Operations on PostgreSQL run as its user.
 
-- ``control``: print the control data of a stopped PostgreSQL as JSON.
+- ``control``: print the control data of a stopped PostgreSQL as JSON. With ``wait``, when a line of input arrives.
 - ``follow``: configure a stopped PostgreSQL to stream from the peer.
 - ``kill``: kill every process that works in the data directory.
 - ``way``: terminate the queries that block a promotion.
@@ -23,11 +23,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
-import pwd
 import random
-import shutil
-import signal
 import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -37,21 +33,24 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...common.runner import Runner, run
-from ...common.wait import wait_until
+from ...common.system.users import OWNER, become
 from ...fencing import gateway as fencing
 from ...fencing.check import addressed
 from ...fencing.race import OFF_FACTOR
 from ...postgres import pgdata, shutdown
 from ...postgres.config import auto_conf
 from ...postgres.gateway import Session
+from ...postgres.local import slots
+from ...postgres.local.processes import Processes
+from ...postgres.local.promotion import TERMINATE_BLOCKERS
+from ...postgres.local.startup import prepare_standby
+from ...postgres.local.switchover import senders
+from ...postgres.local.upstream import set_upstream
 from ...postgres.model import State
-from ...postgres.rebuild.pgdata_swap import mark_standby
-from ...postgres.switchover import TERMINATE_BLOCKERS, senders
 
 CONFIG, DEVICES = Path("/etc/pgha/agent.json"), Path("/etc/pgha/fence.json")
 MARKERS = Path("/run")
 """Holds a file for each fence device that has stopped a running VM, until that VM is powered on."""
-OWNER = "postgres"
 CLEAN_STATES = frozenset({State.PRIMARY_STOPPED, State.STANDBY_STOPPED})
 STANDBY_STATES = frozenset({State.STANDBY, State.STANDBY_STOPPED})
 SWITCH_SECONDS = 40.0
@@ -62,7 +61,6 @@ STATUS_SECONDS = 2.0
 """The timeout of a status query during an outage. A BMC that has lost its own power does not respond."""
 ROUTINE_STATUS_SECONDS = 10.0
 """The timeout of a routine status query."""
-SIGQUIT_SECONDS = 2.0
 END_SECONDS = 10.0
 ARCHIVER_SECONDS = 1.5
 """The archiver's time limit in a switchover. The peer is promoted only after every local process has exited."""
@@ -73,35 +71,11 @@ BEGIN_SECONDS = 30.0
 def follow(config: Mapping[str, Any]) -> None:
     """Configure the data directory as a standby. Refuses while PostgreSQL is running."""
     data = Path(config["data_directory"])
-    if pgdata.in_use(data):
-        raise PghaError("PostgreSQL is running, so it cannot be reconfigured as a standby.", said=str(data))
-    if not pgdata.has_data(data):
-        raise PghaError("The data directory holds no database.", said=str(data), next_step="run rebuild_standby.yml")
-    if pgdata.half_rewound(data) or (pgdata.in_service(data) and not pgdata.record(data).get("in_place", True)):
-        raise PghaError("A rebuild of this node was interrupted.", said=str(data), next_step="run rebuild_standby.yml")
-    upstream = {
-        "primary_conninfo": str(config["conninfo"]),
-        "primary_slot_name": str(config["slot"]),
-        # After a later promotion the node must not wait for a standby that it does not have.
-        "synchronous_standby_names": "",
-        "recovery_target_timeline": "latest",
-    }
-    auto_conf.replace(data, auto_conf.with_upstream(auto_conf.read(data), upstream))
-    (data / "recovery.signal").unlink(missing_ok=True)
-    _drop_slot(data / "pg_replslot" / str(config["peer_slot"]))
-    mark_standby(data)
-
-
-def _drop_slot(slot: Path) -> None:
-    """Drop the peer's slot. Unused on a standby, it would retain WAL until invalidated, and then block a new slot.
-
-    This uses PostgreSQL's own method: at startup it removes a ``.tmp`` directory as the remains of a dropped slot.
-    """
-    leaving = slot.with_name(f"{slot.name}.tmp")
-    if slot.exists():
-        shutil.rmtree(leaving, ignore_errors=True)
-        slot.rename(leaving)
-    shutil.rmtree(leaving, ignore_errors=True)
+    prepare_standby(data)
+    # After a later promotion the node must not wait for a standby that it does not have.
+    rest = auto_conf.assigned(auto_conf.read(data), {"synchronous_standby_names": ""})
+    set_upstream(data / auto_conf.NAME, str(config["conninfo"]), str(config["slot"]), rest, 0o600)
+    slots.drop_while_stopped(data, str(config["peer_slot"]))
 
 
 def control(config: Mapping[str, Any], runner: Runner = run) -> dict[str, Any]:
@@ -123,15 +97,8 @@ def control(config: Mapping[str, Any], runner: Runner = run) -> dict[str, Any]:
 
 def kill(config: Mapping[str, Any]) -> None:
     """Kill the processes that work in the data directory: SIGQUIT first, then SIGKILL."""
-    data = Path(config["data_directory"])
-    for number, seconds in ((signal.SIGQUIT, SIGQUIT_SECONDS), (signal.SIGKILL, END_SECONDS)):
-        for pid in pgdata.processes(data):
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, number)
-        with contextlib.suppress(PghaError):
-            wait_until(lambda: not pgdata.processes(data), time.monotonic() + seconds, "they have exited", 0.02)
-            return
-    raise PghaError("PostgreSQL processes could not be killed.", said=str(pgdata.processes(data)))
+    if not (processes := Processes(Path(config["data_directory"]))).kill():
+        raise PghaError("PostgreSQL processes could not be killed.", said=str(processes.all()))
 
 
 def terminate_blockers(config: Mapping[str, Any]) -> None:
@@ -280,16 +247,6 @@ def _power(device: FenceDevice, runner: Runner, seconds: float) -> str:
     return ""
 
 
-def become(user: str) -> None:
-    """Drop privileges to this user permanently."""
-    entry = pwd.getpwnam(user)
-    os.setgroups(os.getgrouplist(user, entry.pw_gid))
-    os.setgid(entry.pw_gid)
-    os.setuid(entry.pw_uid)
-    os.environ["HOME"] = entry.pw_dir
-    os.chdir("/")
-
-
 def _read(path: Path) -> Any:
     try:
         return json.loads(path.read_text(encoding="utf-8"))
@@ -316,11 +273,11 @@ def run_verb(arguments: Sequence[str]) -> str:
         become(OWNER)
         set_synchronous(config, on=arguments[1] == "on")
         return ""
-    if list(arguments) not in (["control"], ["follow"], ["kill"], ["way"]):
+    if list(arguments) not in (["control"], ["control", "wait"], ["follow"], ["kill"], ["way"]):
         raise PghaError("Unknown verb for pgha-agent-hand.", said=" ".join(arguments))
     become(OWNER)
     if arguments[0] == "control":
-        return json.dumps(control(config))
+        return "" if arguments[1:] and not sys.stdin.readline() else json.dumps(control(config))
     {"follow": follow, "kill": kill, "way": terminate_blockers}[arguments[0]](config)
     return ""
 

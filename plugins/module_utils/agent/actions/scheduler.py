@@ -19,8 +19,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
+from ...runtime.records import Flag
 from ..core.model import Action, Decision, FenceStatus, Observation, Postgres, Snapshot
-from ..state_files import Flag
 
 EXECUTED_ACTIONS = {
     Action.START_PRIMARY,

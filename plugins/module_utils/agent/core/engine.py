@@ -290,8 +290,11 @@ class Engine:
             self._write(record)
 
     def _write(self, record: StateRecord) -> None:
-        self.write_failed = True
-        self._store(record)
+        try:
+            self._store(record)
+        except OSError:
+            self.write_failed = True
+            raise
         self.record, self.write_failed = record, False
 
     def _revoke_takeover(self) -> None:

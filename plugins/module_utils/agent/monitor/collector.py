@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from ..core.model import Observation, Snapshot
+from ..core.model import Observation, Postgres, Snapshot
 from .postgres_monitor import NOT_POLLED, PostgresMonitor
 from .probes import Probes
 
@@ -42,11 +42,13 @@ class StateCollector:
     def start(self, wake: Callable[[], None]) -> None:
         """Start polling PostgreSQL. Network probes are started by each snapshot, when they are due."""
         self._wake = wake
-        self.monitor.start()
+        for worker in self.monitor.workers:
+            worker.start()
 
     def close(self) -> None:
         """Stop polling."""
-        self.monitor.stop()
+        for worker in self.monitor.workers:
+            worker.stop()
         self.probes.stop()
 
     def vrrp_changed(self, instance: str, state: str) -> None:
@@ -61,6 +63,11 @@ class StateCollector:
         if last is not None:
             self._last_heartbeat_at = self._clock() - last.silent_for
             self.probes.missed_by_peer = last.peer_state is not None and last.peer_state.clients_reachable is False
+            peer = last.peer_state if last.fresh and not last.paused else None
+            self.monitor.peer_is_standby = peer is not None and peer.postgres is Postgres.STANDBY
+            if peer is not None and peer.offered:
+                # The handover waits until the last WAL is known to have arrived.
+                self.monitor.poll_now()
         self.probes.run_once()
         local = self.monitor.local
         return Snapshot(

@@ -9,26 +9,31 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
-import threading
+import subprocess
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
-from ...postgres.switchover import SqlSession
+from ...postgres.local import slots
+from ...postgres.local.link import QUERY_SECONDS, Connect
+from ...postgres.local.ping import StartupResponse, ping_socket
+from ...postgres.local.poll import Poller
+from ...postgres.local.processes import ExitWatcher, Postmaster, Processes
+from ...postgres.local.sync_proof import SyncProofHolder
+from ...postgres.local.write_probe import PROBE_QUERY, WriteProbe
 from ...runtime import site_state
+from ...runtime.loop import Worker
 from ..core.model import Postgres, Timing
-from .health_query import HEALTH_QUERY, LocalState, Progress, SyncProofHolder, of_primary, of_standby, row_of
-from .postgres_ping import StartupResponse, ping_socket
-from .processes import ExitWatcher, Postmaster, Processes
-from .sessions import HELPER, HELPER_SECONDS, QUERY_SECONDS, ROLE, Connect, Instance, socket_of
-from .write_probe import WriteProbe
+from .health_query import LocalState, Progress, of_primary, of_standby
+from .sessions import DATABASE, HELPER, HELPER_SECONDS, ROLE, Instance, socket_of
 
+WAITING_HELPER = [*HELPER, "control", "wait"]
 PERIOD_SECONDS = 0.4
-ENDING_SECONDS = 0.02
+ENDING_SECONDS = 0.01
 """The poll interval while the last processes exit, because the peer is waiting to take over."""
 RETRY_SECONDS = 1.0
 """The poll interval after the privileged helper gave no clear result."""
@@ -69,6 +74,7 @@ class PostgresMonitor:
     :param names: the names of this node and of the peer, which is also the peer's application_name.
     :param wake: called when the state has changed.
     :param slow_seconds: for how long a primary may be slow.
+    :ivar peer_is_standby: the peer's PostgreSQL runs as one, and so needs its slot here.
     """
 
     def __init__(
@@ -85,31 +91,43 @@ class PostgresMonitor:
         slow_seconds: float = Timing.slow_write_timeout,
     ) -> None:
         self._instance, self._peer, self._processes, self._sync_proof = instance, names[1], processes, sync_proof
-        self._runner, self._connect, self._wake, self._clock = runner, connect, wake, clock
+        self._runner, self._link, self._wake, self._clock = runner, Poller(connect), wake, clock
         self._write_probe = WriteProbe(
-            names[0], connect, self._is_primary, self.poll_now, slow_seconds=slow_seconds, clock=clock
+            (PROBE_QUERY, names[:1]),
+            functools.partial(connect, DATABASE),
+            self._is_primary,
+            self.poll_now,
+            slow_seconds=slow_seconds,
+            clock=clock,
         )
         self._progress, self._exit_watcher = Progress(), ExitWatcher()
-        self._session: SqlSession | None = None
+        self._helper: subprocess.Popen[str] | None = None
+        self.peer_is_standby = False
         self._stopped: tuple[float, LocalState] | None = None
         self._latest: tuple[float, LocalState] = (clock(), NOT_POLLED)
-        self._stopped_event = threading.Event()
-        self._thread = threading.Thread(target=self._run, name="watch", daemon=True)
-
-    def start(self) -> None:
-        """Start polling."""
-        self._thread.start()
-        self._write_probe.start()
-
-    def stop(self) -> None:
-        """Stop polling."""
-        self._stopped_event.set()
-        self._write_probe.stop()
-        self._exit_watcher.wake()
+        self._worker = Worker("watch", self.run_once, self._exit_watcher.handles)
+        self.workers = (self._worker, self._write_probe.worker)
 
     def poll_now(self) -> None:
         """Poll immediately, because an action has changed PostgreSQL."""
-        self._exit_watcher.wake()
+        self._worker.wake()
+
+    def expect_shutdown(self) -> None:
+        """Start the privileged helper that will read the control data, so that clients do not wait for its start."""
+        if self._helper is None:
+            with contextlib.suppress(OSError):
+                pipe = subprocess.PIPE
+                self._helper = subprocess.Popen(WAITING_HELPER, stdin=pipe, stdout=pipe, text=True)
+
+    def _control_data(self) -> str:
+        helper, self._helper = self._helper, None
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            if helper and (text := helper.communicate("\n", HELPER_SECONDS)[0].strip()):
+                return text
+        done = self._runner([*HELPER, "control"], timeout=HELPER_SECONDS)
+        if done.rc != 0:
+            raise PghaError("The control data cannot be read.", said=done.stderr or done.stdout)
+        return done.stdout
 
     @property
     def local(self) -> LocalState:
@@ -125,13 +143,9 @@ class PostgresMonitor:
     def _is_primary(self) -> bool:
         return self._latest[1].postgres is Postgres.PRIMARY
 
-    def _run(self) -> None:
-        while not self._stopped_event.is_set():
-            self._exit_watcher.wait(self.run_once())
-
     def run_once(self) -> float:
         """Poll once, and return the seconds until the next poll."""
-        postmaster, pause = self._postmaster(), PERIOD_SECONDS
+        postmaster, pause = self._exit_watcher.postmaster(self._processes), PERIOD_SECONDS
         try:
             local, pause = (self._running(postmaster), PERIOD_SECONDS) if postmaster else self._not_running()
         except (PghaError, OSError, ValueError, KeyError, TypeError) as error:
@@ -142,60 +156,31 @@ class PostgresMonitor:
             self._wake()
         return pause
 
-    def _postmaster(self) -> Postmaster | None:
-        """Return the postmaster. While the watched one is alive, there cannot be another."""
-        living = self._exit_watcher.living
-        if living is not None:
-            return living
-        found = self._processes.postmaster()
-        self._exit_watcher.follow(found)
-        if found is not None and self._processes.postmaster() != found:
-            # It exited meanwhile, and the watched process may be another one that reused its PID.
-            self._exit_watcher.follow(None)
-        return found
-
     def _running(self, postmaster: Postmaster) -> LocalState:
         self._stopped = None
-        if self._session is None and site_state.read().phase.unmanaged:
+        if self._link.session is None and site_state.read().phase.unmanaged:
             # The data of a foreign source has no role for the agent, and each attempt would be logged.
             return LocalState(Postgres.STARTING, problem="this node belongs to a standby cluster")
         try:
-            values = self._ask()
+            row = self._link.poll()
         except PghaError as silent:
             message = silent.said or silent.message
             return of_startup_response(
                 ping_socket(socket_of(self._instance), ROLE, "postgres", QUERY_SECONDS / 2), message
             )
-        row, now = row_of(values), self._clock()
+        now = self._clock()
         if row.recovering:
             return of_standby(row, self._progress, now)
+        if self.peer_is_standby:
+            with contextlib.suppress(PghaError):
+                slots.create(self._link, [self._instance.peer_slot], row.slots)
         result = self._write_probe.last
-        local = of_primary(row, postmaster, self._sync_proof.proof, self._progress, now)
+        local = of_primary(row, postmaster, self._sync_proof.proof, self._progress, now, peer=self._peer)
         return replace(local, healthy=result.works, problem=result.message, slow=result.slow)
 
-    def _ask(self) -> Any:
-        """Run the health query. If the session was closed, reconnect and retry once."""
-        fresh = self._session is None
-        try:
-            if self._session is None:
-                self._session = self._connect()
-            return self._session.ask(HEALTH_QUERY, (self._peer,), seconds=QUERY_SECONDS)[0]
-        except PghaError as failed:
-            self._drop()
-            # An error without a driver cause is a timeout, and a server that hangs is not queried twice.
-            if fresh or failed.__cause__ is None:
-                raise
-        return self._ask()
-
-    def _drop(self) -> None:
-        if self._session is not None:
-            with contextlib.suppress(Exception):
-                self._session.close()
-        self._session = None
-
     def _not_running(self) -> tuple[LocalState, float]:
-        self._drop()
-        if self._processes.running():
+        self._link.close()
+        if self._processes.all():
             self._stopped = None
             left = LocalState(
                 Postgres.UNKNOWN, healthy=False, problem="the postmaster has exited, its children have not"
@@ -203,10 +188,7 @@ class PostgresMonitor:
             return left, ENDING_SECONDS
         if self._stopped is not None and self._clock() - self._stopped[0] < CONTROL_DATA_SECONDS:
             return self._stopped[1], PERIOD_SECONDS
-        done = self._runner([*HELPER, "control"], timeout=HELPER_SECONDS)
-        if done.rc != 0:
-            raise PghaError("The control data cannot be read.", said=done.stderr or done.stdout)
-        local = of_control(done.stdout)
+        local = of_control(self._control_data())
         if local.postgres is not Postgres.STOPPED:
             return local, RETRY_SECONDS
         self._stopped = (self._clock(), local)

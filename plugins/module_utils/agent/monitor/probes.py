@@ -18,8 +18,8 @@ from typing import Protocol
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
+from ...postgres.local.ping import Answer, ping_tcp
 from ..core.model import Witness
-from .postgres_ping import Answer, ping_tcp
 from .sessions import HELPER
 
 Endpoint = tuple[str, int]

@@ -17,7 +17,7 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from ..state_files import write
+from ...runtime.records import write
 
 FIFO = "vrrp"
 LAST = "vrrp."

@@ -13,7 +13,6 @@ from __future__ import annotations
 import contextlib
 import json
 import math
-import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor, as_completed
@@ -23,8 +22,8 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...etcd.gateway import Gateway, Value
-from ...runtime.records import read_object, typed_like
-from .. import state_files
+from ...runtime.loop import Worker
+from ...runtime.records import read_object, typed_like, write
 from ..core import arbitration
 from ..core.arbitration import Entry, Key, Outcome, Reply, Request, Seen
 from ..core.protocol import sign, verify
@@ -49,47 +48,46 @@ class EtcdClient:
         self._reads: dict[str, Future[tuple[str, Entry]]] = {}
         self._serving = dict.fromkeys(gateway.members, False)
         self._asked: tuple[Request, bool] | None = None
-        self._changed, self._stopped = threading.Event(), False
+        self._wake: Callable[[], None] = lambda: None
+        self._worker = Worker("etcd", self._step)
         self._wrote_at = -math.inf
         self._problem = "It has not answered yet."
         self.reply: Reply | None = None
 
     def start(self, wake: Callable[[], None]) -> None:
         """Start the thread. It calls ``wake`` when the reply has changed."""
-        threading.Thread(target=self._run, args=(wake,), name="etcd", daemon=True).start()
+        self._wake = wake
+        self._worker.start()
 
     def close(self) -> None:
         """Stop asking."""
-        self._stopped = True
-        self._changed.set()
+        self._worker.stop()
 
     def ask(self, request: Request, *, urgent: bool) -> None:
         """Set the request. It is ``urgent`` while the peer is silent or has lost its state."""
         if self._asked != (request, urgent):
             self._asked = (request, urgent)
-            self._changed.set()
+            self._worker.wake()
 
     def facts(self) -> dict[str, Any]:
         """Return which members have a quorum, and why the key could not decide now, if that is so."""
         return {"members": dict(self._serving), "problem": self._problem}
 
-    def _run(self, wake: Callable[[], None]) -> None:
-        self._changed.wait()
-        while not self._stopped and self._asked is not None:
-            self._changed.clear()
-            (request, urgent), before = self._asked, self.reply
-            self.reply = self.execute(request, in_contact=not urgent)
-            if self.reply != before:
-                wake()
-            # Only now: a failover must not wait for this disk. And a full one must not disable it.
-            with contextlib.suppress(OSError):
-                if isinstance(self._seen, Seen) and self._seen != self._saved:
-                    state_files.write(self._memory, json.dumps(asdict(self._seen)))
-                    self._saved = self._seen
-            if self.reply.outcome is Outcome.UNKNOWN:
-                self._changed.wait(RETRY_SECONDS if urgent else URGENT_SECONDS)
-            else:
-                self._changed.wait(URGENT_SECONDS if urgent else ROUTINE_SECONDS)
+    def _step(self) -> float:
+        if self._asked is None:
+            return math.inf
+        (request, urgent), before = self._asked, self.reply
+        self.reply = self.execute(request, in_contact=not urgent)
+        if self.reply != before:
+            self._wake()
+        # Only now: a failover must not wait for this disk. And a full one must not disable it.
+        with contextlib.suppress(OSError):
+            if isinstance(self._seen, Seen) and self._seen != self._saved:
+                write(self._memory, json.dumps(asdict(self._seen)))
+                self._saved = self._seen
+        if self.reply.outcome is Outcome.UNKNOWN:
+            return RETRY_SECONDS if urgent else URGENT_SECONDS
+        return URGENT_SECONDS if urgent else ROUTINE_SECONDS
 
     def _read(self, member: str) -> tuple[str, Entry]:
         try:

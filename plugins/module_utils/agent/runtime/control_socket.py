@@ -14,8 +14,8 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import os
-import selectors
 import shutil
 import socket
 import struct
@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
+from ...runtime.loop import READ, WRITE
 
 NAME = "control"
 MODE = 0o660
@@ -88,30 +89,36 @@ class ControlSocket:
             self._clients[opened] = Client(opened, user, now + CLIENT_TIMEOUT_SECONDS)
             fresh.append(opened)
 
-    def serve(self, opened: socket.socket) -> int:
-        """Read a request or write its response. Return the selector event to wait for next, or 0 when done."""
+    def serve(self, opened: socket.socket, *, busy: bool = False) -> int:
+        """Read a request or write its response. Return the event to wait for next, or 0 when done.
+
+        :param busy: a decision waits for its record, so a request for a change is put off.
+        """
         client = self._clients[opened]
         try:
-            return self._write(client) if client.answer else self._read(client)
+            return self._write(client) if client.answer else self._read(client, busy)
         except BlockingIOError:
-            return selectors.EVENT_WRITE if client.answer else selectors.EVENT_READ
+            return WRITE if client.answer else READ
         except OSError:
             return 0
 
-    def _read(self, client: Client) -> int:
-        received = client.socket.recv(MAX_REQUEST_BYTES)
+    def _read(self, client: Client, busy: bool) -> int:
+        received = b"" if b"\n" in client.received else client.socket.recv(MAX_REQUEST_BYTES)
         client.received += received
         if b"\n" in client.received:
-            client.answer = json.dumps(self._answer(client)).encode() + b"\n"
+            if (answer := self._answer(client, busy)) is None:
+                client.until = math.inf
+                return WRITE
+            client.answer = json.dumps(answer).encode() + b"\n"
             return self._write(client)
-        return selectors.EVENT_READ if received and len(client.received) < MAX_REQUEST_BYTES else 0
+        return READ if received and len(client.received) < MAX_REQUEST_BYTES else 0
 
     def _write(self, client: Client) -> int:
         sent = client.socket.send(client.answer)
         client.answer = client.answer[sent:]
-        return selectors.EVENT_WRITE if client.answer else 0
+        return WRITE if client.answer else 0
 
-    def _answer(self, client: Client) -> Answer:
+    def _answer(self, client: Client, busy: bool) -> Answer | None:
         try:
             request = json.loads(client.received.split(b"\n", 1)[0])
             verb = str(request["verb"])
@@ -123,7 +130,7 @@ class ControlSocket:
             return {"refused": f"Unknown verb {verb!r}."}
         if client.user not in (0, os.geteuid()):
             return {"refused": f"Only root and the user pgha-agent may run {verb}.", "denied": True}
-        return self._execute(self._write_verbs[verb], request)
+        return None if busy else self._execute(self._write_verbs[verb], request)
 
     def _execute(self, verb: Verb, request: dict[str, Any]) -> Answer:
         try:

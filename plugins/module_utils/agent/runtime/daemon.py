@@ -15,22 +15,23 @@ from pathlib import Path
 
 from ...common.runner import Runner
 from ...common.runner import run as run_command
+from ...common.system.vips import InterfaceVips
 from ...common.unknown import Unknown
+from ...postgres.local.processes import Processes, require_visible_processes
+from ...postgres.local.sync_proof import SyncProofHolder
 from ...runtime.sd_notify import SystemdNotifier
 from .. import state_files
 from ..actions.executor import ActionExecutor
 from ..actions.hooks import Alerts
 from ..actions.postgres import LocalPostgres
 from ..actions.scheduler import Executor
-from ..actions.vips import InterfaceVips, TrackFiles, VipManager
+from ..actions.vips import TrackFiles, VipManager
 from ..config import Config, load
 from ..core.engine import Engine
 from ..core.model import StateRecord
 from ..monitor.collector import StateCollector
-from ..monitor.health_query import SyncProofHolder
 from ..monitor.postgres_monitor import PostgresMonitor
 from ..monitor.probes import Probes
-from ..monitor.processes import Processes, require_visible_processes
 from ..monitor.sessions import connector, pid_file_of
 from .events import ERROR, INFO, WARNING, EventLog, JournalWriter, format_line
 from .loop import Collector, Service, VipPlacement
@@ -43,7 +44,7 @@ def node_components(
 ) -> tuple[StateCollector, ActionExecutor, VipManager]:
     """Return the components that work on a real node: state collector, action executor and VIP manager."""
     connect, sync_proof = connector(config), SyncProofHolder()
-    processes = Processes(pid_file_of(config), config.unit, config.data_directory)
+    processes = Processes(Path(config.data_directory), config.unit, pid_file_of(config))
     collector = StateCollector(
         lambda wake: PostgresMonitor(
             config,
@@ -66,7 +67,7 @@ def node_components(
         changed=collector.monitor.poll_now,
         start_request=Path(config.run_directory) / "start-request",
     )
-    executor = ActionExecutor(server, collector.probes.peer_responds)
+    executor = ActionExecutor(server, collector.probes.peer_responds, collector.monitor.expect_shutdown)
     addresses = None if config.uses_vrrp else InterfaceVips(config.addresses, config.client_interface_address, runner)
     return collector, executor, VipManager(TrackFiles(config.run_directory), addresses, log_vip_change)
 
@@ -102,13 +103,14 @@ def build(
         boot=boot,
         session=session,
         secret=config.secret.encode(),
-        store=file.store,
+        store=lambda record: service.wait_for(lambda: file.store(record)),
         now=time.monotonic(),
     )
     event_log.log("started", "pgha-agent started", session=session, role=known.role.value, reign=known.term)
-    return Service(
+    service: Service = Service(
         config, engine, collector=collector, executor=executor, vips=vips, event_log=event_log, notifier=notifier
     )
+    return service
 
 
 def run(path: str) -> None:

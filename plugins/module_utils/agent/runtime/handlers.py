@@ -14,6 +14,7 @@ from typing import Any, Protocol
 
 from ...common.errors import PghaError
 from ...runtime import site_state
+from ...runtime.records import Flag
 from ..actions.scheduler import ActionResult, Scheduler
 from ..config import Config
 from ..core.decide import FAILOVER, FAILOVER_PEER_OFF, SWITCHOVER
@@ -21,7 +22,6 @@ from ..core.engine import Engine
 from ..core.model import Action, FenceStatus, Role
 from ..core.state import holds_write_vip
 from ..peer.transport import Transport
-from ..state_files import Flag
 from . import report
 from .events import ERROR, EventLog
 

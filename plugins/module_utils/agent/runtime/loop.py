@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The daemon's main loop around the engine. It blocks only while waiting for the next event.
 
-Monitoring and actions run in their own threads and wake the loop through a pipe. Stopping the daemon changes nothing:
+Monitoring and actions run in their own threads and wake the loop. Stopping the daemon changes nothing:
 PostgreSQL, the VIPs and the state file stay as they are, and the next start resumes from there. So an upgrade of the
 agent causes no failover.
 
@@ -13,8 +13,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import os
-import selectors
+import functools
 import signal
 import socket
 import time
@@ -23,8 +22,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Protocol
 
+from ...runtime.loop import READ, Loop
+from ...runtime.records import Flag
 from ...runtime.sd_notify import SystemdNotifier
-from .. import state_files
 from ..actions.scheduler import Executor, Scheduler
 from ..config import Config
 from ..core.engine import Engine
@@ -38,9 +38,11 @@ from .handlers import Handlers
 
 TICK_SECONDS = 0.3
 """The interval between ticks when idle. A shorter one would cost CPU time permanently."""
-MIN_TICK_SECONDS = 0.01
+MIN_TICK_SECONDS = 0.005
 """The minimum interval between ticks, so that a burst of events cannot load the node."""
 ALIVE_SECONDS = 0.5
+WRITE_SECONDS = 5.0
+"""A write that takes longer than this, and than the failure tolerance, has failed."""
 STOP_DETECTION_SECONDS = 0.7
 HANDOVER_SECONDS = 3.0
 """Shorter than the unit's TimeoutStopSec."""
@@ -109,10 +111,11 @@ class Service:
         )
         self._notifier = notifier or SystemdNotifier({})
         self._transport = Transport(config.listen, config.peers)
-        self._pipe = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+        self._loop = Loop()
+        self.wake = self._loop.wake
         state = Path(config.state_directory)
-        self._scheduler = Scheduler(executor, self.wake, clock, state_files.Flag(state, "power_owed"))
-        self._pause = state_files.Flag(state, "paused")
+        self._scheduler = Scheduler(executor, self.wake, clock, Flag(state, "power_owed", self.wait_for))
+        self._pause = Flag(state, "paused", self.wait_for)
         self._etcd = EtcdClient(config.etcd, config.secret.encode(), state / "etcd.json") if config.etcd else None
         self.handlers = Handlers(
             config,
@@ -128,17 +131,23 @@ class Service:
         run_directory = Path(config.run_directory)
         self._vrrp_fifo = VrrpFifo(run_directory) if config.uses_vrrp else None
         self._control = ControlSocket(run_directory, self.handlers.read_verbs(), self.handlers.write_verbs())
-        self._selector = selectors.DefaultSelector()
         self._soon = self._stopping = self._polled = self._heartbeats_stopped = False
         self._errors: dict[str, str] = {}
         self._ticked_at = self._alive_at = float("-inf")
         self._stop_requested_at = float("inf")
 
-    def wake(self) -> None:
-        """Request an immediate tick. Safe to call from any thread and from a signal handler."""
-        with contextlib.suppress(OSError):
-            # A full pipe wakes the loop too, and after the loop has ended the pipe has no reader.
-            os.write(self._pipe[1], b".")
+    def wait_for(self, write: Callable[[], None]) -> None:
+        """Write to the disk, and answer queries meanwhile. Heartbeats wait, because each acknowledges the peer's last.
+
+        :raises OSError: the write has failed or is late.
+        """
+
+        def late(seconds: float) -> None:
+            self._notifier.alive()
+            if seconds > (limit := max(WRITE_SECONDS, self._notifier.watchdog)):
+                raise TimeoutError(f"the disk has not answered for {limit:g} seconds")
+
+        self._loop.wait_for(write, late)
 
     def stop(self, *_signal: Any) -> None:
         """End the loop after the current iteration."""
@@ -152,15 +161,14 @@ class Service:
 
     def run(self) -> None:
         """Loop until :meth:`stop`."""
-        self._selector.register(self._pipe[0], selectors.EVENT_READ, self._woken)
-        self._selector.register(self._control.listener, selectors.EVENT_READ, self._accept)
+        self._loop.watch(self._control.listener.fileno(), self._accept, always=True)
         try:
             # The control socket is registered first, because a client may connect right after the start.
             self._collector.start(self.wake)
             if self._etcd:
                 self._etcd.start(self.wake)
             if self._vrrp_fifo is not None:
-                self._selector.register(self._vrrp_fifo.pipe, selectors.EVENT_READ, self._read_vrrp_fifo)
+                self._loop.watch(self._vrrp_fifo.pipe, self._read_vrrp_fifo)
                 for instance, state in self._vrrp_fifo.last():
                     self._collector.vrrp_changed(instance, state)
             self._notifier.ready()
@@ -184,9 +192,9 @@ class Service:
     def _iterate(self) -> None:
         now = self._clock()
         for fresh in self._transport.bind(now):
-            self._selector.register(fresh, selectors.EVENT_READ, self._receive)
-        for key, _mask in self._selector.select(max(self._due() - now, 0)):
-            key.data(key.fileobj)
+            self._loop.watch(fresh.fileno(), functools.partial(self._receive, fresh))
+        if self._loop.sleep(self._due() - now):
+            self._soon = True
         now = self._clock()
         for late in self._control.late(now):
             self._drop(late)
@@ -200,13 +208,7 @@ class Service:
         pause = MIN_TICK_SECONDS if self._soon else TICK_SECONDS
         return self._ticked_at + (min(pause, STOP_DETECTION_SECONDS) if self._stopping else pause)
 
-    def _woken(self, _pipe: Any) -> None:
-        with contextlib.suppress(BlockingIOError):
-            while os.read(self._pipe[0], 4096):
-                pass
-        self._soon = True
-
-    def _read_vrrp_fifo(self, _pipe: Any) -> None:
+    def _read_vrrp_fifo(self) -> None:
         if self._vrrp_fifo is not None:
             found = self._vrrp_fifo.read()
             for instance, state in found:
@@ -226,21 +228,22 @@ class Service:
             if self._engine.peer_state is not before:
                 self._soon = self._soon or _significant(self._engine.peer_state) != _significant(before)
 
-    def _accept(self, _listener: Any) -> None:
+    def _accept(self) -> None:
         for opened in self._control.accept(self._clock()):
-            self._selector.register(opened, selectors.EVENT_READ, self._serve)
+            self._loop.watch(opened.fileno(), functools.partial(self._serve, opened), always=True)
 
     def _serve(self, opened: socket.socket) -> None:
         number = self.handlers.changed
-        waits_for = self._control.serve(opened)
+        waits_for = self._control.serve(opened, busy=self._loop.waiting)
         self._soon = self._soon or self.handlers.changed != number
         if waits_for:
-            self._selector.modify(opened, waits_for, self._serve)
+            serve = functools.partial(self._serve, opened)
+            self._loop.watch(opened.fileno(), serve, waits_for, always=waits_for == READ)
         else:
             self._drop(opened)
 
     def _drop(self, opened: socket.socket) -> None:
-        self._selector.unregister(opened)
+        self._loop.forget(opened.fileno())
         self._control.drop(opened)
 
     def _tick(self, now: float) -> None:
@@ -323,7 +326,6 @@ class Service:
             self._vrrp_fifo.close()
         self._transport.close()
         self._notifier.close()
-        self._selector.close()
 
 
 def _significant(peer_state: PeerState | None) -> dict[str, Any] | None:

@@ -35,6 +35,7 @@ NODE_PACKAGES = (
     "daemons",
     "etcd",
     "fencing",
+    "migrations",
     "model",
     "node",
     "ocf",

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Switches the effective user of this process for a moment.
+"""Switches the effective user of this thread for a moment.
 
 This module util is private to the collection.
 """
@@ -9,11 +9,50 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import pwd
+import sysconfig
+import threading
 from collections.abc import Iterator
+from typing import Any
 
 from ..errors import PghaError
+
+_GENERIC, _NUMBERED_LATE = (159, 149, 147), (206, 210, 208)
+SYSTEM_CALLS = {
+    "x86_64": (116, 119, 117), "powerpc64le": (81, 169, 164), "aarch64": _GENERIC, "riscv64": _GENERIC,
+    "arm": _NUMBERED_LATE, "i386": _NUMBERED_LATE, "s390x": _NUMBERED_LATE,
+}  # fmt: skip
+"""The numbers of setgroups, setresgid and setresuid."""
+
+
+class _OneThread:
+    """The system calls themselves. The C library's functions switch all threads, whatever the others are doing."""
+
+    def __init__(self) -> None:
+        import ctypes  # noqa: PLC0415  # too slow for the actions of a failover
+
+        self._ctypes, self._library = ctypes, ctypes.CDLL(None, use_errno=True)
+        if (machine := str(sysconfig.get_config_var("MULTIARCH")).partition("-")[0]) not in SYSTEM_CALLS:
+            raise PghaError(f"The architecture {machine} is not supported.")
+        self._groups, self._gid, self._uid = SYSTEM_CALLS[machine]
+
+    def _call(self, *arguments: object) -> None:
+        if self._library.syscall(*arguments):
+            raise OSError(number := self._ctypes.get_errno(), os.strerror(number))
+
+    def setgroups(self, groups: list[int]) -> None:
+        self._call(self._groups, len(groups), (self._ctypes.c_uint32 * len(groups))(*groups))
+
+    def setegid(self, gid: int) -> None:
+        self._call(self._gid, -1, gid, -1)
+
+    def seteuid(self, uid: int) -> None:
+        self._call(self._uid, -1, uid, -1)
+
+
+_one_thread = functools.cache(_OneThread)
 
 
 @contextlib.contextmanager
@@ -26,13 +65,14 @@ def acting_as(user: str) -> Iterator[None]:
         wanted = pwd.getpwnam(user)
     except KeyError as unknown:
         raise PghaError(f"The user {user} does not exist.", next_step="run the deploy playbook") from unknown
+    calls: Any = os if threading.active_count() == 1 else _one_thread()
     with contextlib.ExitStack() as back:
         if os.geteuid() == 0:
             # The user's other groups are not looked up: that could wait for a directory server.
-            back.callback(os.setgroups, os.getgroups())
-            os.setgroups([])
-            back.callback(os.setegid, os.getegid())
-            os.setegid(wanted.pw_gid)
-        back.callback(os.seteuid, os.geteuid())
-        os.seteuid(wanted.pw_uid)
+            back.callback(calls.setgroups, os.getgroups())
+            calls.setgroups([])
+            back.callback(calls.setegid, os.getegid())
+            calls.setegid(wanted.pw_gid)
+        back.callback(calls.seteuid, os.geteuid())
+        calls.seteuid(wanted.pw_uid)
         yield

@@ -8,11 +8,9 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import multiprocessing
 import os
 import pwd
 from collections.abc import Callable
-from concurrent.futures import ProcessPoolExecutor
 from typing import Any, TypeVar
 
 OWNER = "postgres"
@@ -33,5 +31,8 @@ def become(user: str) -> None:
 
 def as_owner(step: Callable[..., Result], *arguments: Any) -> Result:
     """Run a function in a child process as the owner of the data directory."""
+    import multiprocessing  # noqa: PLC0415  # too slow for the privileged helper of pgha-agent
+    from concurrent.futures import ProcessPoolExecutor  # noqa: PLC0415
+
     with ProcessPoolExecutor(1, multiprocessing.get_context("fork"), become, (OWNER,)) as child:
         return child.submit(step, *arguments).result()

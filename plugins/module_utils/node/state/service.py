@@ -10,30 +10,16 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import Any
 
 from ...common.errors import PghaError
-from ...postgres import pgdata
-from ...postgres.gateway import SUPERUSER, Session
+from ...postgres.gateway import SUPERUSER
+from ...postgres.local.link import QUERY_SECONDS, open_session
+from ...postgres.local.poll import Poller, Row
+from ...postgres.local.processes import Processes
+from ...postgres.model import Lsn
 from ..config import NodeConfig
 from .snapshot import PRIMARY, STANDBY, STARTING, STOPPED, ServiceView
 
-QUERY_SECONDS = 2.0
-PREPARE = """
-PREPARE pgha_state (text[]) AS
-SELECT standby, lsn::text,
-       CASE WHEN standby THEN receiver.received_tli ELSE ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int END,
-       coalesce(receiver.status = 'streaming', false),
-       CASE WHEN receiver.status = 'streaming'
-            THEN greatest(greatest(receiver.latest_end_lsn, receiver.flushed_lsn) - lsn, 0)::bigint END,
-       (SELECT json_agg(json_build_object('name', node, 'state', state, 'sync_state', sync_state,
-                                          'lag_bytes', (greatest(lsn, replay_lsn) - replay_lsn)::bigint))
-        FROM pg_stat_replication JOIN unnest($1) AS node ON lower(node) = lower(application_name)
-        WHERE state IN ('streaming', 'catchup'))
-FROM pg_is_in_recovery() AS standby
-CROSS JOIN LATERAL (SELECT CASE WHEN standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END) AS now (lsn)
-LEFT JOIN pg_stat_wal_receiver AS receiver ON true
-"""
 UNITS = Path("/run/systemd/units")
 
 
@@ -44,38 +30,29 @@ class PostgresProbe:
     """
 
     def __init__(self, config: NodeConfig, owner: str = SUPERUSER) -> None:
-        self._data, self._owner = Path(config.data_directory), owner
-        self._login = config.login(SUPERUSER)
-        self._signal, self._pid_file = str(self._data / "standby.signal"), str(self._data / "postmaster.pid")
-        self._session: Session | None = None
+        data, login = (
+            Path(config.data_directory),
+            {**config.login(SUPERUSER), "owner": owner, "patience": QUERY_SECONDS},
+        )
+        self._signal, self._pid_file = str(data / "standby.signal"), str(data / "postmaster.pid")
+        self.processes = Processes(data)
+        self.link = Poller(lambda: open_session({**login, "application_name": "pgha-observer"}))
+        self.close, self.ask = self.link.close, self.link.ask
 
     def hint(self) -> object:
         """Return a value that changes at a start, a promotion and a stop, without a query."""
-        if self._session is not None:
-            return os.access(self._signal, os.F_OK), self._session.has_pending_input()
+        if self.link.session is not None:
+            return os.access(self._signal, os.F_OK), self.link.has_pending_input()
         return os.access(self._pid_file, os.F_OK)
-
-    def close(self) -> None:
-        """Close the connection; the next query opens another."""
-        if self._session is not None:
-            self._session.close()
-        self._session = None
-
-    def ask(self, statement: str) -> list[Any]:
-        """Run a statement over the connection of the last :meth:`read`."""
-        if self._session is None:
-            raise PghaError("PostgreSQL is not connected.")
-        try:
-            return self._session.ask(statement, seconds=QUERY_SECONDS)
-        except PghaError:
-            self.close()
-            raise
 
     def _without_connection(self) -> str:
         """Return the state of a server that would refuse a connection and log that; else an empty string."""
-        if pgdata.postmaster_pid(self._data) is None:
+        if self.link.session is not None and not self.link.has_pending_input():
+            return ""
+        self.close()
+        if self.processes.postmaster() is None:
             return STOPPED
-        return "" if pgdata.postmaster_status(self._data) in ("ready", "standby") else STARTING
+        return "" if self.processes.status() in ("ready", "standby") else STARTING
 
     def read(self, nodes: list[str]) -> ServiceView:
         """Query the state.
@@ -83,24 +60,28 @@ class PostgresProbe:
         :param nodes: the names of the cluster's nodes, to tell its standbys from other replication clients.
         :raises PghaError: PostgreSQL is running but does not answer.
         """
-        if self._session is not None and self._session.has_pending_input():
-            self.close()
         try:
-            if self._session is None:
-                if state := self._without_connection():
-                    return ServiceView(state)
-                self._session = Session(
-                    owner=self._owner, patience=QUERY_SECONDS, application_name="pgha-observer", **self._login
-                )
-                self._session.ask(PREPARE, seconds=QUERY_SECONDS)
-            rows = self._session.ask("EXECUTE pgha_state(%s)", (nodes,), seconds=QUERY_SECONDS)
+            return ServiceView(state) if (state := self._without_connection()) else _view(self.link.poll(), nodes)
         except PghaError:
-            self.close()
             if state := self._without_connection():
                 return ServiceView(state)
             raise
-        standby, lsn, timeline, streaming, lag, replicas = rows[0]
-        return ServiceView(STANDBY if standby else PRIMARY, timeline, lsn, streaming, lag, replicas or [])
+
+
+def _view(row: Row, nodes: list[str]) -> ServiceView:
+    def lag(ahead: int | None, behind: int | None) -> int | None:
+        return None if ahead is None or behind is None else max(ahead - behind, 0)
+
+    replicas = [
+        {"name": name, "state": one.state, "sync_state": one.sync_state, "lag_bytes": lag(row.position, one.replayed)}
+        for name in nodes
+        if (one := row.senders.get(name.lower())) and one.state in ("streaming", "catchup")
+    ]
+    state, own = (
+        STANDBY if row.recovering else PRIMARY,
+        lag(row.upstream_end or 0, row.position) if row.streaming else None,
+    )
+    return ServiceView(state, row.timeline, str(Lsn(row.position)), row.streaming, own, replicas)
 
 
 class UnitProbe:

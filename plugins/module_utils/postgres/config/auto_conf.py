@@ -46,14 +46,6 @@ def without(text: str, unwanted: Callable[[str], bool]) -> str:
     return "".join(f"{line}\n" for line in text.splitlines() if not unwanted(_name(line)))
 
 
-def with_upstream(text: str, wanted: Mapping[str, str]) -> str:
-    """Return the text with these settings replacing any earlier values.
-
-    Recovery targets are removed too: a standby that stops at one never catches up.
-    """
-    return assigned(without(text, lambda name: name.startswith("recovery_target")), wanted)
-
-
 def assigned(text: str, wanted: Mapping[str, str]) -> str:
     """Return the text of a configuration file with these settings replacing any earlier values."""
     quoted = {name: value.replace("\\", "\\\\").replace("'", "''") for name, value in wanted.items()}

@@ -17,7 +17,8 @@ from typing import Any
 
 from ...common.errors import PghaError
 from .. import gateway, pgdata
-from ..switchover import MAX_FLUSH_LAG_BYTES
+from ..local.processes import Processes
+from ..local.switchover import MAX_FLUSH_LAG_BYTES
 
 POLL_SECONDS = 0.5
 STATE = f"""
@@ -42,7 +43,7 @@ class Progress:
 def _startup_marks(data: Path) -> set[str]:
     """Return the title of the startup process and its open files, which also change while it syncs the data."""
     marks = set()
-    for process in (Path(f"/proc/{pid}") for pid in pgdata.processes(data)):
+    for process in (Path(f"/proc/{pid}") for pid in Processes(data).all()):
         with contextlib.suppress(OSError):
             if ": startup" in (title := (process / "cmdline").read_text(encoding="utf-8", errors="replace")):
                 marks.add(title)

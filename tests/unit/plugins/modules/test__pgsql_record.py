@@ -5,6 +5,7 @@
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.migrations.resource_agent import last_synchronous_standby
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
@@ -47,4 +48,4 @@ def test_before_the_migration_the_former_agent_names_the_last_standby(tmp_path, 
         (tmp_path / "rep_mode.in_force").write_text(f"synchronous_standby_names = '{in_force}'\n")
     if complete:
         (tmp_path / "complete").write_text(f"{complete}\n")
-    assert operator.last_synchronous_standby(tmp_path / "pgsql.json", tmp_path) == expected
+    assert last_synchronous_standby(tmp_path / "pgsql.json", tmp_path) == expected

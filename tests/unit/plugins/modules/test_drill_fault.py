@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRI
 def stall(directory, monkeypatch, state):
     calls = []
     monkeypatch.setattr(drill_fault.pgdata, "postmaster_pid", lambda _data: 41)
-    monkeypatch.setattr(drill_fault.pgdata, "processes", lambda _data: [41, 42])
+    monkeypatch.setattr(drill_fault.Processes, "all", lambda _data: [41, 42])
     (directory / "state.json").write_text(state.as_json())
 
     def runner(argv, **_options):

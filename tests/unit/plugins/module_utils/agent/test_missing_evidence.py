@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.control import 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Action, PeerState, Postgres, Role
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.protocol import PeerSession, sign
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_monitor import of_control
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import Answer, ping_tcp
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.ping import Answer, ping_tcp
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import (
     agents,
     await_status,

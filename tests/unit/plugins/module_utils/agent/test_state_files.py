@@ -12,9 +12,10 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent import state_files
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Role, StateRecord
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag, boot_id, next_session, write
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import boot_id, next_session
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import Flag, write
 
 
 def test_a_record_is_read_as_it_was_written(tmp_path: Path) -> None:

@@ -10,7 +10,6 @@ from collections.abc import Sequence
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.attrd_resync import (
     MARK,
-    Members,
     main,
     purge_removed_nodes,
     step,
@@ -71,18 +70,3 @@ def test_a_removed_node_is_purged(situation: str, nodes: str, listed: str, forgo
 
 def test_the_node_name_is_required() -> None:
     assert main([]) == 2
-
-
-@pytest.mark.parametrize("status", ["left", "joined"])
-def test_a_membership_change_is_detected_immediately(status: str) -> None:
-    """Like corosync-cmapctl, sed buffers what it writes to a pipe."""
-    members = Members(["sh", "-c", f"(echo 'runtime.members.2.status (str) = {status}'; cat) | sed 's/^/modify> /'"])
-    assert members.changed(30)
-    assert not members.changed(0.01)
-    assert members.has_joined_within(3600) is (status == "joined")
-    assert not members.has_joined_within(0)
-
-
-def test_tracking_restarts_after_corosync_exits() -> None:
-    members = Members(["echo", "ended"])
-    assert [members.changed(30) for _time in range(3)] == [True, True, True]

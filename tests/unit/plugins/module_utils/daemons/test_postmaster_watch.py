@@ -5,38 +5,24 @@
 
 from __future__ import annotations
 
+import math
 import os
+import queue
 import subprocess
-import sys
-import threading
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.postmaster_watch import (
-    DiskProbe,
     Watch,
     fail_command,
     main,
-    pid_of,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.disk_probe import DiskProbe
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 SECONDS = 30
-
-
-@pytest.mark.parametrize(
-    ("lock", "owner"),
-    [
-        ("4711\n/var/lib/postgresql\n", 4711),
-        ("4711", 4711),
-        ("-4711\n/data\n", None),
-        ("", None),
-        ("\n", None),
-        ("x", None),
-    ],
-)
-def test_pid_file_parsing(lock: str, owner: int | None) -> None:
-    assert pid_of(lock) == owner
 
 
 @pytest.fixture
@@ -49,72 +35,46 @@ def data(tmp_path: Path) -> Path:
 @pytest.fixture
 def server(data: Path) -> Iterator[subprocess.Popen[bytes]]:
     """A process that runs in the data directory and owns postmaster.pid, like a postmaster."""
-    process = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(600)"], cwd=data)
+    data.with_name("postgres").symlink_to("/bin/sleep")
+    process = subprocess.Popen([data.with_name("postgres"), "600"], cwd=data)
+    wait_until(Processes(data).all, SECONDS, "it runs")
     (data / "postmaster.pid").write_text(f"{process.pid}\n{data}\n")
     yield process
     process.kill()
     process.wait(SECONDS)
 
 
-def no_report(pid: int) -> None:
-    pytest.fail(f"process {pid} was reported")
-
-
-class Watching(threading.Thread):
-    """Runs one watch cycle in the background, because it lasts as long as the process."""
-
-    def __init__(self, data: Path) -> None:
-        super().__init__(daemon=True)
-        self.reports: list[int] = []
-        self.found: bool | None = None
-        self._watch = Watch(data, self.reports.append)
-        self.start()
-
-    def run(self) -> None:
-        self.found = self._watch.once()
-
-    def ended(self) -> bool | None:
-        self.join(SECONDS)
-        assert not self.is_alive(), "the watch did not notice the exit"
-        return self.found
-
-
-def test_a_crash_is_reported(data: Path, server: subprocess.Popen[bytes]) -> None:
-    watching = Watching(data)
-    watching.join(0.5)
-    assert watching.is_alive()
+def test_a_crash_is_reported(data, server) -> None:
+    reports = queue.SimpleQueue()
+    watch = Watch(lambda: data, reports.put)
+    assert watch.step() == math.inf
+    watch.workers[0].start()
     server.kill()
-    assert watching.ended() is True
-    assert watching.reports == [server.pid]
+    assert reports.get(timeout=SECONDS) == f"PostgreSQL (process {server.pid}) died"
+    watch.workers[0].stop()
 
 
 @pytest.mark.parametrize("lock", [None, "1\n", ""], ids=["removed", "another PID", "empty"])
-def test_a_clean_shutdown_is_not_reported(data: Path, server: subprocess.Popen[bytes], lock: str | None) -> None:
-    watching = Watching(data)
-    watching.join(0.5)
-    assert watching.is_alive()
+def test_a_clean_shutdown_is_not_reported(data, server, lock) -> None:
+    watch = Watch(lambda: data, pytest.fail)
+    assert watch.step() == math.inf
     if lock is None:
         (data / "postmaster.pid").unlink()
     else:
         (data / "postmaster.pid").write_text(lock)
     server.kill()
-    assert watching.ended() is True
-    assert watching.reports == []
+    server.wait()
+    assert watch.step() < math.inf
 
 
-def test_a_stale_pid_file_is_ignored(data: Path, server: subprocess.Popen[bytes]) -> None:
-    """Its PID may belong to another program by now, whose exit is irrelevant."""
+def test_only_the_postmaster_of_the_directory_is_watched(data, server) -> None:
+    """A stale PID may belong to another program by now, and a single-user backend writes a negative one."""
     other = data.with_name("other")
+    assert Watch(lambda: other, pytest.fail).step() < math.inf
     other.mkdir()
-    (other / "postmaster.pid").write_text(f"{server.pid}\n")
-    assert Watch(other, no_report).once() is False
-    (other / "postmaster.pid").write_text("999999999\n")
-    assert Watch(other, no_report).once() is False
-
-
-def test_nothing_is_watched_without_data_or_postmaster(tmp_path: Path, data: Path) -> None:
-    assert Watch(data, no_report).once() is False
-    assert Watch(tmp_path / "none", no_report).once() is False
+    for directory, pid in ((other, server.pid), (other, 999999999), (data, -server.pid), (data, "x")):
+        (directory / "postmaster.pid").write_text(f"{pid}\n")
+        assert Watch(directory.absolute, pytest.fail).step() < math.inf
 
 
 def test_the_failure_command() -> None:

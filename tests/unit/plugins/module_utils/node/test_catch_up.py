@@ -20,6 +20,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users i
 from ansible_collections.pgha.cluster.plugins.module_utils.node import catch_up
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import History, Lsn, TimelineSwitch
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import standby
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.plan import Source
@@ -167,14 +168,14 @@ class Promoting(ArchivedWal):
 def test_a_promotion_does_not_wait_for_the_repository_and_ends_the_run(primary):
     node = absent_standby(primary)
     busy.follow(node, primary)
-    wait_until(lambda: pgdata.postmaster_status(node.data) == "ready", 30, "it is consistent")
+    wait_until(lambda: Processes(node.data).status() == "ready", 30, "it is consistent")
     assert as_owner(service(node, primary, archive=Promoting(ARCHIVE.tool, node.login)).run) == 0
 
 
 def test_no_more_is_fetched_than_the_replay_and_the_disk_allow(primary, monkeypatch):
     node = absent_standby(primary)
     busy.follow(node, primary)
-    wait_until(lambda: pgdata.postmaster_status(node.data) == "ready", 30, "it is consistent")
+    wait_until(lambda: Processes(node.data).status() == "ready", 30, "it is consistent")
     with monkeypatch.context() as patch, pytest.raises(PghaError, match="Not enough disk space"):
         patch.setattr(wal_supply, "spare_bytes", lambda _directory: 0)
         as_owner(service(node, primary).run)

@@ -23,10 +23,18 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Mo
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.resource_agent import Resource
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Instance, Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import WriteResult
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 NAMES = ("n1", "n2")
+
+
+class SteppedGuard(Guard):
+    def step(self):
+        super().step()
+        for worker in self.workers:
+            worker.step()
 
 
 class Pair:
@@ -100,7 +108,7 @@ class Pair:
         return answer
 
     def guard(self, name):
-        return Guard(self.settings[name], self.tools(name), lambda: time.monotonic() + self.skipped)
+        return SteppedGuard(self.settings[name], self.tools(name), lambda: time.monotonic() + self.skipped)
 
     def record_file(self, name):
         return Path(self.settings[name].record_directory, "record.json")
@@ -129,7 +137,7 @@ class Pair:
             listener.listen()
             client.connect(listener.getsockname())
             client.sendall(b"promote\n")
-            self.guards[name].accept(listener)
+            self.guards[name].take_request(listener.accept()[0])
             self.until(lambda: select.select([client], [], [], 0)[0], "it has answered", skipping=skipping)
             return client.recv(200).decode()
 
@@ -270,9 +278,8 @@ def test_a_standby_without_quorum_gives_up_its_admission(pair):
     assert store.token() not in ("", *pair.record("n2").config.admitted.values())
 
 
-def test_a_report_that_the_other_node_has_lost_is_sent_again(pair, monkeypatch):
+def test_a_report_that_the_other_node_has_lost_is_sent_again(pair):
     """When a node rejoins, pacemaker-attrd can overwrite its new report with the old one on the other node."""
-    monkeypatch.setattr(guard, "REPEAT_SECONDS", 1)
     store, old = Store(pair.settings["n2"]), pair.reports["n2"]
     store.renew_token()
     pair.guards["n2"].step()
@@ -286,3 +293,28 @@ def test_a_candidate_fetches_wal_under_a_name_that_no_commit_waits_for(pair):
     assert files.set_upstream(Upstream("n1"))
     assert not files.set_upstream(Upstream("n1"))
     assert "application_name=n2" not in files.recovery.read_text()
+
+
+def test_a_checkpointer_that_is_stopped_has_not_reloaded(pair):
+    monitor = Monitor(pair.settings["n1"], pair.instances["n1"], run)
+    idle = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'CheckpointerMain'"
+    pair.servers["n1"].sql("CHECKPOINT")
+    pid = int(wait_until(lambda: pair.servers["n1"].sql(idle), 30, "it is idle"))
+    os.kill(pid, signal.SIGSTOP)
+    wait_until(lambda: not monitor.checkpointer_has_reloaded(), 10, "it proves nothing")
+    os.kill(pid, signal.SIGCONT)
+    wait_until(monitor.checkpointer_has_reloaded, 10, "it runs again")
+    monitor.close()
+
+
+def test_a_primary_that_answers_queries_but_cannot_commit_fails_its_monitor(pair):
+    probe, hangs = pair.guards["n1"]._node.write_probe, Store(pair.settings["n1"]).hangs
+    assert probe.run_once() == WriteResult(True)
+    pid = int(pair.servers["n1"].sql("SELECT pid FROM pg_stat_activity WHERE query LIKE 'SELECT ''%lo_create%'"))
+    os.kill(pid, signal.SIGSTOP)
+    probe._clock = pair.guards["n1"]._clock
+    probe.worker.start()
+    pair.until(hangs.exists, "it counts as hanging", skipping=30)
+    os.kill(pid, signal.SIGCONT)
+    pair.until(lambda: not hangs.exists(), "it commits again")
+    probe.worker.stop()

@@ -4,14 +4,15 @@
 """What pgha-guard concludes from polls over time."""
 
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Quorum
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Row
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.progress import FAR_BEHIND_BYTES, SettingProof, Standbys
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.progress import FAR_BEHIND_BYTES, Standbys
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.poll import Row, WalSender
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SettingProof
 
 WAITS = Quorum(("b",), waits=True)
 
 
 def row(position, setting="", **flushed):
-    return Row(False, setting, True, position, senders={name: (1, one) for name, one in flushed.items()})
+    return Row(False, setting, True, position, senders={name: WalSender(1, one) for name, one in flushed.items()})
 
 
 def test_commits_count_as_waiting_only_after_the_checkpointer_has_reloaded():

@@ -19,9 +19,10 @@ from ansible_collections.pgha.cluster.plugins.module_utils.model.manager import 
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import conf_files, entry, metadata, operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Data, Quorum, Record
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.shutdown import text_of
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks import pacemaker_cib
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
@@ -77,7 +78,9 @@ class Node:
 
     @contextlib.contextmanager
     def guard(self):
-        with subprocess.Popen([self.work / "guard", "serve", self.work / "json"], env=self.environment) as process:
+        # Corosync's socket belongs to a network namespace.
+        argv = ["unshare", "--net", self.work / "guard", "serve", self.work / "json"]
+        with subprocess.Popen(argv, env=self.environment) as process:
             try:
                 yield process
             finally:
@@ -99,7 +102,6 @@ def node(tmp_path):
     # The cluster's tools answer as they do while it is stopped, and never reach one that runs on this machine.
     for tool in ("attrd_updater", "cibadmin", "crm_attribute", "crm_master", "crm_resource", "corosync-quorumtool"):
         (tmp_path / tool).write_text("#!/bin/sh\nexit 102\n")
-    (tmp_path / "corosync-cmapctl").write_text("#!/bin/sh\nexec cat\n")
     for program in tmp_path.iterdir():
         program.chmod(0o755)
     with local_postgres("max_connections = 10") as server:
@@ -315,3 +317,26 @@ def test_it_starts_nothing_with_settings_that_are_incomplete_or_of_another_node(
     (node.work / "json").unlink()
     assert "cannot be read" in node.must("start", ERROR)
     assert not Processes(node.server.data).all()
+
+
+def test_a_half_rewound_directory_is_not_started(node):
+    data = node.server.data
+    data.with_name(f"{data.name}.pgha-rewind.json").write_text(json.dumps({"inode": data.stat().st_ino}))
+    assert "was interrupted" in node.must("start", ERROR)
+
+
+def test_the_guard_reports_a_crash(node):
+    (node.work / "crm_resource").write_text(
+        f'#!/bin/sh\necho "$@" >{node.work}/new; mv {node.work}/new {node.work}/said\n'
+    )
+    node.must("start")
+    pid = Processes(node.server.data).postmaster()
+    with node.guard() as guard:
+
+        def watches():
+            return sum(f"Pid:\t{pid}\n" in text_of(one) for one in Path(f"/proc/{guard.pid}/fdinfo").iterdir())
+
+        wait_until(lambda: watches() == 2, 60, "the loop and the crash report watch the postmaster")
+        node.server.kill()
+        wait_until((node.work / "said").exists, 30, "it is reported")
+    assert (node.work / "said").read_text() == "--fail --resource postgresql --node n1\n"

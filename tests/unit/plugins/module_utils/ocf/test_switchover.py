@@ -17,11 +17,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import 
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import requests, switchover
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.model import Record
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import maintenance, vips
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
 from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import FakePacemaker, fixture
 
@@ -63,7 +63,11 @@ class Cluster(FakePacemaker):
         self.monitor = (self.monitor or "").replace('maintenance-mode="false"', 'maintenance-mode="true"')
 
     def __call__(self, argv: Any, **more: Any) -> Completed:
-        if argv[0].endswith(("pg_waldump", "ip", "sh")):
+        if "route" in argv:
+            return Completed(0, '[{"dst": "10.0.0.0/24", "dev": "fake0"}]', "")
+        if "-oneline" in argv and "inet" not in self.printed:
+            return Completed(0, "", "")
+        if argv[0].endswith(("pg_waldump", "ip")):
             self.calls.append(list(argv))
             return Completed(0, self.printed, "")
         return super().__call__(argv, **more)
@@ -127,7 +131,7 @@ def test_the_vips_do_not_wait_for_the_archiver_but_the_lock_file_does(
     seen: list[tuple[bool, bool]] = []
 
     def pid(_directory: Path) -> int | None:
-        given_up = any(argv[:3] == ["ip", "address", "delete"] for argv in cluster.calls)
+        given_up = any(argv[:3] == ["ip", "addr", "del"] for argv in cluster.calls)
         seen.append((given_up, (options.state_directory / "PGSQL.lock").exists()))
         return 4711 if len(seen) < 4 else None
 
@@ -304,7 +308,7 @@ def test_a_standby_that_loses_the_election_takes_no_vip(options, monkeypatch):
     monkeypatch.setattr(requests, "ask", lambda *_given: "another node has been promoted in the meantime")
     with pytest.raises(PghaError, match="Not promoted: another node"):
         switchover.run_candidate(options, cluster)
-    assert not [argv for argv in cluster.calls if argv[0] in ("sh", "ip")]
+    assert not [argv for argv in cluster.calls if argv[:3] == ["ip", "addr", "add"]]
 
 
 @pytest.mark.parametrize("side", [switchover.run_old_primary, switchover.run_candidate])

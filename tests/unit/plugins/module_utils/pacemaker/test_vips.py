@@ -1,57 +1,48 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adding and removing VIPs during a switchover."""
+"""The VIPs of a switchover, in a network namespace of their own."""
 
-from __future__ import annotations
-
-from collections.abc import Mapping, Sequence
+import os
+import subprocess
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.vips import Vip, acquire, interfaces, release
+from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import run
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system import vips
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.vips import Vip, interfaces, move, routes
+
+ADDRESSES = [Vip("write", "192.0.2.100", 24), Vip("read", "2001:db8::100", 64)]
+SET_UP = """
+ip link add one type veth peer name two; ip link set one up; ip link set two up
+ip address add 192.0.2.1/24 dev one; ip address add 192.0.0.1/16 dev two; ip address add 2001:db8::1/64 dev two nodad
+ip route add default via 192.0.0.2; echo; exec cat
+"""
 
 
-class Network:
-    """A fake IPaddr2 and ``ip``."""
-
-    def __init__(self, rc: int = 0) -> None:
-        self.rc = rc
-        self.seen: list[str] = []
-        self.preferred: set[str | None] = set()
-
-    def __call__(
-        self, argv: Sequence[str], *, timeout: float, stdin: str | None = None, env: Mapping[str, str] | None = None
-    ) -> Completed:
-        self.preferred |= {env.get("OCF_RESKEY_preferred_lft")} if env else set()
-        given = f" {env['OCF_RESKEY_ip']}/{env['OCF_RESKEY_cidr_netmask']}" if env else ""
-        words = argv[3:] if argv[0] == "sh" else argv
-        self.seen.append(" ".join([words[0].rpartition("/")[2], *words[1:]]) + given)
-        shown = "2: eth1    inet 10.0.0.100/24 scope global eth1" if argv[-1] == "10.0.0.100" else ""
-        return Completed(self.rc, shown, "no such network")
+@pytest.fixture
+def node(monkeypatch):
+    if os.geteuid() != 0:
+        pytest.skip("NOT RUN: needs root")
+    monkeypatch.setattr(vips, "announce", lambda *_where: None)
+    with subprocess.Popen(
+        ["unshare", "--net", "sh", "-ec", SET_UP], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as holder:
+        assert holder.stdout.readline()
+        yield lambda argv, **more: run(["nsenter", "--net", f"--target={holder.pid}", *argv], **more)
 
 
-ADDRESSES = [Vip("write-address", "10.0.0.100", 24), Vip("replication-address", "10.0.1.100", 25)]
-
-
-def test_vips_are_added_through_ipaddr2() -> None:
-    network = Network()
-    acquire(network, ADDRESSES)
-    assert sorted(network.seen) == ["IPaddr2 start 10.0.0.100/24", "IPaddr2 start 10.0.1.100/25"]
+def test_they_are_added_in_their_networks_and_only_held_ones_are_removed(node):
+    for _repeated in range(2):
+        move(node, ADDRESSES, routes(node, ADDRESSES), take=True)
+    assert interfaces(node, ADDRESSES) == {"192.0.2.100": "one", "2001:db8::100": "two"}
     # Otherwise the new primary would use an IPv6 VIP as its source address.
-    assert network.preferred == {"0"}
+    assert "deprecated" in node(["ip", "address"], timeout=30).stdout
+    for _repeated in range(2):
+        move(node, ADDRESSES, interfaces(node, ADDRESSES), take=False)
+    assert not interfaces(node, ADDRESSES)
 
 
-def test_a_vip_that_cannot_be_added_is_named() -> None:
-    with pytest.raises(PghaError, match=r"10\.0\.0\.100 could not be added"):
-        acquire(Network(1), ADDRESSES)
-
-
-def test_only_held_vips_are_removed() -> None:
-    network = Network()
-    held = interfaces(network, ADDRESSES)
-    assert held == {"10.0.0.100": "eth1"}
-    network.seen.clear()
-    release(network, ADDRESSES, held)
-    assert network.seen == ["ip address delete 10.0.0.100/24 dev eth1"]
+def test_a_vip_outside_the_nodes_networks_is_named(node):
+    with pytest.raises(PghaError, match=r"198\.51\.100\.1"):
+        routes(node, [Vip("write", "198.51.100.1", 24)])

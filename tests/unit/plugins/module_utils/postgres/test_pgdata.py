@@ -101,7 +101,7 @@ def test_a_completely_hidden_process_counts_as_running(data: Path, monkeypatch: 
     (data / "postmaster.pid").write_text("1\n")
     read = Path.read_text
 
-    def hidden(path: Path, encoding: str) -> str:
+    def hidden(path: Path, encoding: str, **_more: str) -> str:
         if path.is_relative_to("/proc"):
             raise PermissionError
         return read(path, encoding=encoding)

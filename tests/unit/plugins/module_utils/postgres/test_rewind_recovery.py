@@ -10,6 +10,7 @@ import signal
 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import State
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.rewind import Rewinder
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
@@ -26,7 +27,7 @@ def test_a_crash_just_after_the_rollback_of_an_unlogged_table_is_recovered():
         os.kill(wal_writer, signal.SIGSTOP)
         server.sql("BEGIN", "CREATE UNLOGGED TABLE probe (at timestamptz)", "SELECT pg_switch_wal()", "ROLLBACK")
         os.kill(wal_writer, signal.SIGKILL)
-        wait_until(lambda: not pgdata.processes(server.data), 30, "PostgreSQL has crashed")
+        wait_until(lambda: not Processes(server.data).all(), 30, "PostgreSQL has crashed")
 
         def as_owner(argv, **_options):
             with server.spawn("/bin/sh", "-c", '"$@" </dev/null', "sh", *argv) as process:

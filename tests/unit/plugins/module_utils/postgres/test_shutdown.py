@@ -20,8 +20,8 @@ import psycopg2.extras
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata, shutdown
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.switchover import OldPrimary, senders
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn, State
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import OldPrimary, senders
 from ansible_collections.pgha.cluster.tests.support.local.postgres import LocalPostgres, local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 

@@ -19,10 +19,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.postgre
     LocalPostgres,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Action, FenceStatus, Postgres, Role
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import SyncProofHolder
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_monitor import WAITING_HELPER
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SyncProofHolder
 
 from tests.support.fakes.server import (
     FakeProcesses,
@@ -161,7 +162,7 @@ def test_sudoers_allows_exactly_the_commands_that_the_agent_runs() -> None:
     stubborn.executor.fence(observed())
     stubborn.executor.power_on()
     stubborn.do(Action.STOP)
-    needed |= set(stubborn.runner.ran)
+    needed |= {*stubborn.runner.ran, " ".join(WAITING_HELPER)}
     assert {command.removeprefix("sudo -n ") for command in needed} == allowed
 
 

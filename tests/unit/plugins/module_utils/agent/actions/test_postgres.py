@@ -15,7 +15,6 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.postgres import (
     NAMES,
     POSITION,
-    PROMOTE,
     RECOVERING,
     RELOAD,
     RESET,
@@ -23,15 +22,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.postgre
     PostgresAction,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
-    SyncProof,
-    SyncProofHolder,
-    standby_names,
-)
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import standby_names
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import SLOT
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.promotion import PROMOTE
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.slots import SLOT
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SyncProof, SyncProofHolder
 
 from tests.support.fakes.server import (
     FakeProcesses,

@@ -28,6 +28,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.privile
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
 
 from tests.support.fakes.server import FakeRunner
 
@@ -125,7 +126,7 @@ def test_control_reports_only_that_a_running_server_runs(
 
 def test_kill_ends_the_processes_in_the_data_directory(config: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
     with subprocess.Popen(["sleep", "60"]) as sleeper:
-        monkeypatch.setattr(pgdata, "processes", lambda _data: [] if sleeper.poll() else [sleeper.pid])
+        monkeypatch.setattr(Processes, "all", lambda _data: [] if sleeper.poll() else [sleeper.pid])
         kill(config)
         assert sleeper.wait(10) != 0
 

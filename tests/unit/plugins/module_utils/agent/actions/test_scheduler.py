@@ -27,7 +27,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     Snapshot,
     StateRecord,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import Flag
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import wait_until
 
 OBSERVATION = Observation(strict=False, fencing=True, boot="b", record=StateRecord(), postgres=Postgres.STOPPED)

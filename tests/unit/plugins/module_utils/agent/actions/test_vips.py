@@ -12,11 +12,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.vips import (
-    InterfaceVips,
     TrackFiles,
     VipManager,
-    advertisement,
-    interface_of,
     track_values,
     vips_to_hold,
     vips_to_keep,
@@ -30,6 +27,12 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.common.system.vips import (
+    InterfaceVips,
+    advertisement,
+    gratuitous_arp,
+    interface_of,
+)
 
 from tests.support.fakes.server import FakeRunner, observed
 
@@ -256,15 +259,15 @@ def test_track_files_are_written_immediately_and_vips_are_added_in_a_thread(tmp_
     vip_manager.update(observed())
     assert (tmp_path / "write").read_text() == "0\n"
     vip_manager.stop()
-    vip_manager._thread.join(10)
-    assert not vip_manager._thread.is_alive()
+    vip_manager.worker.thread.join(10)
+    assert not vip_manager.worker.thread.is_alive()
     assert logged in ([], ["added VIP 10.0.0.20, added VIP 10.0.0.21"])
 
 
-def test_a_new_address_is_announced() -> None:
-    some, runner = addresses()
-    some._announce("10.0.0.20", "eth0")
-    assert runner.ran == [f"arping {method} -c 2 -I eth0 10.0.0.20" for method in ("-U", "-A")]
+def test_the_gratuitous_arp() -> None:
+    request, reply = (packet.hex() for packet in gratuitous_arp("10.0.0.20", "02:00:00:00:00:0a"))
+    assert request == "000108000604000102000000000a0a000014ffffffffffff0a000014"
+    assert reply == "000108000604000202000000000a0a00001402000000000a0a000014"
 
 
 def test_with_etcd_the_vips_are_announced_again_once_the_former_primary_has_given_them_up(tmp_path, monkeypatch):

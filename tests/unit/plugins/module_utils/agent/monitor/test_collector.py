@@ -11,16 +11,13 @@ from pathlib import Path
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.config import config_of
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres, Witness
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.collector import StateCollector
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
-    SyncProof,
-    SyncProofHolder,
-    standby_names,
-)
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import standby_names
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_monitor import PostgresMonitor
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.probes import Probes
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.daemon import node_components
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SyncProof, SyncProofHolder
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import settings
 
 from tests.support.fakes.server import FakeProcesses, FakeRunner, FakeSession, Settings, observed
@@ -94,7 +91,7 @@ def test_the_loop_is_woken_only_after_the_start() -> None:
     harness.collector.start(harness.wake)
     harness.collector.vrrp_changed("watch", "MASTER")
     harness.collector.close()
-    harness.collector.monitor._thread.join(10)
+    harness.collector.monitor.workers[0].thread.join(10)
     assert harness.woken >= 1
 
 

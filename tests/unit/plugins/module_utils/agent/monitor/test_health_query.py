@@ -5,38 +5,35 @@
 
 from __future__ import annotations
 
+import functools
 import threading
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor import health_query
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
     STALL_SECONDS,
     Progress,
-    Row,
-    SyncProof,
-    SyncProofHolder,
-    of_primary,
     of_standby,
-    row_of,
     standby_names,
     sync_active,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.poll import Row, WalSender
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SyncProof, SyncProofHolder
 
 HERE, LATER = Postmaster(100, 5000), Postmaster(100, 9000)
 NAMES = standby_names("n2")
 PROOF = SyncProof(HERE, NAMES, 1000)
 
 
-def primary(**changes: Any) -> Row:
-    values: dict[str, Any] = {"names": NAMES, "position": 1500, "peer_state": "streaming", "peer_sync": "sync"}
-    return Row(recovering=False, **{**values, "peer_flush": 1500, **changes})
+of_primary = functools.partial(health_query.of_primary, peer="N2")
 
 
-def test_a_result_tuple_becomes_a_row() -> None:
-    row = row_of((True, "", None, None, None, None, "streaming", "2026-11-21 10:00:00+00", 7))
-    assert row == Row(True, "", 0, receiver="streaming", arrived="2026-11-21 10:00:00+00", replayed=7)
+def primary(names=NAMES, position=1500, peer_state="streaming", peer_sync="sync", peer_flush=1500) -> Row:
+    senders = {"n2": WalSender(1, peer_flush, peer_state, peer_sync)} if peer_state else {}
+    return Row(False, names, True, position, senders=senders)
 
 
 @pytest.mark.parametrize(
@@ -110,22 +107,21 @@ def test_an_idle_standby_with_all_wal_is_streaming() -> None:
 def test_replication_lag() -> None:
     assert of_primary(primary(peer_flush=1200), HERE, None, Progress(), 0.0).behind == 300
     assert of_primary(primary(peer_flush=None), HERE, None, Progress(), 0.0).behind is None
-    assert of_standby(Row(True, "", 500, replayed=450), Progress(), 0.0).behind == 50
+    assert of_standby(Row(True, "", False, 450, 500), Progress(), 0.0).behind == 50
 
 
 def test_a_standby_is_streaming_while_messages_arrive() -> None:
     progress = Progress()
-    row = Row(True, "", 500, receiver="streaming", arrived="10:00:00")
+    row = Row(True, "", False, 500, streaming=True, arrived="10:00:00")
     assert of_standby(row, progress, 0.0).streaming
     assert not of_standby(row, progress, STALL_SECONDS + 0.1).streaming
     # A keepalive without WAL counts too.
-    keepalive = Row(True, "", 500, receiver="streaming", arrived="10:00:04")
+    keepalive = Row(True, "", False, 500, streaming=True, arrived="10:00:04")
     assert of_standby(keepalive, progress, STALL_SECONDS + 0.2).streaming
 
 
-@pytest.mark.parametrize("receiver", [None, "waiting", "starting", "stopping"])
-def test_other_wal_receiver_states_are_not_streaming(receiver: str | None) -> None:
-    local = of_standby(Row(True, "", 500, receiver=receiver, arrived="10:00:00"), Progress(), 0.0)
+def test_a_wal_receiver_that_only_runs_is_not_streaming() -> None:
+    local = of_standby(Row(True, "", False, 500, receiver=1, arrived="10:00:00"), Progress(), 0.0)
     assert (local.postgres, local.streaming, local.received) == (Postgres.STANDBY, False, 500)
 
 

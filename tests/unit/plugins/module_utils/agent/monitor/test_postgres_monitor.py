@@ -7,17 +7,13 @@ from __future__ import annotations
 
 import json
 import os
+from dataclasses import astuple
 from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Postgres
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor import postgres_monitor as subject
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import (
-    HEALTH_QUERY,
-    SyncProof,
-    SyncProofHolder,
-    standby_names,
-)
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.health_query import standby_names
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_monitor import (
     CONTROL_DATA_SECONDS,
     ENDING_SECONDS,
@@ -28,16 +24,19 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgre
     of_control,
     of_startup_response,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import StartupResponse
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import Postmaster
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.ping import StartupResponse
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.poll import STATE, Row
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Postmaster
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.slots import SLOT
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.sync_proof import SyncProof, SyncProofHolder
 
 from tests.support.fakes.server import FakeProcesses, FakeRunner, FakeSession, Settings, refusal, silence
 
 # No process has this PID.
 POSTMASTER = Postmaster(2**22 + 1, 5000)
-PRIMARY = (False, "", 1500, None, None, None, None, None, None)
-STANDBY = (True, "", 1400, None, None, None, "streaming", "10:00:00", 1400)
+PRIMARY = astuple(Row(False, "", True, 1500))
+STANDBY = astuple(Row(True, "", False, 1400, streaming=True))
 STOPPED = {"running": False, "state": "shut down", "clean": True, "timeline": 1, "checkpoint": 900}
 
 
@@ -47,7 +46,7 @@ class Harness:
     def __init__(self, processes: FakeProcesses, *answers: Any, control: Any = None) -> None:
         self.answers, self.now, self.woken = list(answers), 100.0, 0
         self.runner = FakeRunner({"pgha-agent-hand control": Completed(0, json.dumps(control or STOPPED), "")})
-        self.sync_proof = SyncProofHolder()
+        self.sync_proof, self.said = SyncProofHolder(), []
         self.monitor = PostgresMonitor(
             Settings(),
             ("n1", "n2"),
@@ -65,7 +64,9 @@ class Harness:
         return FakeSession(self.answer)
 
     def answer(self, statement: str, values: tuple[Any, ...]) -> Any:
-        assert (statement, values) == (HEALTH_QUERY, ("n2",))
+        if statement != STATE:
+            self.said.append((statement, values))
+            return []
         found = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
         return found if isinstance(found, Exception) else [found]
 
@@ -100,7 +101,7 @@ def test_a_primary_and_a_standby() -> None:
 
 
 def test_a_state_change_wakes_the_loop_and_wal_progress_does_not() -> None:
-    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, (*PRIMARY[:2], 1600, *PRIMARY[3:]), STANDBY)
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, (*PRIMARY[:3], 1600, *PRIMARY[4:]), STANDBY)
     for _number in range(3):
         harness.monitor.run_once()
     assert harness.woken == 2
@@ -108,7 +109,7 @@ def test_a_state_change_wakes_the_loop_and_wal_progress_does_not() -> None:
 
 def test_synchronous_replication_is_active_only_with_a_proof() -> None:
     harness = Harness(
-        FakeProcesses(POSTMASTER), (False, standby_names("n2"), 1500, "streaming", "sync", 1500, None, None, None)
+        FakeProcesses(POSTMASTER), (False, standby_names("n2"), *PRIMARY[2:-1], {"n2": (1, 1500, "streaming", "sync")})
     )
     harness.monitor.run_once()
     assert _waits(harness) == (None, False)
@@ -217,23 +218,19 @@ def test_a_live_postmaster_is_not_searched_for_again() -> None:
     harness = Harness(FakeProcesses(living, living, other), PRIMARY)
     for _poll in range(3):
         harness.monitor.run_once()
-    assert harness.monitor._exit_watcher.living == living
+    assert harness.monitor._exit_watcher.followed == living
 
 
 def test_a_reused_pid_is_not_watched() -> None:
     harness = Harness(FakeProcesses(Postmaster(os.getpid(), 1), Postmaster(os.getpid(), 2), None), PRIMARY)
     harness.monitor.run_once()
-    assert harness.monitor._exit_watcher.living is None
+    assert harness.monitor._exit_watcher.handles() == []
     harness.monitor.run_once()
     assert harness.monitor.local.postgres is Postgres.STOPPED
 
 
-def test_the_threads_start_and_stop() -> None:
-    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY)
-    harness.monitor.start()
-    thread = harness.monitor._thread
-    harness.monitor.poll_now()
-    harness.monitor.stop()
-    thread.join(10)
-    assert not thread.is_alive()
-    assert harness.monitor.local.postgres is Postgres.PRIMARY
+def test_the_slot_of_a_running_standby_is_created_again() -> None:
+    harness = Harness(FakeProcesses(POSTMASTER), PRIMARY, PRIMARY, (*PRIMARY[:-2], ["pgha_n2"], {}))
+    for harness.monitor.peer_is_standby in (False, True, True):
+        harness.monitor.run_once()
+    assert harness.said[1:] == [(SLOT, ("pgha_n2", "pgha_n2"))]

@@ -12,7 +12,6 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Witness
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import Answer
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.probes import (
     DEVICES_ROUTINE_SECONDS,
     KEEPALIVED_CHECK_SECONDS,
@@ -30,6 +29,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.probes 
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.sessions import HELPER
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.ping import Answer
 
 from tests.support.fakes.server import FakeRunner, Settings
 

@@ -10,14 +10,14 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor import sessions as subject
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.sessions import (
-    code_of,
     connector,
     pid_file_of,
     socket_of,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import link as subject
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.link import code_of
 
 from tests.support.fakes.server import Settings, refusal, silence
 

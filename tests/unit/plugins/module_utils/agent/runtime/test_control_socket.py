@@ -28,6 +28,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.control
     ControlSocket,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.loop import READ
 
 LARGE = "x" * 3_000_000
 
@@ -62,7 +63,7 @@ def serve(control: ControlSocket, ended: threading.Event) -> None:
                     for fresh in control.accept(0):
                         selector.register(fresh, selectors.EVENT_READ)
                 elif waits_for := control.serve(key.fileobj):  # type: ignore[arg-type]
-                    selector.modify(key.fileobj, waits_for)
+                    selector.modify(key.fileobj, selectors.EVENT_READ if waits_for == READ else selectors.EVENT_WRITE)
                 else:
                     selector.unregister(key.fileobj)
                     control.drop(key.fileobj)  # type: ignore[arg-type]

@@ -25,9 +25,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.peer.transport import Transport
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import EventLog
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.handlers import REQUEST_SECONDS, Handlers
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import Flag
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.runtime import site_state
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import Flag
 from ansible_collections.pgha.cluster.tests.support.fakes.agents import FakeNode, settings
 
 

@@ -8,11 +8,14 @@ from __future__ import annotations
 import contextlib
 import re
 import socket
+import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.agent import state_files
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.client import RefusedError
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.control.operation import OperationTracker
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
@@ -271,3 +274,22 @@ def test_unwritable_track_files_are_reported_and_block_no_decision(tmp_path: Pat
         assert len([line for line in one.lines if line.startswith("failed")]) == 1
         one.server.track_files_full = False
         await_status(one, error="")
+
+
+def test_a_state_write_that_hangs_fails_and_the_agent_keeps_answering(tmp_path, monkeypatch) -> None:
+    begun, released = threading.Event(), threading.Event()
+    with agents(tmp_path) as (one, two), ThreadPoolExecutor() as pool:
+        form_cluster(one, two)
+        monkeypatch.setattr(loop, "WRITE_SECONDS", 60)
+        monkeypatch.setattr(state_files, "store_record", lambda *_given: begun.set() or released.wait(60))
+        one.ask("switchover")
+        assert begun.wait(30)
+        cancelled = pool.submit(one.ask, "cancel")
+        assert one.status()["role"] == "primary" and not cancelled.done()
+        monkeypatch.setattr(loop, "WRITE_SECONDS", 0)
+        assert cancelled.result()["done"]
+        assert "cannot write its state file" in one.status()["error"]
+        assert Action.OFFER not in one.server.done
+        monkeypatch.undo()
+        released.set()
+        await_status(one, role="primary", redundant=True, error="")

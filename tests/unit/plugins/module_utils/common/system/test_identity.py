@@ -6,6 +6,7 @@
 import os
 import pwd
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -47,3 +48,13 @@ def test_the_user_does_not_get_the_groups_of_root():
 def test_an_unknown_user_is_named():
     with pytest.raises(PghaError, match="no-such-user does not exist"), acting_as("no-such-user"):
         pass
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+def test_other_threads_stay_root():
+    with ThreadPoolExecutor(1) as other:
+        other.submit(os.geteuid).result()
+        with acting_as("nobody"):
+            assert (os.geteuid(), os.getegid(), os.getgroups()) == (*pwd.getpwnam("nobody")[2:4], [])
+            assert other.submit(os.geteuid).result() == 0
+    assert (os.geteuid(), os.getegid()) == (0, 0)

@@ -8,6 +8,7 @@ from dataclasses import asdict, replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.unknown import Unknown
+from ansible_collections.pgha.cluster.plugins.module_utils.migrations.resource_agent import seeded
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import operator
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import (
     attributes,
@@ -139,7 +140,7 @@ def test_a_rewind_is_automatic_only_after_a_lossless_promotion():
 
 @pytest.mark.parametrize("setting", ['"db2"', 'ANY 1 ("db2", "db3")', ""])
 def test_a_migration_keeps_the_standby_that_commits_wait_for(setting):
-    record = operator.seeded("DB1", ["DB2", "DB3"], setting, 1)
+    record = seeded("DB1", ["DB2", "DB3"], setting, 1)
     assert record.enforced.setting == record.config.quorums[0].setting == setting
     assert not record.config.admitted
 

@@ -5,14 +5,11 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.processes import (
-    ExitWatcher,
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import (
     Postmaster,
     Processes,
     belongs,
@@ -20,7 +17,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.process
     require_visible_processes,
     started_of,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 
 UNIT, DATA = "postgresql@15-main.service", "/var/lib/postgresql/15/main"
 GROUP = f"0::/system.slice/system-postgresql.slice/{UNIT}\n"
@@ -59,28 +55,28 @@ def process(proc: Path, pid: int, *, comm: str = "postgres", state: str = "S", c
 
 
 def processes(tmp_path: Path) -> Processes:
-    return Processes(tmp_path / "15-main.pid", UNIT, DATA, tmp_path / "proc")
+    return Processes(Path(DATA), UNIT, tmp_path / "15-main.pid", tmp_path / "proc")
 
 
 def test_the_postmaster_is_the_live_process_of_the_pid_file(tmp_path: Path) -> None:
     process(tmp_path / "proc", 100)
     (tmp_path / "15-main.pid").write_text("100\n")
-    assert processes(tmp_path).postmaster() == Postmaster(100, 1000)
-    assert processes(tmp_path).running() == [100]
+    assert processes(tmp_path).identify() == Postmaster(100, 1000)
+    assert processes(tmp_path).all() == [100]
 
 
 @pytest.mark.parametrize("change", [{"comm": "sshd"}, {"state": "Z"}, {"command": "postgres\0-D\0/other\0"}])
 def test_a_stale_pid_file_names_no_postmaster(tmp_path: Path, change: dict[str, str]) -> None:
     process(tmp_path / "proc", 100, **change)
     (tmp_path / "15-main.pid").write_text("100\n")
-    assert processes(tmp_path).postmaster() is None
-    assert processes(tmp_path).running() == []
+    assert processes(tmp_path).identify() is None
+    assert processes(tmp_path).all() == []
 
 
 def test_a_child_that_outlives_its_postmaster_still_runs(tmp_path: Path) -> None:
     process(tmp_path / "proc", 101)
-    assert processes(tmp_path).postmaster() is None
-    assert processes(tmp_path).running() == [101]
+    assert processes(tmp_path).identify() is None
+    assert processes(tmp_path).all() == [101]
 
 
 def test_an_agent_that_sees_no_processes_refuses_to_run(tmp_path: Path) -> None:
@@ -92,50 +88,15 @@ def test_an_agent_that_sees_no_processes_refuses_to_run(tmp_path: Path) -> None:
 
 def test_no_pid_file_and_one_without_a_number(tmp_path: Path) -> None:
     (tmp_path / "proc").mkdir()
-    assert processes(tmp_path).postmaster() is None
+    assert processes(tmp_path).identify() is None
     (tmp_path / "15-main.pid").write_text("")
-    assert processes(tmp_path).postmaster() is None
+    assert processes(tmp_path).identify() is None
 
 
-def test_a_process_exit_ends_the_wait() -> None:
-    watched = ExitWatcher()
-    with subprocess.Popen(["sleep", "60"]) as sleeper:
-        watched.follow(Postmaster(sleeper.pid, 1))
-        sleeper.kill()
-        began = time.monotonic()
-        watched.wait(30)
-        assert time.monotonic() - began < 10
-    # The exit is reported only once.
-    began = time.monotonic()
-    watched.wait(0.1)
-    assert time.monotonic() - began >= 0.09
-    watched.close()
-
-
-def test_a_process_is_alive_until_it_exits() -> None:
-    watched = ExitWatcher()
-    with subprocess.Popen(["sleep", "60"]) as sleeper:
-        postmaster = Postmaster(sleeper.pid, 1)
-        watched.follow(postmaster)
-        found = [watched.living]
-        sleeper.kill()
-        # Even before it is reaped.
-        watched.wait(10)
-        assert [*found, watched.living] == [postmaster, None]
-    watched.close()
-
-
-def test_a_wait_ends_on_wake_or_timeout() -> None:
-    watched = ExitWatcher()
-    watched.wake()
-    began = time.monotonic()
-    watched.wait(30)
-    assert time.monotonic() - began < 10
-    watched.wait(0.01)
-    watched.follow(Postmaster(2**22 + 1, 1))
-    watched.follow(Postmaster(os.getpid(), 1))
-    watched.follow(None)
-    watched.close()
+def test_a_postmaster_whose_pid_file_cannot_be_read_still_runs(tmp_path: Path) -> None:
+    process(tmp_path / "proc", 100)
+    (tmp_path / "15-main.pid").mkdir()
+    assert processes(tmp_path).postmaster() == 100
 
 
 @pytest.mark.parametrize(

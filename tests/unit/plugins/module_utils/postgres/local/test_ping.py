@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.postgres_ping import (
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.ping import (
     SSL_REQUEST,
     Answer,
     StartupResponse,

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.crm_attribute_workaround import (
+from ansible_collections.pgha.cluster.plugins.module_utils.migrations.crm_attribute import (
     Reading,
     State,
     Step,

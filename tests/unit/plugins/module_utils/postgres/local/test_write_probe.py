@@ -8,10 +8,12 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.write_probe import (
+from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import (
     INTERVAL_SECONDS,
     MAX_INTERVAL_SECONDS,
     OPTIONS,
+    PROBE_QUERY,
     RECONNECT_EVERY,
     WriteProbe,
     WriteResult,
@@ -19,7 +21,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.monitor.write_p
     of_rows,
     pause_after,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 
 from tests.support.fakes.server import FakeSession, refusal, silence
 
@@ -76,10 +77,12 @@ class Harness:
     def __init__(self, *answers: Any, connections: list[Any] | None = None) -> None:
         self.answers, self.connections, self.changes, self.primary = list(answers), connections or [], 0, True
         self.opened: list[FakeSession] = []
-        self.probe = WriteProbe("n1", self.connect, lambda: self.primary, self.changed)
+        self.probe = WriteProbe(
+            (PROBE_QUERY, ("n1",)), self.connect, lambda: self.primary, self.changed, slow_seconds=30
+        )
 
-    def connect(self, database: str = "postgres", options: str = "") -> FakeSession:
-        assert (database, options) == ("pgha", OPTIONS)
+    def connect(self, options: str = "") -> FakeSession:
+        assert options == OPTIONS
         refused = self.connections.pop(0) if self.connections else None
         if refused is not None:
             raise refused
@@ -150,7 +153,14 @@ def test_a_hanging_write_is_slow_until_it_returns() -> None:
             seen.append((probe.last.works, probe.last.slow))
         return []
 
-    probe = WriteProbe("n1", lambda *_where: FakeSession(hangs), lambda: True, lambda: None, clock=lambda: now[0])
+    probe = WriteProbe(
+        (PROBE_QUERY, ("n1",)),
+        lambda **_where: FakeSession(hangs),
+        lambda: True,
+        lambda: None,
+        slow_seconds=30,
+        clock=lambda: now[0],
+    )
     assert probe.run_once().works
     assert seen == [(True, False), (False, True)]
     assert probe.last.works

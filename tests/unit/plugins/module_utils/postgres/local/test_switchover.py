@@ -14,13 +14,13 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.switchover import (
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.switchover import (
     Candidate,
     OldPrimary,
     ends_in_shutdown,
     stop_blocker,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import Lsn
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 

@@ -1,10 +1,9 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The write probe: every second a primary proves that it can write to each tablespace.
+"""The write probe: a primary proves that it accepts a new connection and makes a commit durable.
 
-A function in the ``pgha`` database (``roles/failover_agent/files/pgha.sql``) creates a file in every tablespace and
-writes to it. Its commit waits only for the local disk, so that a lost standby is not mistaken for a dead disk.
+The commit waits only for the local disk, so that a lost standby is not mistaken for a dead disk.
 
 This module util is private to the collection.
 """
@@ -12,17 +11,18 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
 from ...common.errors import PghaError
-from ...postgres.switchover import SqlSession
-from ..core.model import Timing
-from .sessions import DATABASE, Connect, code_of
+from ...runtime.loop import Worker
+from .link import Connect, SqlSession, code_of, is_timeout
 
 PROBE_QUERY = "SELECT tablespace, code, said FROM pgha.beat(%s)"
+"""Writes a file in every tablespace. The function is in ``roles/failover_agent/files/pgha.sql``."""
+PLAIN_QUERY = "SELECT '', '', '' WHERE lo_unlink(lo_create(0)) IS NULL"
+"""Needs no table, fires no event trigger, and shows no change to logical replication."""
 INTERVAL_SECONDS = 1.0
 MAX_INTERVAL_SECONDS = 30.0
 RECONNECT_EVERY = 5
@@ -72,7 +72,7 @@ def of_error(error: PghaError, before: WriteResult) -> WriteResult:
     primary would have too, so it leaves the health unchanged.
     """
     code, message = code_of(error), error.said or error.message
-    if error.__cause__ is None:
+    if is_timeout(error):
         return WriteResult(False, message, answered=False, slow=True)
     if code == CANCELLED:
         return WriteResult(False, message, slow=True)
@@ -89,7 +89,8 @@ def pause_after(before: float, result: WriteResult) -> float:
 class WriteProbe:
     """Runs the write probe while this node is primary.
 
-    :param name: this node's name, stored in ``pgha.heartbeat``.
+    :param query: a statement that returns one row for each error, and its values.
+    :param connect: opens a session, given its ``options``.
     :param is_primary: returns whether to probe now.
     :param changed: called when the health changes.
     :param slow_seconds: for how long a primary may be slow. Until then the end of a stall must be noticed immediately.
@@ -97,21 +98,22 @@ class WriteProbe:
 
     def __init__(
         self,
-        name: str,
+        query: tuple[str, tuple[str, ...]],
         connect: Connect,
         is_primary: Callable[[], bool],
         changed: Callable[[], None],
         *,
-        slow_seconds: float = Timing.slow_write_timeout,
+        slow_seconds: float,
+        interval: float = INTERVAL_SECONDS,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
         self._slow_seconds, self._clock = slow_seconds, clock
         self._asked_at: float | None = None
-        self._name, self._connect, self._is_primary, self._changed = name, connect, is_primary, changed
+        self._query, self._connect, self._is_primary, self._changed = query, connect, is_primary, changed
         self._session: SqlSession | None = None
         self._count = 0
-        self._stopped_event = threading.Event()
-        self._thread = threading.Thread(target=self._run, name="heartbeat", daemon=True)
+        self._interval, self._pause, self._answered_at = interval, interval, clock()
+        self.worker = Worker("write probe", self._step)
         self._last = WriteResult(True)
 
     @property
@@ -122,22 +124,17 @@ class WriteProbe:
             return WriteResult(False, f"a test write has not returned within {LATE_SECONDS:g} seconds", slow=True)
         return last
 
-    def start(self) -> None:
-        """Start probing."""
-        self._thread.start()
+    @property
+    def silent_for(self) -> float:
+        """The seconds since a probe was last answered, if only with an error."""
+        return self._clock() - self._answered_at
 
-    def stop(self) -> None:
-        """Stop probing."""
-        self._stopped_event.set()
-
-    def _run(self) -> None:
-        pause, answered_at = INTERVAL_SECONDS, self._clock()
-        while not self._stopped_event.wait(pause):
-            result = self.run_once()
-            if result.answered:
-                answered_at = self._clock()
-            tolerated = self._clock() - answered_at <= self._slow_seconds + 2 * LATE_SECONDS
-            pause = INTERVAL_SECONDS if tolerated else pause_after(pause, result)
+    def _step(self) -> float:
+        if (result := self.run_once()).answered:
+            self._answered_at = self._clock()
+        tolerated = self.silent_for <= self._slow_seconds + 2 * LATE_SECONDS
+        self._pause = self._interval if tolerated else pause_after(self._pause, result)
+        return self._pause
 
     def run_once(self) -> WriteResult:
         """Probe once, if this node is primary."""
@@ -152,7 +149,7 @@ class WriteProbe:
         try:
             # One backend waits out the stall. A second one would only hit its locks, which counts as harmless.
             seconds = self._slow_seconds + 2 * LATE_SECONDS
-            return of_rows(self._renewed().ask(PROBE_QUERY, (self._name,), seconds=seconds))
+            return of_rows(self._renewed().ask(*self._query, seconds=seconds))
         except PghaError as error:
             self._drop()
             return of_error(error, before)
@@ -163,10 +160,10 @@ class WriteProbe:
         if self._session is not None and self._count % RECONNECT_EVERY:
             return self._session
         try:
-            fresh = self._connect(DATABASE, OPTIONS)
+            fresh = self._connect(options=OPTIONS)
         except PghaError as refused:
             # The server refused the connection, for example for lack of slots. The old session still works.
-            if self._session is None or refused.__cause__ is None:
+            if self._session is None or is_timeout(refused):
                 raise
             return self._session
         self._drop()

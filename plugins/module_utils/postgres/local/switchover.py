@@ -19,17 +19,17 @@ import signal
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any
 
-from ..common.errors import PghaError
-from ..common.runner import Runner, run
-from . import pgdata
-from .model import Lsn
-from .shutdown import Shutdown
-from .wal.wal_files import waldump
+from ...common.errors import PghaError
+from ...common.runner import Runner, run
+from .. import pgdata
+from ..model import Lsn
+from ..shutdown import Shutdown
+from ..wal.wal_files import waldump
+from .link import SqlSession
 
 APPLICATION = "pgha switchover"
-PROMOTE_RETRY_SECONDS = 0.1
 MAX_FLUSH_LAG_BYTES = 16 * 1024 * 1024
 """If the standby lags by more than one WAL segment, catching up would dominate the write outage."""
 MAX_REPLAY_LAG_BYTES = 4 * MAX_FLUSH_LAG_BYTES
@@ -43,10 +43,6 @@ SELECT pg_is_in_recovery(), state, sync_state, pg_wal_lsn_diff(pg_current_wal_ls
        pg_wal_lsn_diff(flush_lsn, replay_lsn)::bigint
 FROM (VALUES (%s)) AS wanted (name) LEFT JOIN pg_stat_replication ON lower(application_name) = lower(wanted.name)
 """
-SLOT = (
-    "SELECT pg_create_physical_replication_slot(%s, true) "
-    "WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = %s)"
-)
 PEER_CONNECTED = (
     "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE starts_with(application_name, %s) AND client_addr IS NOT NULL)"
 )
@@ -56,30 +52,7 @@ SELECT pg_last_wal_replay_lsn()::text, pg_last_wal_receive_lsn()::text,
        pg_size_bytes(current_setting('wal_segment_size'))
 FROM (VALUES (1)) AS always LEFT JOIN pg_stat_wal_receiver ON true
 """
-BLOCKED = """EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 'BufferPin')))"""
-"""Whether queries block WAL replay on a standby.
-
-They can do so for max_standby_streaming_delay, 30 seconds by default (PostgreSQL documentation, "Handling Query
-Conflicts"), and no node accepts writes until the replay is complete.
-"""
-TERMINATE_BLOCKERS = f"""SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
-WHERE backend_type = 'client backend' AND (xact_start IS NOT NULL OR state = 'disabled') AND pid <> pg_backend_pid()
-AND NOT starts_with(application_name, 'pgha') AND {BLOCKED}"""
-"""Terminates all open transactions but pgha's own, because PostgreSQL does not show which one blocks the replay.
-
-With track_activities off a session's state is ``disabled``, and its transaction is not shown.
-"""
-PROMOTE = f"SELECT pg_promote(false), ({TERMINATE_BLOCKERS})"
 RECORD = re.compile(r"^rmgr: XLOG .*, lsn: ([0-9A-F]+/[0-9A-F]+), .* desc: CHECKPOINT_SHUTDOWN ")
-
-
-class SqlSession(Protocol):
-    """An open session."""
-
-    def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5) -> list[Any]: ...
-
-    def close(self) -> None: ...
 
 
 def stop_blocker(row: Any, standby: str, mode: str) -> str:
