@@ -110,7 +110,7 @@ test-plan: venv ## List the jobs of test-all and how long they take
 
 .PHONY: check
 check: venv programs ## The checks that need no server, each with its time
-	+@$(call timed,check) $(MAKE) --jobs=2 --output-sync=recurse $(addprefix timed-,unit lint docs types sanity galaxy)
+	+@$(call timed,check) $(MAKE) --jobs=2 --output-sync=recurse $(addprefix timed-,local lint docs types sanity galaxy unit)
 
 timed = TIMEFORMAT='make $(1): %0R s, CPU %0U s user and %0S s system'; time
 timed-%:
@@ -144,10 +144,15 @@ types: venv ## mypy, strict, on the source
 # One more than the cores, because many tests wait for a process.
 WORKERS ?= $(shell echo $$(($$(nproc) + 1)))
 
+PYTEST = mkdir -p build/results; pytest -q --dist=loadfile --junitxml=build/results/$@.xml
+
 .PHONY: unit
-unit: venv programs ## Unit tests (WORKERS=number)
-	@mkdir -p build/results
-	pytest -q --numprocesses=$(WORKERS) --dist=loadfile --junitxml=build/results/unit.xml tests/unit
+unit: venv ## The tests that start no program (WORKERS=number)
+	$(PYTEST) --numprocesses=$(WORKERS) tests/unit
+
+.PHONY: local
+local: venv programs ## The tests that start real programs or Ansible on this machine, and those of the repository (WORKERS=number)
+	$(PYTEST) --numprocesses=$(WORKERS) tests/local tests/meta
 
 .PHONY: explore
 explore: venv ## Search the protocols of pgha-agent and the resource agent within larger bounds than the unit tests (MATCH=expression)

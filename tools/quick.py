@@ -25,8 +25,9 @@ from ansible_collections.pgha.cluster.tests.runner.changes import changed_paths
 
 ROOT = Path(__file__).resolve().parents[1]
 PACKAGE = "ansible_collections.pgha.cluster."
-UNIT = "tests/unit/"
-META = UNIT + "meta/"
+META = "tests/meta/"
+MIRRORS = ("tests/unit/", "tests/local/")
+UNIT = (*MIRRORS, META)
 COMPATIBILITY = META + "test_compatibility.py"
 SLOW_SURFACE = {
     "agent": ("plugins/module_utils/agent/control/", "plugins/module_utils/agent/config.py"),
@@ -86,7 +87,8 @@ class Sources:
 
     def below(self, directory: str) -> set[str]:
         """Return the tests of a directory and its subdirectories."""
-        return {test for test in self.tests if test.startswith(f"{UNIT}{directory}/")}
+        places = tuple(f"{top}{directory}/" for top in (*MIRRORS, "tests/"))
+        return {test for test in self.tests if test.startswith(places)}
 
     def naming(self, *words: str) -> set[str]:
         """Return the tests whose text has all of these words."""
@@ -95,7 +97,8 @@ class Sources:
     def own_tests(self, path: str) -> set[str]:
         """Return the file if it is a test, or else the test that mirrors it."""
         file = PurePosixPath(path.removeprefix("tests/"))
-        return self.tests & {path, f"{UNIT}{file.parent}/test_{file.stem.replace('-', '_')}.py".replace("/./", "/")}
+        mirrored = file.parent / f"test_{file.stem.replace('-', '_')}.py"
+        return self.tests & {path, *(f"{top}{mirrored}" for top in MIRRORS)}
 
     def tests_for(self, path: str) -> set[str]:
         """Return the unit tests that are next to a changed file, which may have been deleted."""

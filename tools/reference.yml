@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The source of docs/reference/ports-and-files.md. A port with a variable takes its number from that variable's default.
-# tests/unit/meta/test_docs.py checks that the code mentions each file.
+# tests/meta/test_docs.py checks that the code mentions each file.
 ports:
   - {port: TCP, role: postgresql, variable: postgresql_port, to: nodes, from: "nodes, witness, proxies, `pgha_client_networks`, the nodes of the other site"}
   - {port: TCP, variable: pgha_control_port, to: nodes, from: nodes}

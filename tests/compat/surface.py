@@ -21,8 +21,8 @@ from typing import Any
 
 import yaml
 from ansible_collections.pgha.cluster.tests.compat.shape import ANY, Shape, shape_of
+from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations import releases
-from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 HERE = Path(__file__).parent
 PREFIX = "pgha.cluster."

@@ -100,7 +100,7 @@ def test_a_power_cut_fires_an_alert_that_resolves(clients: Cluster, receiver: Li
 def test_every_query_of_the_dashboard_returns_data(clients: Cluster) -> None:
     dashboard = json.loads((PROJECT / "roles/monitoring/files/pgha-dashboard.json").read_text(encoding="utf-8"))
     expressions = [target["expr"] for panel in dashboard["panels"] for target in panel["targets"]]
-    # This lab has no backups; tests/unit/roles/monitoring/test_dashboard.py covers their panels.
+    # This lab has no backups; tests/local/roles/monitoring/test_dashboard.py covers their panels.
     absent = ["pgha_backup_", "pgha_archive_"] + ([] if clients.stack.service == "pacemaker" else ["ha_cluster_"])
     wanted = [one for one in expressions if not any(prefix in one for prefix in absent)]
     assert len(wanted) > 10

@@ -33,7 +33,7 @@ def in_expressions(pattern: str) -> list[str]:
 
 def test_the_schema_has_exactly_the_variables_that_are_used() -> None:
     places = files(
-        "playbooks/**/*.yml", "roles/stack_*/*/*", "roles/common_*/*/*", "plugins/module_utils/inventory/*.py"
+        "playbooks/**/*.yml", "roles/stack_*/*/*", "roles/common_*/*/*", "plugins/module_utils/inventory/**/*.py"
     )
     text = "\n".join(path.read_text("utf-8") for path in places if path.name != "schema.py")
     resolver = (PROJECT / "plugins/filter/configuration.py").read_text("utf-8")

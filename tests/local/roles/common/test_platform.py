@@ -9,8 +9,8 @@ import re
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, play_here
-from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 
 def _platform(distribution: str, version: str, **variables: Any) -> dict[str, Any]:

@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
-from ansible_collections.pgha.cluster.tests.unit.meta import house
 
 PLAYBOOKS = PROJECT / "playbooks"
 NO_VERBS = ("confirm", "converge", "lab", "refuse", "validate", "set_up", "set_up_backups", "set_up_clients")

@@ -17,7 +17,7 @@ from . import house
 GATEWAYS = {"__init__.py", "gateway.py", "boundary.py"}
 UTILS = [path for path in house.files("plugins/module_utils/*.py") if path.name not in GATEWAYS]
 FILTERS = [path for path in house.files("plugins/filter/*.py") if path.name != "__init__.py"]
-UNIT_TESTS = house.files("tests/unit/*.py")
+UNIT_TESTS = house.files("tests/unit/*.py", "tests/local/*.py")
 TESTS = [path for path in house.files("tests/*.py", "molecule/*.py") if path.name.startswith("test_")]
 FIXTURES = sorted({path.parent for path in house.files("tests/fixtures/*")})
 # Prefixes of helpers that contain their own assertions.
@@ -26,9 +26,7 @@ ASSERTING = ("assert", "check", "fail", "must", "refuse", "wait", "writes_return
 
 @pytest.mark.parametrize("module", house.MODULES)
 def test_a_module_has_its_test_file(module: str) -> None:
-    path = house.ROOT / "tests" / "unit" / "plugins" / "modules" / f"test_{module}.py"
-    assert path.exists(), f"{house.name_of(path)} is missing"
-    assert "def test_" in path.read_text(encoding="utf-8"), f"{house.name_of(path)} holds no test"
+    assert any(path.match(f"plugins/modules/test_{module}.py") for path in TESTS), f"test_{module}.py is missing"
 
 
 @pytest.mark.parametrize("path", UTILS + FILTERS, ids=house.name_of)

@@ -27,13 +27,13 @@ TREE = {
     f"tests/unit/{UTILS}/postgres/test_clone.py": 'FIXTURES = "tests/fixtures/pg_controldata"',
     f"tests/unit/{UTILS}/status/test_report.py": f"{OURS}.tests.support import faults",
     f"tests/unit/{UTILS}/status/test_delays.py": f"{OURS}.plugins.module_utils.common.wait import until",
-    "tests/unit/plugins/modules/test_place.py": "",
-    "tests/unit/plugins/modules/test_daemon.py": 'run_module("place")',
-    "tests/unit/playbooks/test_status.py": 'PROJECT / "inventories/lab_vote"',
-    "tests/unit/roles/lab/test_removal.py": "",
+    "tests/local/plugins/modules/test_place.py": "",
+    "tests/local/plugins/modules/test_daemon.py": 'run_module("place")',
+    "tests/local/playbooks/test_status.py": 'PROJECT / "inventories/lab_vote"',
+    "tests/local/roles/lab/test_removal.py": "",
     "tests/unit/roles/test_scripts.py": 'glob("roles/*/templates/*")',
-    "tests/unit/tools/test_clean_images.py": "",
-    "tests/unit/meta/test_docs.py": "",
+    "tests/local/tools/test_clean_images.py": "",
+    "tests/meta/test_docs.py": "",
 }
 
 
@@ -73,7 +73,7 @@ def test_a_change_selects_the_tests_next_to_it(root: Path, changed: str, tests: 
 def test_the_meta_tests_always_run_and_a_slow_surface_only_for_its_code(root: Path) -> None:
     def left_out(changed: str) -> set[str]:
         arguments = quick.unit_tests([changed], quick.Sources(root))
-        assert "tests/unit/meta/test_docs.py" in arguments
+        assert "tests/meta/test_docs.py" in arguments
         return {word.partition("[")[2].rstrip("]") for word in arguments if word.startswith("--deselect")}
 
     assert left_out("README.md") == quick.SLOW_SURFACE.keys() < PARTS.keys()

@@ -1,0 +1,17 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps these tests fast: one that starts a program belongs in tests/local."""
+
+import subprocess
+
+import pytest
+
+
+@pytest.fixture(autouse=True)
+def _no_programs(monkeypatch):
+    def refuse(*_arguments, **_options):
+        pytest.fail("this test starts a process: move it to tests/local")
+
+    monkeypatch.setattr(subprocess.Popen, "_execute_child", refuse)
+    monkeypatch.setattr("os.fork", refuse)
