@@ -202,7 +202,7 @@ bench: venv ## Measure deploy time, write outages idle and under load, the agent
 	@$(if $(PROXY)$(WITH_BACKUP),,$(MAKE) bench-busy bench-playbooks $(if $(filter pacemaker,$(STACK)),bench-resource-agent))
 
 .PHONY: bench-resource-agent
-bench-resource-agent: venv ## Measure the write outages and the idle cost of the stack pacemaker, beside release 0.2.0 (NODES="2 3" RELEASE=)
+bench-resource-agent: venv ## Measure the write outages and the idle cost of the stacks pacemaker and vote, beside release 0.3.0 (NODES="2 3 vote" RELEASE=)
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.resource_agent $(NODES)
 
 .PHONY: bench-playbooks

@@ -110,8 +110,8 @@ def costs(servers: Sequence[Server], seconds: float = SECONDS, unit: str = "pgha
 
 def unit_costs(servers: Sequence[Server], units: Sequence[str]) -> list[dict[str, Cost]]:
     """Return for each node the cost of those of these services that run there."""
-    states = servers[0].ssh(f"systemctl is-active {' '.join(units)}").stdout.split()
-    active = [unit for unit, state in zip(units, states, strict=True) if state == "active"]
+    states = servers[0].ssh(f"systemctl show --value --property=MainPID {' '.join(units)}").stdout.split()
+    active = [unit for unit, state in zip(units, states, strict=True) if state != "0"]
     with ThreadPoolExecutor(len(active)) as pool:
         found = dict(zip(active, pool.map(lambda unit: costs(servers, unit=unit), active), strict=True))
     return [{unit: found[unit][server.name] for unit in active} for server in servers]

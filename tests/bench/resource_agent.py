@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The write outages and the idle cost of the stack pacemaker, beside release 0.2.0.
+"""The write outages and the idle cost of the stack pacemaker, beside release 0.3.0.
 
 The release deploys its example and is measured. This tree then migrates that cluster under load, and is measured.
-The arguments are the numbers of nodes (2 and 3), PGHA_RELEASE is the Debian release, and PGHA_BENCH_RUNS the runs (3).
+The arguments are the numbers of nodes (2 and 3), or "vote" for that stack. PGHA_RELEASE is the Debian release,
+PGHA_BENCH_RUNS the runs (3), and PGHA_BENCH_MATCH selects faults by a part of their name.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
 Figures = Mapping[str, Sequence[float]]
 Fault = Callable[[ExampleCluster], contextlib.AbstractContextManager[None]]
-OURS = ("pgha-guard", "pgha-watch", "pgha-recall")
+OURS = ("pgha-guard", "pgha-watch", "pgha-recall", "pgha-agent", "pgha-observer", "pgha-health")
 STACK = ("pacemaker", "corosync", "corosync-qdevice", *OURS)
 
 
@@ -68,11 +69,12 @@ def measure(cluster: ExampleCluster, runs: int) -> Figures:
     """Measure each fault repeatedly, and the idle cost of each node."""
     figures = defaultdict(list)
     for name, (fault, counts) in list(FAULTS.items()) * runs:
-        if len(cluster.database) in counts:
+        if len(cluster.database) in counts and os.environ.get("PGHA_BENCH_MATCH", "") in name:
             figures[f"{name} [s]"].append(seconds := outage(cluster, fault))
             print(f"{name}: {seconds:.2f} s", flush=True)
     for costs in unit_costs(cluster.servers(), STACK):
         figures["Idle stack [% of a core]"].append(sum(cost.percent for cost in costs.values()))
+        figures["Our services [% of a core]"].append(sum(costs[unit].percent for unit in OURS if unit in costs))
         figures["Memory of our services [MB]"].append(sum(costs[unit].megabytes for unit in OURS if unit in costs))
     return figures
 
@@ -86,10 +88,10 @@ def migrate(cluster: ExampleCluster) -> float:
     return seconds
 
 
-def compare(nodes: int, tree: Path, runs: int) -> str:
+def compare(stack: str, nodes: int, tree: Path, runs: int) -> str:
     """Measure both on a new lab, and return the table in Markdown."""
     debian, additions = os.environ.get("PGHA_RELEASE", "bookworm"), (THIRD_NODE,) * (nodes - 2)
-    with on_a_lab(Example("pacemaker", f"agent{nodes}", f"10.{165 + nodes}", debian, additions, tree=tree)) as cluster:
+    with on_a_lab(Example(stack, f"agent{nodes}", f"10.{165 + nodes}", debian, additions, tree=tree)) as cluster:
         cluster.playbooks = releases.playbooks_of(tree, cluster.inventory, cluster.playbooks.variables)
         users = [{"name": SHOP, "password": cluster.password}]
         cluster.declare("users", {"pgha_users": users, "pgha_databases": [{"name": SHOP, "owner": SHOP}]})
@@ -99,7 +101,7 @@ def compare(nodes: int, tree: Path, runs: int) -> str:
         release = measure(cluster, runs)
         migration = migrate(cluster)
         ours = measure(cluster, runs)
-    rows = [[f"{nodes} nodes, {debian}, median (min to max) of {runs}", "This tree", "0.2.0"], ["---"] * 3]
+    rows = [[f"{stack}, {nodes} nodes, {debian}, median (min to max) of {runs}", "This tree", "0.3.0"], ["---"] * 3]
     rows += [[name, shown(ours[name], 2), shown(release[name], 2)] for name in ours]
     rows.append(["The migration [s]", f"{migration:.2f}", ""])
     return "\n".join(f"| {' | '.join(cells)} |" for cells in rows)
@@ -108,12 +110,13 @@ def compare(nodes: int, tree: Path, runs: int) -> str:
 def main() -> None:
     """Print a table for each number of nodes."""
     counts = sys.argv[1:] or ["2", "3"]
-    if not set(counts) <= {"2", "3"}:
-        sys.exit("NODES must be 2, 3 or both.")
+    if not set(counts) <= {"2", "3", "vote"}:
+        sys.exit("NODES takes 2, 3 and vote.")
     with tempfile.TemporaryDirectory() as directory:
-        tree = releases.export(releases.RELEASE_0_2_0, Path(directory))
-        for nodes in counts:
-            print(f"\n{compare(int(nodes), tree, int(os.environ.get('PGHA_BENCH_RUNS', '3')))}\n", flush=True)
+        tree = releases.export(releases.RELEASE_0_3_0, Path(directory))
+        for word in counts:
+            stack, nodes = ("pacemaker", int(word)) if word.isdigit() else (word, 2)
+            print(f"\n{compare(stack, nodes, tree, int(os.environ.get('PGHA_BENCH_RUNS', '3')))}\n", flush=True)
 
 
 if __name__ == "__main__":
