@@ -131,4 +131,4 @@
 - paths: [playbooks/lab.yml, roles/lab/*, plugins/module_utils/lab/*, plugins/modules/lab_*, plugins/filter/lab.py]
   run: [lab, journey-minimal, journey-drbd, deploy/test_bare_lab.py]
 - paths: [plugins/module_utils/migrations/*]
-  tests: [journey-release_upgrade, journey-older_upgrade, upgrade-pacemaker]
+  run: [journey-pacemaker_upgrade, upgrade/]

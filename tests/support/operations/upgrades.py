@@ -19,14 +19,14 @@ def example_of(commit: str, directory: Path, lab: str, prefix: str) -> Example:
     return Example("vote", lab, prefix, additions=(PROXIES, BACKUPS), tree=releases.export(commit, directory))
 
 
-def must_deploy_the_release(application: Application, example: Example) -> None:
-    """Deploy and take a backup with the release's playbooks."""
+def must_deploy_the_release(application: Application, example: Example, then: str = "backup") -> None:
+    """Deploy with the release's playbooks, and run another of them."""
     cluster = application.cluster
     current = cluster.playbooks
     cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, current.variables)
     must_deploy_and_start(application)
     # At this verbosity Ansible prints the file of each task.
-    assert f"task path: {example.tree}/.collections/" in cluster.playbooks.must("backup", "-vv").output
+    assert f"task path: {example.tree}/.collections/" in cluster.playbooks.must(then, "-vv").output
     cluster.playbooks = current
 
 
