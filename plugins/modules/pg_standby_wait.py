@@ -20,23 +20,8 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
+  - pgha.cluster.instance
 options:
-  data_directory:
-    description: The data directory.
-    type: path
-    required: true
-  bin_directory:
-    description: The directory of the PostgreSQL binaries.
-    type: path
-    required: true
-  socket_directory:
-    description: The directory of the server's socket.
-    type: path
-    default: /var/run/postgresql
-  port:
-    description: The server's port.
-    type: int
-    default: 5432
   patience:
     description: The seconds without progress after which it returns.
     type: float

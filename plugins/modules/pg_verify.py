@@ -19,23 +19,8 @@ description:
   - Damage is a result, not a failure. It is recorded beside the data directory, for the status.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.instance
 options:
-  data_directory:
-    description: The data directory.
-    type: path
-    required: true
-  bin_directory:
-    description: The directory of the PostgreSQL binaries.
-    type: path
-    required: true
-  socket_directory:
-    description: The directory of the server's socket.
-    type: path
-    default: /var/run/postgresql
-  port:
-    description: The server's port.
-    type: int
-    default: 5432
   max_rate:
     description: The limit in kB/s, from 32 to 1048576; 0 for none.
     type: int

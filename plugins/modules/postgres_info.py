@@ -18,23 +18,8 @@ description:
   - Run it as PostgreSQL's operating system user, so that no password is needed.
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
+  - pgha.cluster.instance
 options:
-  data_directory:
-    description: The data directory.
-    type: path
-    required: true
-  bin_directory:
-    description: The directory of the PostgreSQL binaries.
-    type: path
-    required: true
-  socket_directory:
-    description: The directory of the server's socket.
-    type: path
-    default: /var/run/postgresql
-  port:
-    description: The server's port.
-    type: int
-    default: 5432
   owner:
     description:
       - The operating system user and role to connect as when the task runs as C(root). The user need not exist before

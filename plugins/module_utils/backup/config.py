@@ -9,10 +9,11 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..common.settings_file import known_fields
 
 CONFIG_DIRECTORY = Path("/etc/pgha/backup")
 STATE_DIRECTORY = Path("/var/lib/pgha-backup")
@@ -75,7 +76,7 @@ def load(cluster: str, directory: Path = CONFIG_DIRECTORY) -> BackupConfig:
     path = directory / f"{cluster}.json"
     try:
         data = json.loads(path.read_text(encoding="utf-8"))
-        return BackupConfig(**{one.name: data[one.name] for one in fields(BackupConfig) if one.name in data})
+        return BackupConfig(**known_fields(BackupConfig, data))
     except (OSError, ValueError, TypeError) as error:
         raise PghaError(
             f"Backups of {cluster} are not set up on this host: {error}.",

@@ -18,11 +18,12 @@ import os
 import socket
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.settings_file import load_settings
 
 PATH = Path("/etc/pgha/control.json")
 CONNECT_SECONDS, ANSWER_SECONDS, WORK_SECONDS = 1.5, 30.0, 3600.0
@@ -54,11 +55,7 @@ class Settings:
     @classmethod
     def load(cls, path: Path = PATH) -> Settings:
         """Read the file."""
-        try:
-            data = json.loads(path.read_text(encoding="utf-8"))
-            return cls(**{key.name: data[key.name] for key in fields(cls)})
-        except (OSError, ValueError, KeyError, TypeError) as error:
-            raise PghaError(f"{path} cannot be read: {error}.", next_step="run the deploy playbook") from error
+        return load_settings(cls, path)
 
 
 class Channel:

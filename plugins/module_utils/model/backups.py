@@ -9,9 +9,10 @@ Pure. The status and the node's alerts share these rules. This module util is pr
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from typing import Any
 
+from ..common.settings_file import known_fields
 from .codes import Code
 from .findings import Finding
 
@@ -66,7 +67,7 @@ class BackupState:
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> BackupState:
         """Read plain data, which a newer release may have written."""
-        return cls(**{one.name: data[one.name] for one in fields(cls) if one.name in data})
+        return cls(**known_fields(cls, data))
 
     def problems(self) -> Iterator[Finding]:
         """Yield what is wrong with the repository, the archive and the backups."""

@@ -11,9 +11,10 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from typing import Any
 
+from ..common.settings_file import known_fields
 from ..runtime.site_state import Phase
 from .backups import age
 from .codes import Code
@@ -76,7 +77,7 @@ class SiteView:
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> SiteView:
         """Read plain data, which a newer release may have written."""
-        known = {key.name: data[key.name] for key in fields(cls) if key.name in data}
+        known = known_fields(cls, data)
         return cls(**{**known, "phase": Phase(data.get("phase", Phase.MANAGED))})
 
     @property

@@ -11,9 +11,10 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from typing import Any
 
+from ..common.settings_file import known_fields
 from .backups import age
 from .codes import Code
 from .findings import Finding
@@ -61,7 +62,7 @@ class Vitals:
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:
         """Read plain data, which a newer release may have written."""
-        return cls(**{key.name: data[key.name] for key in fields(cls) if key.name in data})
+        return cls(**known_fields(cls, data))
 
     @property
     def site_view(self) -> SiteView:

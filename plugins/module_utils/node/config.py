@@ -8,12 +8,11 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import json
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..common.errors import PghaError
+from ..common.settings_file import load_settings
 
 PATH = Path("/etc/pgha/node.json")
 RUN_DIRECTORY = Path("/run/pgha-node")
@@ -76,11 +75,5 @@ class NodeConfig:
 
 
 def load(path: Path = PATH) -> NodeConfig:
-    """Read the configuration. Unknown keys are ignored, because a newer release may have written them."""
-    try:
-        data = json.loads(path.read_text(encoding="utf-8"))
-        return NodeConfig(**{key.name: data[key.name] for key in fields(NodeConfig) if key.name in data})
-    except (OSError, ValueError, TypeError) as error:
-        raise PghaError(
-            f"{path} cannot be read: {error}.", next_step="run the deploy playbook, which writes it"
-        ) from error
+    """Read the configuration."""
+    return load_settings(NodeConfig, path)

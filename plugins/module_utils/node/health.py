@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import functools
 import ipaddress
 import logging
 import selectors
@@ -76,6 +77,10 @@ class HealthServer:
         self._listener, self._path, self._clock = listener, path, clock
         self._allowed = [ipaddress.ip_network(one, strict=False) for one in allowed]
         self._clients: dict[socket.socket, Client] = {}
+        self._state: snapshot.Snapshot | None = None
+        # Each HAProxy repeats the same few requests ten times a second.
+        self._response = functools.lru_cache(maxsize=16)(self._render)
+        self._admits = functools.lru_cache(maxsize=256)(self._is_allowed)
         self._selector = selectors.DefaultSelector()
         listener.setblocking(False)
         self._selector.register(listener, selectors.EVENT_READ, listener)
@@ -90,7 +95,7 @@ class HealthServer:
             opened, (address, *_rest) = self._listener.accept()
         except OSError:
             return
-        if not self._is_allowed(address):
+        if not self._admits(address):
             opened.close()
             return
         if len(self._clients) >= MAX_CONNECTIONS:
@@ -112,8 +117,14 @@ class HealthServer:
         words = request.partition(b"\n")[0].decode("ascii", "replace").split()
         if len(words) != 3 or not words[2].startswith("HTTP/1."):
             return encode(refusal(HTTPStatus.BAD_REQUEST), with_body=True)
-        response = respond(words[0], words[1], snapshot.read(self._clock(), self._path))
-        return encode(response, with_body=words[0] == "GET" or response.status is HTTPStatus.METHOD_NOT_ALLOWED)
+        if (state := snapshot.read(self._clock(), self._path)) is not self._state:
+            self._state = state
+            self._response.cache_clear()
+        return self._response(words[0], words[1])
+
+    def _render(self, method: str, target: str) -> bytes:
+        response = respond(method, target, self._state)
+        return encode(response, with_body=method == "GET" or response.status is HTTPStatus.METHOD_NOT_ALLOWED)
 
     def _receive(self, opened: socket.socket) -> None:
         client = self._clients[opened]

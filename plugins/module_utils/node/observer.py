@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service pgha-observer: publishes the state of the node, reports events, and starts the automatic rejoin.
 
-It takes no part in a failover. It polls rarely, and more often while a hint shows that something is changing.
+It takes no part in a failover. Workers do all I/O: they poll rarely, wake on a change, and poll more often for a while
+after one. The loop only combines their results and writes to ``/run``, so a hanging source or disk stops no alert.
 
 This module util is private to the collection.
 """
@@ -13,28 +14,34 @@ from __future__ import annotations
 import contextlib
 import json
 import logging
+import math
 import time
-from collections.abc import Callable, Sequence
-from dataclasses import asdict, dataclass, replace
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Protocol
 
 from ..common.errors import PghaError
-from ..common.files import write_atomically
 from ..common.runner import Runner, run
+from ..common.settings_file import known_fields
+from ..common.unknown import Unknown
 from ..model.backups import BackupState
 from ..model.site import SiteView
+from ..postgres.gateway import Session
+from ..runtime import records
+from ..runtime.inotify import DirectoryWatch
+from ..runtime.loop import Loop, Worker
 from ..runtime.sd_notify import keep_alive
 from . import alerts, failover_slots, promotion_slots
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .managers.base import Manager, manager_of
 from .monitoring import backup_watch, events
 from .monitoring.detector import Detector, Memory
-from .monitoring.events import Event
 from .rejoin import plan
 from .rejoin.ledger import LedgerFile
 from .state import site_view, vitals
-from .state.service import PostgresProbe, UnitProbe
+from .state.service import UNITS, PostgresProbe, UnitProbe
 from .state.snapshot import (
     PRIMARY,
     STANDBY,
@@ -48,8 +55,7 @@ from .state.snapshot import (
 )
 
 LOG = alerts.LOG
-TICK_SECONDS = 0.15
-POLL_SECONDS = 1.0
+TICK_SECONDS, POLL_SECONDS, CHORE_SECONDS = 0.15, 1.0, 5.0
 UNSETTLED_SECONDS = 20.0
 """For how long after a change both sources are polled more often."""
 LAUNCH_SECONDS = 3.0
@@ -67,13 +73,17 @@ class Service(Protocol):
     def read(self, nodes: list[str]) -> ServiceView: ...
 
 
-@dataclass
+@dataclass(eq=False)
 class Poll:
-    """When a source was last asked, when it last answered, and its last hint."""
+    """When the last finished poll of a source began, when the last answered one did, and its last hint.
+
+    :ivar unanswered: a poll is in progress, or the last one has failed.
+    """
 
     asked: float = float("-inf")
     answered: float = float("-inf")
     hint: object = None
+    unanswered: bool = False
 
     def hinted(self, hint: object) -> bool:
         """Return whether the hint has changed."""
@@ -83,10 +93,8 @@ class Poll:
 
 def load_memory(path: Path) -> Memory:
     """Read what was reported before a restart."""
-    try:
-        return Memory(**json.loads(path.read_text(encoding="utf-8")))
-    except (OSError, ValueError, TypeError):
-        return Memory()
+    stored = records.read_object(path)
+    return Memory() if isinstance(stored, Unknown) else Memory(**known_fields(Memory, stored))
 
 
 def is_redundant(manager: ManagerView, service: ServiceView, *, streaming: bool) -> bool:
@@ -98,7 +106,7 @@ def is_redundant(manager: ManagerView, service: ServiceView, *, streaming: bool)
 
 
 class Observer:
-    """The main loop."""
+    """The loop and its workers. A result is immutable, and only its worker replaces it."""
 
     def __init__(
         self,
@@ -117,100 +125,138 @@ class Observer:
         self._clock, self._spool = clock, run_directory / "spool"
         self._ledger = LedgerFile(state_directory)
         self._detector = Detector(load_memory(state_directory / "observer.json"))
-        self._saved = asdict(self._detector.memory)
-        self._of_manager, self._of_service = Poll(), Poll()
+        self._memory = self._saved = json.dumps(vars(self._detector.memory))
+        self._of_manager, self._of_service, self._of_chores = Poll(), Poll(), Poll()
         self._view, self._situation, self._seen = ManagerView(), plan.Situation(), ServiceView()
-        self._changed_at, self._launched_at = clock(), float("-inf")
+        self._changed_at = self._reshaped_at = self._stepped_at = self._resumed_at = clock()
+        self._launched_at = -math.inf
         self._errors: dict[str, str] = {}
-        self._was_primary, self._housekeeping = False, Poll()
+        self._was_primary = False
+        self._state: Snapshot | None = None
         self._backup: BackupState | None = None
         self._stalled_since: float | None = None
         self._watch = vitals.Watch(config, clock)
         self._site: dict[str, Any] = {}
+        self._idle = False
+        # Queues, because each of these values may be an event.
+        self._rejoins = deque([RejoinView()])
+        self._fencings: deque[tuple[str, str, str]] = deque()
+        self._unsent: deque[dict[str, Any]] = deque(maxlen=events.KEPT)
+        self._unrecorded: deque[dict[str, Any]] = deque(maxlen=events.KEPT)
+        self._service_files = DirectoryWatch([UNITS if config.unit else Path(config.data_directory)])
+        self._manager_files = DirectoryWatch([self._spool, *manager.directories])
+        self.loop = Loop()
+        self.workers = {
+            "service": Worker("service", self._poll_service, self._service_events),
+            "manager": Worker("manager", self._poll_manager, lambda: self._manager_files.descriptors),
+            "chores": Worker("chores", self._do_chores),
+            "alerts": Worker("alerts", self._send),
+            "records": Worker("records", self._store),
+        }
 
-    def _complain(self, what: str, error: Exception | None) -> None:
-        """Log an error once, until it changes or ends."""
-        text = "" if error is None else f"{error} {getattr(error, 'said', None) or ''}".strip()
-        if text and text != self._errors.get(what):
-            LOG.warning("%s: %s", what, text)
+    @contextlib.contextmanager
+    def _logged(self, what: str) -> Iterator[None]:
+        """Go on after an error, and log it once, until it changes or ends."""
+        text = ""
+        try:
+            yield
+        except (PghaError, OSError) as error:
+            if (text := f"{error} {getattr(error, 'said', None) or ''}".strip()) != self._errors.get(what):
+                LOG.warning("%s: %s", what, text)
         self._errors[what] = text
 
-    def _poll_service(self) -> None:
-        poll, before = self._of_service, self._seen
-        poll.asked = self._clock()
-        try:
-            self._seen, poll.answered = self._service.read(list(self._view.members)), poll.asked
-            self._complain("PostgreSQL", None)
-        except (PghaError, OSError) as error:
-            self._complain("PostgreSQL", error)
-            # S7: a load balancer must not drop the primary for a short stall.
-            if self._clock() - poll.answered > self._config.tolerance or before.state not in (PRIMARY, STANDBY):
-                self._seen = ServiceView(UNRESPONSIVE)
-        if _shape(self._seen) != _shape(before):
-            self._changed_at, self._of_manager.asked = self._clock(), float("-inf")
+    @property
+    def _unsettled(self) -> bool:
+        return self._clock() - self._changed_at < UNSETTLED_SECONDS
 
-    def _poll_manager(self) -> None:
-        poll, before = self._of_manager, self._view
-        poll.asked = self._clock()
-        try:
+    def _service_events(self) -> list[int]:
+        """PostgreSQL closes the connection at a shutdown or a crash."""
+        session = self._service.link.session if isinstance(self._service, PostgresProbe) else None
+        return [*self._service_files.descriptors, *([session.fileno()] if isinstance(session, Session) else [])]
+
+    def _poll_service(self) -> float:
+        poll, seen, began = self._of_service, self._seen, self._clock()
+        poll.unanswered = True
+        self._service_files.renew()
+        if poll.hinted(self._service.hint()):
+            self._changed_at = began
+        seen = seen if seen.state in (PRIMARY, STANDBY) else ServiceView(UNRESPONSIVE)
+        with self._logged("PostgreSQL"):
+            seen, poll.answered, poll.unanswered = self._service.read(list(self._view.members)), began, False
+        if reshaped := _shape(seen) != _shape(self._seen):
+            self._changed_at = self._reshaped_at = self._clock()
+        new_second, self._seen, poll.asked = began // POLL_SECONDS != poll.asked // POLL_SECONDS, seen, began
+        if reshaped:
+            self.workers["manager"].wake()
+        self.loop.wake()
+        if reshaped or new_second:
+            self._maintain(answers=not poll.unanswered and seen.state in (PRIMARY, STANDBY))
+        return TICK_SECONDS if self._unsettled else POLL_SECONDS
+
+    def _maintain(self, *, answers: bool) -> None:
+        """Do the other work that needs the connection to PostgreSQL."""
+        ask = self._service.ask if answers and isinstance(self._service, PostgresProbe) else None
+        with self._logged("replication slots"):
+            if ask and self._config.failover_slots:
+                failover_slots.maintain(ask, self._seen, self._view.members, self._state_directory)
+            if ask and self._config.patroni:
+                promotion_slots.release(ask, self._seen, self._view.members)
+        with self._logged("vitals"):
+            self._watch.poll(ask, primary=self._seen.state == self._view.role == PRIMARY)
+
+    def _poll_manager(self) -> float:
+        poll, before, began = self._of_manager, (self._view, self._situation), self._clock()
+        failed, poll.unanswered = poll.unanswered, True
+        self._manager_files.renew()
+        if hinted := poll.hinted((self._manager.hint(), _modified(self._spool))):
+            self._changed_at = began
+        calm = self._view.primary and not (failed or self._unsettled or self._situation.needed)
+        with self._logged("cluster manager"):
             self._site = site_view.read()
-            if SiteView.of(self._site).phase.unmanaged:
+            self._idle = SiteView.of(self._site).phase.unmanaged
+            if self._idle:
                 # The cluster manager is idle, so a missing primary is no event and nothing has to rejoin.
                 self._view, self._situation = ManagerView(running=True, quorum=True, role=STANDBY), plan.Situation()
-                self._detector.memory.primary, self._detector.memory.redundant = "", None
-            else:
+            elif not (calm and self._manager.is_quiet()):
                 ledger = self._ledger.read()
                 resuming = isinstance(ledger, plan.Ledger) and ledger.unfinished
                 self._view, self._situation = self._manager.read(resuming=resuming)
-            poll.answered = poll.asked
-            self._complain("cluster manager", None)
-        except (PghaError, OSError) as error:
-            self._complain("cluster manager", error)
-            if self._clock() - poll.answered > self._manager.idle_seconds + self._config.tolerance:
-                self._view, self._situation = ManagerView(), plan.Situation()
-        if self._view != before:
+            poll.answered, poll.unanswered = began, False
+        poll.asked = began
+        if hinted or self._unsettled:
+            self._fencings.extend(alerts.take_spool(self._spool))
+        if (self._view, self._situation) != before:
             self._changed_at = self._clock()
+            self.workers["service"].wake()
+            self.workers["chores"].wake()
+        if self._unsettled:
+            self.loop.wake()
+            disagree = self._seen.state in (PRIMARY, STANDBY) and self._seen.state != self._view.role
+            return TICK_SECONDS if disagree else POLL_SECONDS
+        return POLL_SECONDS if self._idle or poll.unanswered or not self._view.running else self._manager.idle_seconds
 
-    def _poll(self) -> bool:
-        """Query each source that is due; return whether any was."""
-        now, view = self._clock(), self._view
-        service_hinted = self._of_service.hinted(self._service.hint())
-        manager_hinted = self._of_manager.hinted((self._manager.hint(), _modified(self._spool)))
-        if service_hinted or manager_hinted:
-            self._changed_at = now
-        unsettled = now - self._changed_at < UNSETTLED_SECONDS
-        service_due = unsettled or now - self._of_service.asked >= POLL_SECONDS
-        if service_due:
-            self._poll_service()
-        idle = SiteView.of(self._site).phase.unmanaged
-        interval = POLL_SECONDS if unsettled or idle or not view.running else self._manager.idle_seconds
-        if unsettled and self._seen.state in (PRIMARY, STANDBY) and self._seen.state != view.role:
-            interval = 0.0
-        manager_due = manager_hinted or now - self._of_manager.asked >= interval
-        if manager_due:
-            self._poll_manager()
-        return service_due or manager_due
+    def _do_chores(self) -> float:
+        if (state := self._state) is None or self._clock() > state.valid_until:
+            return POLL_SECONDS
+        with self._logged("rejoin"):
+            if (rejoin := self._rejoin(state)) != self._rejoins[-1]:
+                self._rejoins.append(rejoin)
+                self.loop.wake()
+        with self._logged("backups"):
+            self._poll_backups(primary=state.role == PRIMARY)
+        with self._logged("catch-up"):
+            self._catch_up(state)
+        self._of_chores.asked = self._clock()
+        busy = self._unsettled or self._rejoins[-1] != RejoinView() or self._stalled_since is not None
+        return POLL_SECONDS if busy else CHORE_SECONDS
 
-    def _snapshot(self) -> Snapshot:
-        config = self._config
-        return Snapshot(
-            config.cluster,
-            config.name,
-            config.stack,
-            manager=replace(self._view, fencing={**self._detector.memory.fencing, **self._view.fencing}),
-            service=self._seen,
-            redundant=is_redundant(self._view, self._seen, streaming=config.streaming),
-            events=self._detector.memory.counts,
-            backup=self._backup,
-            vitals=replace(self._watch.vitals, site=self._site),
-            unmanaged=self._detector.memory.paused and not self._view.quorum and self._seen.state in (PRIMARY, STANDBY),
-            valid_until=self._clock() + POLL_SECONDS + config.tolerance,
-        )
+    def _start(self, unit: str) -> None:
+        self._runner(["systemctl", "start", "--no-block", unit], timeout=self._config.tolerance)
 
     def _rejoin(self, state: Snapshot) -> RejoinView:
         """Start the rejoin if it is due, and clear its ledger when the node works again."""
-        ledger = self._ledger.read()
-        if ledger == plan.Ledger() and not self._situation.needed:
+        ledger, situation = self._ledger.read(), self._situation if state.manager.running else plan.Situation()
+        if ledger == plan.Ledger() and not situation.needed:
             return RejoinView()
         running = self._ledger.is_locked()
         if not running and (state.role == PRIMARY or (state.role == STANDBY and state.service.streaming)):
@@ -218,118 +264,113 @@ class Observer:
             if isinstance(ledger, plan.Ledger) and ledger.outcome == plan.DONE and state.role == STANDBY:
                 return RejoinView(plan.DONE, ledger.message, ledger.attempts)
             return RejoinView()
-        situation = self._situation if running or state.service.state == STOPPED else plan.Situation()
+        situation = situation if running or state.service.state == STOPPED else plan.Situation()
         view, due = plan.decide(situation, self._config.rejoin, ledger, time.time(), running=running)
         if due and self._clock() - self._launched_at > LAUNCH_SECONDS:
             self._launched_at = self._clock()
-            self._runner(["systemctl", "start", "--no-block", REJOIN_UNIT], timeout=self._config.tolerance)
+            self._start(REJOIN_UNIT)
         return view
 
     def _poll_backups(self, *, primary: bool) -> None:
         """Read the state of the backups. A new primary has the archive checked before it recycles its older WAL."""
-        cluster, promoted = self._config.cluster, primary and not self._was_primary
+        cluster, promoted, backup = self._config.cluster, primary and not self._was_primary, None
         self._was_primary = primary
         try:
-            self._backup = None if SiteView.of(self._site).phase.unmanaged else backup_watch.state_of(cluster)
-            if self._backup and self._backup.checked and promoted:
-                argv = ["systemctl", "start", "--no-block", f"pgha-backup-{cluster}-check.service"]
-                self._runner(argv, timeout=self._config.tolerance)
-        except (PghaError, OSError) as error:
-            self._complain("backups", error)
-            self._backup = None
+            backup = None if self._idle else backup_watch.state_of(cluster)
+        finally:
+            self._backup = backup
+        if backup and backup.checked and promoted:
+            self._start(f"pgha-backup-{cluster}-check.service")
 
-    def _catch_up(self) -> None:
+    def _catch_up(self, state: Snapshot) -> None:
         """Have a standby that does not stream take the WAL that it lacks from the backup repository."""
-        view, now = self._view, self._clock()
-        stalled = self._config.streaming and self._seen.state in (STANDBY, STARTING) and not self._seen.streaming
+        view, service, now = state.manager, state.service, self._clock()
+        stalled = self._config.streaming and service.state in (STANDBY, STARTING) and not service.streaming
         if not stalled or self._backup is None or view.paused or view.primary in ("", self._config.name):
             self._stalled_since = None
         elif self._stalled_since is None:
             self._stalled_since = now
         elif now - self._stalled_since >= CATCH_UP_SECONDS:
             self._stalled_since = now
-            try:
-                self._runner(["systemctl", "start", "--no-block", CATCH_UP_UNIT], timeout=self._config.tolerance)
-                self._complain("catch-up", None)
-            except (PghaError, OSError) as error:
-                self._complain("catch-up", error)
+            self._start(CATCH_UP_UNIT)
 
-    def _maintain_slots(self) -> None:
-        if not isinstance(self._service, PostgresProbe):
-            return
-        try:
-            if self._config.failover_slots:
-                failover_slots.maintain(self._service.ask, self._seen, self._view.members, self._state_directory)
-            if self._config.patroni:
-                promotion_slots.release(self._service.ask, self._seen, self._view.members)
-            self._complain("replication slots", None)
-        except (PghaError, OSError) as error:
-            self._complain("replication slots", error)
-
-    def _poll_vitals(self, *, primary: bool) -> None:
-        service, runs = self._service, self._seen.state in (PRIMARY, STANDBY)
-        try:
-            self._watch.poll(service.ask if runs and isinstance(service, PostgresProbe) else None, primary=primary)
-        except (PghaError, OSError) as error:
-            self._complain("vitals", error)
-
-    def _report(self, found: list[Event]) -> None:
-        """Send the events before storing them: the disk may be the problem."""
-        memory, config, recorded = self._detector.memory, self._config, []
-        for event in found:
-            memory.counts[event.kind.code] = memory.counts.get(event.kind.code, 0) + 1
-            data = event.as_data(config.cluster, config.name, sum(memory.counts.values()), time.time(), self._clock())
-            LOG.warning("%s: %s", event.kind.code, event.text)
-            if data["alert"]:
-                self._dispatcher.send(data)
-            recorded.append(data)
+    def _send(self) -> float:
+        """Apart from storing the events, because the disk may be the problem."""
+        while self._unsent:
+            if (event := self._unsent.popleft())["alert"]:
+                self._dispatcher.send(event)
+            LOG.warning("%s: %s", event["kind"], event["text"])
         self._dispatcher.reap()
-        if asdict(memory) != self._saved:
-            self._saved = asdict(memory)
-            write_atomically(self._state_directory / "observer.json", json.dumps(self._saved), 0o644)
-        if recorded:
-            events.record(recorded, self._state_directory / events.LOG.name)
+        return UNSETTLED_SECONDS
 
-    def _publish(self, state: Snapshot) -> None:
-        draft = self._run_directory / ".state.json"
-        draft.write_text(state.as_json(), encoding="utf-8")
-        draft.replace(self._run_directory / "state.json")
+    def _store(self) -> float:
+        with self._logged("event log"):
+            if (memory := self._memory) != self._saved:
+                records.write(self._state_directory / "observer.json", memory, 0o644)
+                self._saved = memory
+            if found := [self._unrecorded.popleft() for _event in range(len(self._unrecorded))]:
+                events.record(found, self._state_directory / events.LOG.name)
+        return UNSETTLED_SECONDS
 
-    def step(self) -> None:
-        """Poll what is due, and act on the result."""
-        if not self._poll():
-            return
-        state = self._snapshot()
-        try:
-            state = replace(state, rejoin=self._rejoin(state))
-        except (PghaError, OSError) as error:
-            self._complain("rejoin", error)
-        # First, because the load balancers wait for it.
-        self._publish(state)
-        chores = self._housekeeping
-        due = chores.hinted((state.role, _shape(self._seen))) or self._clock() - chores.asked >= POLL_SECONDS
-        if due:
-            chores.asked = self._of_service.asked
-            self._poll_backups(primary=state.role == PRIMARY)
-            if self._backup != state.backup:
-                state = replace(state, backup=self._backup)
-                self._publish(state)
-        found = []
-        for node, result, detail in alerts.take_spool(self._spool):
+    def _report(self, state: Snapshot) -> None:
+        memory, config, found = self._detector.memory, self._config, []
+        if self._idle:
+            memory.primary, memory.redundant = "", None
+        while self._fencings:
+            node, result, detail = self._fencings.popleft()
             # Pacemaker alerts every node. The first by name reports it; the DC may be the node that was fenced.
             others = [name for name, one in self._view.members.items() if one == "online" and name != node]
             reported = self._detector.fencing_result(node, result, detail)
             found += reported if min(others, default=state.name) == state.name else []
-        found += self._detector.events(replace(state, manager=self._view), self._clock())
-        found += self._watch.events(self._detector.memory.vitals)
-        try:
-            self._report(found)
-        except OSError as error:
-            self._complain("event log", error)
-        if due:
-            self._maintain_slots()
-            self._catch_up()
-            self._poll_vitals(primary=state.role == PRIMARY)
+        for event in (*found, *self._detector.events(state, self._clock()), *self._watch.events(memory.vitals)):
+            memory.counts[event.kind.code] = memory.counts.get(event.kind.code, 0) + 1
+            data = event.as_data(config.cluster, config.name, sum(memory.counts.values()), time.time(), self._clock())
+            self._unsent.append(data)
+            self._unrecorded.append(data)
+            self.workers["alerts"].wake()
+        if (text := json.dumps(vars(memory))) != self._memory:
+            self._memory = text
+            self.workers["records"].wake()
+
+    def step(self) -> None:
+        """Publish what the workers have found, and report its events."""
+        config, memory, now = self._config, self._detector.memory, self._clock()
+        if now - self._stepped_at > 3 * POLL_SECONDS:
+            self._resumed_at = now
+        self._stepped_at, resuming = now, now - self._resumed_at < config.tolerance
+        # S7: a load balancer must not drop the primary for a short stall.
+        limits = ((self._of_service, POLL_SECONDS), (self._of_manager, self._manager.idle_seconds))
+        late = [poll for poll, interval in limits if now - poll.answered > interval + config.tolerance]
+        if any(not poll.unanswered or (resuming and poll.asked < self._resumed_at) for poll in late):
+            # This process has just started, or has stalled itself, which says nothing about the source.
+            return
+        # A shutdown is a switchover or a failure, which only the cluster manager's next answer tells.
+        explained = self._of_manager.asked >= self._reshaped_at or now - self._reshaped_at > POLL_SECONDS
+        reports = explained and (self._of_chores.asked > -math.inf or not resuming)
+        seen = ServiceView(UNRESPONSIVE) if self._of_service in late else self._seen
+        view = ManagerView() if self._of_manager in late else self._view
+        if reports and len(self._rejoins) > 1:
+            self._rejoins.popleft()
+        self._state = state = Snapshot(
+            config.cluster,
+            config.name,
+            config.stack,
+            manager=replace(view, fencing={**memory.fencing, **view.fencing}),
+            service=seen,
+            rejoin=self._rejoins[0],
+            redundant=is_redundant(view, seen, streaming=config.streaming),
+            events=memory.counts,
+            backup=self._backup,
+            vitals=replace(self._watch.vitals, site=self._site),
+            unmanaged=memory.paused and not view.quorum and seen.state in (PRIMARY, STANDBY),
+            valid_until=now + POLL_SECONDS + config.tolerance,
+        )
+        # First, because the load balancers wait for it.
+        records.publish(self._run_directory / "state.json", state.as_json())
+        if self._of_chores.hinted((state.role, _shape(seen))):
+            self.workers["chores"].wake()
+        if reports:
+            self._report(replace(state, manager=view))
 
 
 def _shape(service: ServiceView) -> object:
@@ -355,7 +396,10 @@ def main(_arguments: Sequence[str]) -> int:
     observer = Observer(
         config, manager_of(config), UnitProbe(config) if config.unit else PostgresProbe(config), dispatcher
     )
+    for worker in observer.workers.values():
+        worker.start()
     while True:
         keep_alive()
         observer.step()
-        time.sleep(TICK_SECONDS)
+        # The poll of the service wakes it sooner, unless that hangs.
+        observer.loop.sleep(1.2 * POLL_SECONDS)

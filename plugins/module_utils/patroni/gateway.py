@@ -13,13 +13,14 @@ import json
 import socket
 import ssl
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from functools import cached_property
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.settings_file import load_settings
 from ..common.tls import client_context
 from ..etcd.gateway import Gateway as EtcdGateway
 
@@ -54,11 +55,7 @@ class Gateway:
     @classmethod
     def load(cls, path: Path = CONFIG) -> Gateway:
         """Read the file that the role patroni has written."""
-        try:
-            data = json.loads(path.read_text(encoding="utf-8"))
-            return cls(**{one.name: data[one.name] for one in fields(cls) if one.name in data})
-        except (OSError, ValueError, TypeError) as error:
-            raise PghaError(f"{path} cannot be read: {error}.", next_step="run the deploy playbook") from error
+        return load_settings(cls, path)
 
     @property
     def _files(self) -> tuple[str, str, str]:

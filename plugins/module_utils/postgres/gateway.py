@@ -178,6 +178,10 @@ class Session:
             cursor.execute(statement, values)
             return list(cursor.fetchall()) if cursor.description else []
 
+    def fileno(self) -> int:
+        """Return the descriptor of the socket."""
+        return int(self._opened.fileno())
+
     def has_pending_input(self) -> bool:
         """Return whether the server has sent unsolicited data, which it does only when it closes the connection."""
         return any(select.select([self._opened], [], [], 0)[0])

@@ -12,11 +12,12 @@ import contextlib
 import fcntl
 import json
 from collections.abc import Iterator
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.settings_file import known_fields
 from ..model.site import site_slot
 from ..node.config import NodeConfig
 from ..postgres.gateway import SUPERUSER
@@ -142,15 +143,11 @@ class SiteConfig:
             yield self.state()
 
 
-def _known(kind: type, data: dict[str, Any]) -> dict[str, Any]:
-    return {one.name: data[one.name] for one in fields(kind) if one.name in data}
-
-
 def load(path: Path = PATH) -> SiteConfig:
     """Read the settings. Unknown keys are ignored, because a newer release may have written them."""
     try:
         data = json.loads(path.read_text(encoding="utf-8"))
-        return SiteConfig(**{**_known(SiteConfig, data), "peer": Peer(**_known(Peer, data["peer"]))})
+        return SiteConfig(**{**known_fields(SiteConfig, data), "peer": Peer(**known_fields(Peer, data["peer"]))})
     except (OSError, ValueError, TypeError, KeyError) as error:
         raise PghaError(
             f"{path} cannot be read: {error}.", next_step="set pgha_standby_of, and run the deploy playbook"

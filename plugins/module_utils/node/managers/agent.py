@@ -22,10 +22,11 @@ from ...common.errors import PghaError
 from ...common.wait import wait_until
 from ...postgres.gateway import SUPERUSER
 from ...postgres.pooler import checkpoints
+from ...runtime import records
 from ..config import NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import PRIMARY, STANDBY, ManagerView
-from .base import Switchover, remove_durably, shut_down, systemctl
+from .base import Manager, Switchover, shut_down, systemctl
 
 STALE_SECONDS = 5.0
 """A working main loop ticks several times a second."""
@@ -80,7 +81,7 @@ def _agent_errors() -> Iterator[None]:
         raise PghaError(str(error)) from error
 
 
-class AgentManager:
+class AgentManager(Manager):
     """Implements :class:`.base.Manager` over the agent's control socket."""
 
     idle_seconds = 1.0
@@ -139,7 +140,7 @@ class AgentManager:
             self._ask("leave")
         except PghaError:
             systemctl("stop", "pgha-agent.service")
-            remove_durably(STATE / "record.json")
+            records.remove(STATE / "record.json")
         shut_down(Path(self._config.data_directory))
 
     def stopped(self, unit: str) -> None:

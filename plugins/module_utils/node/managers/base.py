@@ -14,7 +14,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 
-from ...common.files import sync
 from ...common.runner import Runner, output_of, run
 from ...postgres import pgdata
 from ...postgres.pooler import Poolers
@@ -46,9 +45,15 @@ class Manager(Protocol):
     """Pacemaker, pgha-agent or Patroni. Every method raises PghaError if it does not answer in time.
 
     :ivar idle_seconds: the polling interval while nothing changes.
+    :ivar directories: where a new file shows that :meth:`hint` may have changed.
     """
 
     idle_seconds: float
+    directories: Sequence[Path] = ()
+
+    def is_quiet(self) -> bool:
+        """Return whether a costly :meth:`read` may be left out, because nothing has happened since the last."""
+        return False
 
     def hint(self) -> object:
         """Return a value that costs next to nothing, and differs after most changes."""
@@ -90,13 +95,6 @@ class Manager(Protocol):
 def systemctl(*words: str) -> None:
     """Start or stop a unit."""
     output_of(["systemctl", *words], f"systemctl {words[0]} failed.", timeout=STOP_SECONDS)
-
-
-def remove_durably(path: Path) -> None:
-    """Remove a file that would permit a start after a power cut."""
-    if path.exists():
-        path.unlink()
-        sync(path.parent)
 
 
 def shut_down(data: Path) -> None:

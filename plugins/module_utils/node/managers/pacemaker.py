@@ -28,16 +28,19 @@ from ...postgres.pooler import checkpoints
 from ..config import NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import ManagerView
-from .base import PROMOTE_SECONDS, Switchover
+from .base import PROMOTE_SECONDS, Manager, Switchover
 from .pacemaker_view import in_maintenance, situation_of, view_of
 
 CIB_FILE = Path("/var/lib/pacemaker/cib/cib.xml")
+LOG_FILE = Path("/var/log/pacemaker/pacemaker.log")
+QUIET_SECONDS = 14.0
+"""The CIB is read after this long in any case: Pacemaker may hang, or log elsewhere."""
 RESOURCE_STATE = Path("/var/lib/pgha")
 RESOURCE = "postgresql"
 SETTLE_SECONDS, MAINTENANCE_SECONDS = 180.0, 90.0
 
 
-class PacemakerManager:
+class PacemakerManager(Manager):
     """Implements :class:`.base.Manager` with Pacemaker's tools.
 
     :param state: the state directory of the resource agent.
@@ -45,10 +48,19 @@ class PacemakerManager:
     """
 
     idle_seconds = 5.0
+    directories = (CIB_FILE.parent,)
 
     def __init__(self, config: NodeConfig, runner: Runner, state: Path = RESOURCE_STATE, settings: Path = PATH) -> None:
         self._config, self._run, self._settings = config, runner, settings
         self._gateway, self._lock = Gateway(runner), state / "PGSQL.lock"
+        self._read_at = 0.0
+
+    def is_quiet(self) -> bool:
+        """Pacemaker logs every change of the CIB, including those of its status, which it does not write to disk."""
+        with contextlib.suppress(OSError):
+            # A file's time is coarser than the clock.
+            return LOG_FILE.stat().st_mtime + 1 < self._read_at <= time.time() < self._read_at + QUIET_SECONDS
+        return False
 
     def hint(self) -> object:
         """Pacemaker writes the CIB to disk after a change of a property, a constraint or a data status."""
@@ -58,7 +70,7 @@ class PacemakerManager:
 
     def read(self, *, resuming: bool = False) -> tuple[ManagerView, Situation]:
         """Query the local copy of the CIB."""
-        argv = ["cibadmin", "--query"]
+        argv, self._read_at = ["cibadmin", "--query"], time.time()
         done = self._run(argv, timeout=self._config.tolerance)
         if done.rc in (DISCONNECTED, UNAVAILABLE):
             return ManagerView(), Situation()

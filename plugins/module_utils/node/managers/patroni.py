@@ -17,16 +17,16 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...common.files import write_atomically
 from ...patroni.gateway import VERIFIED, Gateway
 from ...patroni.report import is_paused, leader_of, roles_of
 from ...patroni.store import CONNECT_SECONDS, LEADER, SYNCHRONOUS, Store
 from ...postgres.gateway import SUPERUSER
 from ...postgres.pooler import checkpoints
+from ...runtime import records
 from ..config import SWITCHOVER, NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import PRIMARY, STANDBY, ManagerView
-from .base import Switchover, remove_durably, systemctl
+from .base import Manager, Switchover, systemctl
 
 SWITCHOVER_SECONDS = 900
 STORE_SECONDS = 0.5
@@ -62,7 +62,7 @@ def _switching() -> bool:
         return False
 
 
-class PatroniManager:
+class PatroniManager(Manager):
     """Implements :class:`.base.Manager` over the REST API. Patroni rewinds a former primary itself."""
 
     idle_seconds = 2.0
@@ -128,7 +128,7 @@ class PatroniManager:
 
     def let_go(self) -> None:
         """Stop Patroni, which shuts PostgreSQL down."""
-        remove_durably(VERIFIED)
+        records.remove(VERIFIED)
         systemctl("stop", "--no-block", "patroni.service")
 
     def stopped(self, unit: str) -> None:
@@ -139,5 +139,5 @@ class PatroniManager:
         """Start Patroni, without the source's copy of the dynamic configuration."""
         if not VERIFIED.exists():
             Path(self._config.data_directory, "patroni.dynamic.json").unlink(missing_ok=True)
-            write_atomically(VERIFIED, "", 0o644)
+            records.write(VERIFIED, "", 0o644)
         systemctl("start", "patroni.service")

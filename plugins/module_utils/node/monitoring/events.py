@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ...common.files import write_atomically
+from ...runtime import records
 from ..config import STATE_DIRECTORY
 
 LOG = STATE_DIRECTORY / "events.jsonl"
@@ -116,4 +116,4 @@ def read_log(path: Path = LOG) -> list[dict[str, Any]]:
 def record(events: list[dict[str, Any]], path: Path = LOG) -> None:
     """Add events to the log, and drop the oldest."""
     lines = [json.dumps(one) + "\n" for one in [*read_log(path), *events][-KEPT:]]
-    write_atomically(path, "".join(lines), 0o644)
+    records.write(path, "".join(lines), 0o644)

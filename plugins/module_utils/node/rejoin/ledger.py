@@ -17,9 +17,8 @@ from collections.abc import Iterator
 from dataclasses import asdict
 from pathlib import Path
 
-from ...common.files import write_atomically
 from ...common.unknown import Unknown
-from ...runtime.records import read_object, typed_like
+from ...runtime import records
 from ..config import STATE_DIRECTORY
 from .plan import Ledger
 
@@ -32,14 +31,14 @@ class LedgerFile:
 
     def read(self) -> Ledger | Unknown:
         """Return the ledger. A working member has none."""
-        values = read_object(self._path)
+        values = records.read_object(self._path)
         if isinstance(values, Unknown) and not self._path.exists():
             return Ledger()
-        return typed_like(Ledger(), values, self._path)
+        return records.typed_like(Ledger(), values, self._path)
 
     def write(self, attempts: int, outcome: str, message: str = "") -> None:
         """Replace the ledger durably."""
-        write_atomically(self._path, json.dumps(asdict(Ledger(attempts, outcome, message, time.time()))), 0o644)
+        records.write(self._path, json.dumps(asdict(Ledger(attempts, outcome, message, time.time()))), 0o644)
 
     @contextlib.contextmanager
     def locked(self, *, wait: bool = True) -> Iterator[None]:
@@ -64,4 +63,4 @@ class LedgerFile:
     def clear(self) -> None:
         """Forget the attempts, unless a run is in progress."""
         with contextlib.suppress(BlockingIOError), self.locked(wait=False):
-            self._path.unlink(missing_ok=True)
+            records.remove(self._path)

@@ -10,11 +10,13 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import functools
 import json
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ...common.settings_file import known_fields
 from ...model.backups import BackupState
 from ...model.vitals import Vitals
 from ..config import RUN_DIRECTORY
@@ -132,16 +134,12 @@ class Snapshot:
         return {"stale": False, "role": self.role or None, **data}
 
 
-def _known(kind: type, data: dict[str, Any]) -> dict[str, Any]:
-    """During a deploy the writer may be of a newer release than the reader."""
-    return {one.name: data[one.name] for one in fields(kind) if one.name in data}
-
-
+@functools.lru_cache(maxsize=1)
 def parse(text: str) -> Snapshot:
-    """Read what :meth:`Snapshot.as_json` returned."""
-    data = _known(Snapshot, json.loads(text))
+    """Read what :meth:`Snapshot.as_json` returned. Load balancers ask for each state many times."""
+    data = known_fields(Snapshot, json.loads(text))
     for name, kind in (("manager", ManagerView), ("service", ServiceView), ("rejoin", RejoinView)):
-        data[name] = kind(**_known(kind, data[name]))
+        data[name] = kind(**known_fields(kind, data[name]))
     data["vitals"] = Vitals.of(data.get("vitals", {}))
     return Snapshot(**data | {"backup": BackupState.of(data["backup"]) if data.get("backup") else None})
 

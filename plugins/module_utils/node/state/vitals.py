@@ -146,11 +146,11 @@ class Watch:
         self._asked = clock()
         self._thread: threading.Thread | None = None
         self._before = set[str]()
-        self._fresh = False
+        self._fresh = self._deploying = False
 
     def _collect(self, server: Vitals, primary: bool) -> None:
         self.vitals = replace(server, **of_host(self._config, primary=primary))
-        self._fresh = True
+        self._deploying, self._fresh = is_deploying(self._config), True
 
     def poll(self, ask: Ask | None, *, primary: bool) -> None:
         """Start the next collection if it is due."""
@@ -169,7 +169,7 @@ class Watch:
         if not self._fresh:
             return
         vitals, name, self._fresh = self.vitals, self._config.name, False
-        expected = {Code.PROXY_DOWN.code, Code.SOURCE_NOT_STREAMING.code} if is_deploying(self._config) else set()
+        expected = {Code.PROXY_DOWN.code, Code.SOURCE_NOT_STREAMING.code} if self._deploying else set()
         problems = [*vitals.problems(name), *vitals.space_problems(name)]
         codes = {problem.code.code for problem in problems}
         for code in sorted((codes & self._before) - set(reported) - expected):

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import select
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -18,7 +19,10 @@ from ansible_collections.pgha.cluster.tests.support.fakes.node_states import PRI
 
 
 class Source:
-    idle_seconds = 5.0
+    idle_seconds, directories, quiet = 5.0, (), False
+
+    def is_quiet(self):
+        return self.quiet
 
     def __init__(self, answer):
         self.answer, self.asked, self.changes = answer, 0, 0
@@ -37,8 +41,11 @@ class Node:
     def __init__(self, directory):
         self.now, self.sent, self.commands, self.directory = 0.0, [], [], directory
         self.manager, self.service = Source((PRIMARY.manager, plan.Situation())), Source(PRIMARY.service)
+        for name in ("data", "spool"):
+            (directory / name).mkdir()
+        self.due, self.hanging = {}, set()
         self.observer = observer.Observer(
-            NodeConfig("demo", "n1", "pacemaker", rejoin="rewind"),
+            NodeConfig("demo", "n1", "pacemaker", data_directory=str(directory / "data"), rejoin="rewind"),
             self.manager,
             self.service,
             SimpleNamespace(send=lambda event: self.sent.append(event["kind"]), reap=lambda: None),
@@ -51,7 +58,12 @@ class Node:
     def after(self, seconds):
         for _tick in range(max(round(seconds / observer.TICK_SECONDS), 1)):
             self.now += observer.TICK_SECONDS
-            self.observer.step()
+            for name, worker in self.observer.workers.items():
+                if name == "chores":
+                    self.observer.step()
+                woken = worker._wakeup.wait(0, dict.fromkeys(worker._watched(), select.POLLIN))
+                if name not in self.hanging and (woken or self.now >= self.due.get(name, 0)):
+                    self.due[name] = self.now + worker.step()
         return snapshot.read(self.now, self.directory / "state.json")
 
 
@@ -67,6 +79,7 @@ def test_an_idle_node_polls_rarely_and_a_hint_is_followed_at_once(node):
     node.after(60)
     assert (node.manager.asked <= 12, node.service.asked <= 60, node.sent) == (True, True, [])
     node.service.answer, node.service.changes = snapshot.ServiceView(), 1
+    (node.directory / "data/postmaster.pid").touch()
     assert node.after(0).role == ""
 
 
@@ -85,7 +98,6 @@ def test_the_primary_notices_the_loss_of_its_standby_before_the_cluster_manager(
 @pytest.mark.parametrize(("n0", "sent"), [("lost", ["fenced"]), ("online", [])])
 def test_only_one_node_reports_what_pacemaker_tells_all(node, n0, sent):
     node.manager.answer = (replace(PRIMARY.manager, members={"n0": n0, **PRIMARY.manager.members}), plan.Situation())
-    (node.directory / "spool").mkdir()
     (node.directory / "spool/1.fencing").write_text("n2\n0\nOK\n")
     node.after(0)
     assert node.sent == sent
@@ -119,10 +131,10 @@ def test_a_promotion_is_published_before_the_backups_are_read(node, monkeypatch)
     node.after(30)
     monkeypatch.setattr(observer.backup_watch, "state_of", state_of)
     node.manager.answer, node.service.answer = (PRIMARY.manager, plan.Situation()), PRIMARY.service
-    node.service.changes += 1
-    assert node.after(0).backup.checked
+    (node.directory / "data/standby.signal").touch()
+    assert node.after(0.3).backup.checked
     node.after(3)
-    assert published[0] == "primary" and len(published) <= 4
+    assert published[0] == "primary" and len(published) <= 5
     assert [argv[-1] for argv in node.commands] == ["pgha-backup-demo-check.service"]
 
 
@@ -145,3 +157,28 @@ def test_a_standby_that_does_not_stream_gets_wal_from_the_repository(
     node.service.answer = replace(STANDBY.service, **service)
     node.after(28)
     assert [argv[-1] for argv in node.commands] == [observer.CATCH_UP_UNIT] * starts
+
+
+def test_a_hanging_disk_stops_neither_the_state_nor_an_alert(node):
+    node.hanging, node.service.answer = {"chores", "records"}, replace(PRIMARY.service, replicas=[])
+    assert (node.after(30).role, node.sent) == ("primary", ["redundancy_lost"])
+    node.hanging = set()
+    node.after(0)
+    assert "redundancy_lost" in (node.directory / "events.jsonl").read_text()
+
+
+def test_a_stall_of_the_observer_itself_is_not_blamed_on_postgresql(node):
+    node.service.answer = None
+    node.after(1.2)
+    node.now += 60
+    node.observer.workers["manager"].step()
+    node.observer.step()
+    assert snapshot.read(node.now, node.directory / "state.json") is None
+
+
+def test_a_quiet_cluster_manager_is_asked_only_after_a_change(node):
+    node.manager.quiet, node.manager.asked = True, 0
+    assert (node.after(12).role, node.manager.asked) == ("primary", 0)
+    node.service.answer = snapshot.ServiceView()
+    node.after(1.2)
+    assert node.manager.asked
