@@ -69,7 +69,8 @@ from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.wait import wait_until
 from ..module_utils.postgres.gateway import Session
-from ..module_utils.postgres.pooler import OPTIONS, Poolers, SqlSession, checkpoints
+from ..module_utils.postgres.local.link import SqlSession
+from ..module_utils.postgres.pooler import OPTIONS, Poolers, checkpoints
 
 
 def switch_over(

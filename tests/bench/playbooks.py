@@ -19,6 +19,7 @@ from pathlib import Path
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
 from ansible_collections.pgha.cluster.tests.support.operations import releases
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.operations.steps import switch_over_on
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example, ExampleCluster, on_a_lab
 
 PACKAGE_TASK = re.compile(r"Install packages|package lists")
@@ -71,6 +72,8 @@ def measure(example: Example, times: dict[str, list[float]]) -> None:
         cluster.declare("hba", {"postgresql_hba": [rule]})
         times["hba"].append(cluster.playbooks.must("deploy").seconds)
         times["switchover"].append(until_the_pause(cluster))
+        if example.tree == PROJECT:
+            times["command"].append(switch_over_on(cluster.other(cluster.primary())))
         restored = cluster.playbooks.must("restore", pgha_restore_to="latest", pgha_confirm=cluster.cluster_name)
         times["restore"].append(restored.seconds)
 
@@ -81,6 +84,8 @@ def table(ours: Times, release: Times) -> str:
     for key, (title, target) in ROWS.items():
         ratio = statistics.median(ours[key]) / statistics.median(release[key])
         rows.append([title, shown(ours[key]), shown(release[key]), f"{ratio:.2f}", str(target)])
+    if command := ours.get("command"):
+        rows.append(["`pgha switchover`, from Enter to its start", shown(command), "", "", "1.5 s"])
     return "\n".join(f"| {' | '.join(cells)} |" for cells in rows)
 
 

@@ -17,11 +17,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, Protocol
+from typing import Any
 
 from ..common.errors import PghaError
 from ..common.wait import listens, wait_until
 from .gateway import SUPERUSER, PoolerConsole, Session
+from .local.link import SqlSession
 
 CONSOLE = "pgbouncer"
 WITHOUT = 'without pausing it: -e \'{"pgha_poolers": [], "pgha_pgbouncer": false}\', or pgha switchover --no-pause'
@@ -39,13 +40,6 @@ OPTIONS: dict[str, Any] = {
 UPSTREAM_SECONDS = 5.0
 PAUSE_SECONDS = 5.0
 """How long running transactions may take to finish. Clients of an already paused pool wait just as long."""
-
-
-class SqlSession(Protocol):
-    """An open connection."""
-
-    def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 5.0) -> list[Any]: ...
-    def close(self) -> None: ...
 
 
 def checkpoints(login: Mapping[str, Any], seconds: float = 900.0) -> None:

@@ -82,4 +82,4 @@ def respond(method: str, target: str, state: Snapshot | None) -> Response:
     if limits and state.role == STANDBY:
         # A standby that does not stream cannot know its lag.
         passes = passes and state.service.lag_bytes is not None and state.service.lag_bytes <= min(limits)
-    return Response(HTTPStatus.OK if passes else HTTPStatus.SERVICE_UNAVAILABLE, json.dumps(state.report()) + "\n")
+    return Response(HTTPStatus.OK if passes else HTTPStatus.SERVICE_UNAVAILABLE, state.report_line)

@@ -125,7 +125,12 @@ class Snapshot:
 
     def as_json(self) -> str:
         """Return the content of the file."""
-        return json.dumps(self, default=vars)
+        return json.dumps(known_fields(Snapshot, vars(self)), default=vars)
+
+    @functools.cached_property
+    def report_line(self) -> str:
+        """The body of the health endpoints."""
+        return json.dumps(self.report()) + "\n"
 
     def report(self) -> dict[str, Any]:
         """Return the public JSON of ``/status`` and ``pgha status --json``."""
@@ -150,7 +155,8 @@ def read(now: float, path: Path = PATH) -> Snapshot | None:
     :param now: the time on the monotonic clock.
     """
     try:
-        snapshot = parse(path.read_text(encoding="utf-8"))
+        with path.open("rb", buffering=0) as file:
+            snapshot = parse(file.readall().decode())
     except (OSError, ValueError, KeyError, TypeError):
         return None
     return snapshot if now <= snapshot.valid_until else None
