@@ -8,8 +8,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
-from ansible_collections.pgha.cluster.plugins.module_utils.control import service, switchover
+from ansible_collections.pgha.cluster.plugins.module_utils.control import commands, service, switchover
 from ansible_collections.pgha.cluster.plugins.module_utils.control.channel import Channel, Settings
+from ansible_collections.pgha.cluster.plugins.module_utils.node.cli import parser
 
 SETTINGS = Settings("n1", "key", 0, {"n1": []}, {}, {"stack": "vote", "mode": "sync"}, [], {}, "")
 
@@ -61,3 +62,8 @@ def test_a_standby_cluster_is_refused():
     facts = {"postgres": {"role": "standby"}, "vitals": {"site": {"phase": "following"}}}
     with pytest.raises(PghaError, match="standby cluster"):
         switchover.plan(SETTINGS, {"n1": facts}, {"accept": [], "target": ""})
+
+
+def test_without_a_port_the_command_says_so():
+    with pytest.raises(PghaError, match="pgha_control_port is 0"):
+        commands.switchover(parser().parse_args(["switchover", "--yes"]), SETTINGS)
