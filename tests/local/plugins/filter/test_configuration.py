@@ -39,7 +39,7 @@ def test_a_variable_may_refer_to_the_topology_and_a_wrong_one_fails_only_itself(
 )
 def test_the_ports_of_a_node(tmp_path, stack, expected):
     found = shown_on_n1(tmp_path, "pgha_config.ports", pgha_stack=stack, pgha_haproxy=True, postgresql_port=5555)
-    assert {port["number"] for port in found if port["host"] == "n2"} == {5555, 8008, 5000, 5001, *expected}
+    assert {port["number"] for port in found if port["host"] == "n2"} == {5555, 8008, 5481, 5000, 5001, *expected}
 
 
 def test_a_discovered_node_keeps_its_corosync_id():
