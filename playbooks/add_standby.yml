@@ -7,10 +7,10 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check the identity and the secrets of the nodes
-  ansible.builtin.import_playbook: _identity.yml
+  ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Check that the node can be added
   hosts: localhost
@@ -33,7 +33,7 @@
         msg: "{{ pgha_addition.lines }}"
 
 - name: Inspect the hosts
-  ansible.builtin.import_playbook: _inspect.yml
+  ansible.builtin.import_playbook: private/_inspect.yml
   when: hostvars['localhost']['pgha_addition']['needed']
 
 - name: Add the node
@@ -54,8 +54,8 @@
       when: inventory_hostname == pgha_config.target
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
 
 - name: Show how to connect
-  ansible.builtin.import_playbook: _connect.yml
+  ansible.builtin.import_playbook: private/_connect.yml
   when: hostvars['localhost']['pgha_addition']['needed']

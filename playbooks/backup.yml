@@ -4,10 +4,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/backup.yml [-e pgha_backup_type=full|differential|incremental]
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check that a backup can be taken
   hosts: localhost

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Inspect the hosts
-  ansible.builtin.import_playbook: _inspect.yml
+  ansible.builtin.import_playbook: private/_inspect.yml
 
 - name: Set up the hosts
   ansible.builtin.import_playbook: set_up.yml

@@ -11,13 +11,13 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Inspect the hosts
-  ansible.builtin.import_playbook: _inspect.yml
+  ansible.builtin.import_playbook: private/_inspect.yml
 
 - name: Set up the hosts
   ansible.builtin.import_playbook: set_up.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
 
 - name: Show how to connect
-  ansible.builtin.import_playbook: _connect.yml
+  ansible.builtin.import_playbook: private/_connect.yml

@@ -7,7 +7,7 @@
 #
 # It refuses if there is no space for the image. To skip the image: -e pgha_keep_copy=false
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
   hosts: pgha_database
@@ -58,4 +58,4 @@
         tasks_from: resolve
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

@@ -8,7 +8,7 @@
 # It changes no data. Differing blocks are marked, and rebuild_standby.yml copies them from the primary. If the playbook is
 # interrupted the verification continues, and a second run waits for it. The status shows its progress.
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
   hosts: pgha_database
@@ -56,7 +56,7 @@
         tasks_from: verify
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
 
 - name: Report the result of the verification
   hosts: localhost

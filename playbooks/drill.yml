@@ -11,7 +11,7 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
 
 - name: Plan the drill
   hosts: localhost

@@ -7,10 +7,10 @@
 #
 # Commits that exist only on another node are lost. Accept that by naming the node: -e pgha_accept_loss=n1
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check that the node can be promoted
   hosts: localhost
@@ -65,4 +65,4 @@
       when: __pgha_subscriptions.lines | default([]) | length > 0
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

@@ -5,7 +5,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/maintenance.yml -e pgha_maintenance=on|off
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Check the request
   hosts: localhost
@@ -35,4 +35,4 @@
       throttle: 1
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

@@ -8,13 +8,13 @@
 #   ansible-playbook -i <inventory> playbooks/promote_cluster.yml -e pgha_accept=source_down,data_loss
 #   ansible-playbook -i <inventory> playbooks/promote_cluster.yml -e pgha_accept=peer_data_loss    # both sites have taken writes
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Plan the promotion
-  ansible.builtin.import_playbook: _plan_promotion.yml
+  ansible.builtin.import_playbook: private/_plan_promotion.yml
 
 - name: Check the identity and the secrets of the nodes
-  ansible.builtin.import_playbook: _identity.yml
+  ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Read the secrets
   hosts: localhost
@@ -56,7 +56,7 @@
           + __pgha_assessed.lines | default([]) }}
 
 - name: Confirm the promotion
-  ansible.builtin.import_playbook: _confirm.yml
+  ansible.builtin.import_playbook: private/_confirm.yml
 
 - name: Promote the cluster
   hosts: pgha_database
@@ -125,7 +125,7 @@
       when: pgha_restored
 
 - name: Find the standbys
-  ansible.builtin.import_playbook: _plan_promotion.yml
+  ansible.builtin.import_playbook: private/_plan_promotion.yml
 
 - name: Join the standbys
   hosts: pgha_database
@@ -142,7 +142,7 @@
       ansible.builtin.include_tasks: tasks/rebuild.yml
 
 - name: Set up the application's roles and databases
-  ansible.builtin.import_playbook: _application.yml
+  ansible.builtin.import_playbook: private/_application.yml
   when: not (ansible_check_mode or hostvars['localhost']['pgha_promotion']['complete'])
 
 - name: Back up the promoted cluster
@@ -178,7 +178,7 @@
       when: __pgha_is_node
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
 
 - name: Show how to connect
-  ansible.builtin.import_playbook: _connect.yml
+  ansible.builtin.import_playbook: private/_connect.yml

@@ -6,10 +6,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/rebuild_standby.yml [-e pgha_target=n1] [-e pgha_rebuild=clone]
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check that the standby can be rebuilt
   hosts: localhost
@@ -62,4 +62,4 @@
       when: "'follows' in hostvars['localhost']['pgha_rebuild_order']"
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

@@ -8,10 +8,10 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check the identity and the secrets of the nodes
-  ansible.builtin.import_playbook: _identity.yml
+  ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Check that PostgreSQL can be reloaded
   hosts: localhost
@@ -33,7 +33,7 @@
   hosts: "{{ ['pgha_database'] + groups['pgha_proxy'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  vars_files: [vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Stop if there are none
@@ -44,12 +44,10 @@
       ansible.builtin.include_tasks: tasks/check_access.yml
 
     - name: Write who may connect, and reload
-      ansible.builtin.include_role:
-        name: "pgha.cluster.{{ __pgha_proxy }}"
-        tasks_from: access
-      loop: "{{ pgha_config.local_proxies }}"
-      loop_control:
-        loop_var: __pgha_proxy
+      ansible.builtin.include_tasks: tasks/proxies.yml
+      vars:
+        __pgha_entry: access
+        __pgha_proxies: "{{ pgha_config.local_proxies }}"
 
 - name: Reload PostgreSQL
   hosts: pgha_database

@@ -9,7 +9,7 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Look for an interrupted removal
   hosts: pgha_database
@@ -46,7 +46,7 @@
         msg: "{{ __pgha_dissolve.lines }}"
 
 - name: Confirm the removal
-  ansible.builtin.import_playbook: _confirm.yml
+  ansible.builtin.import_playbook: private/_confirm.yml
 
 - name: Leave the primary as a plain PostgreSQL
   hosts: "{{ [__pgha_plan.primary] | select | list + __pgha_plan.standbys }}"

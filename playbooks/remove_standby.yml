@@ -10,13 +10,13 @@
     pgha_leaving: "{{ pgha_config.target }}"
 
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check the identity and the secrets of the nodes
-  ansible.builtin.import_playbook: _identity.yml
+  ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Check that the node can be removed
   hosts: localhost
@@ -91,7 +91,7 @@
     pgha_leaving: "{{ hostvars['localhost']['pgha_removal']['target'] }}"
 
 - name: Inspect the hosts
-  ansible.builtin.import_playbook: _inspect.yml
+  ansible.builtin.import_playbook: private/_inspect.yml
   vars: *without
 
 - name: Reconfigure the remaining hosts
@@ -114,8 +114,8 @@
         pgha_leaving_slot: "{{ hostvars['localhost']['pgha_removal']['slot'] }}"
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
   vars: *without
 
 - name: Show how to connect
-  ansible.builtin.import_playbook: _connect.yml
+  ansible.builtin.import_playbook: private/_connect.yml

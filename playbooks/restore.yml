@@ -10,10 +10,10 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check the identity and the secrets of the nodes
-  ansible.builtin.import_playbook: _identity.yml
+  ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Check that the cluster can be restored
   hosts: localhost
@@ -54,23 +54,23 @@
 
 # Without the application's roles, so that nothing writes to the empty database, and without a backup of it.
 - name: Inspect new servers
-  ansible.builtin.import_playbook: _inspect.yml
+  ansible.builtin.import_playbook: private/_inspect.yml
   when: hostvars['localhost']['pgha_restore_order']['bare']
 
 - name: Plan their installation
-  ansible.builtin.import_playbook: _compare.yml
+  ansible.builtin.import_playbook: private/_compare.yml
   vars:
     pgha_thorough: true
   when: hostvars['localhost']['pgha_restore_order']['bare']
 
 - name: Prepare the hosts
-  ansible.builtin.import_playbook: _hosts.yml
+  ansible.builtin.import_playbook: private/_hosts.yml
 
 - name: Install an empty cluster
-  ansible.builtin.import_playbook: _nodes.yml
+  ansible.builtin.import_playbook: private/_nodes.yml
 
 - name: Set up the proxies
-  ansible.builtin.import_playbook: _proxies.yml
+  ansible.builtin.import_playbook: private/_proxies.yml
 
 - name: Plan the restore
   hosts: pgha_database
@@ -97,7 +97,7 @@
         msg: "{{ __pgha_restore_plan.lines }}"
 
 - name: Confirm the restore
-  ansible.builtin.import_playbook: _confirm.yml
+  ansible.builtin.import_playbook: private/_confirm.yml
 
 - name: Restore the primary
   hosts: pgha_database
@@ -143,11 +143,11 @@
           when: pgha_restored
 
 - name: Read the state of the restored cluster
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
   when: not ansible_check_mode
 
 - name: Find the standbys to clone
-  ansible.builtin.import_playbook: _plan_data.yml
+  ansible.builtin.import_playbook: private/_plan_data.yml
   vars:
     pgha_replace_data: true
   when: not ansible_check_mode
@@ -182,7 +182,7 @@
       when: hostvars['localhost']['pgha_data_plan']['actions'][inventory_hostname] == 'clone' and pgha_config.capabilities.streaming
 
 - name: Set up the application's roles and databases
-  ansible.builtin.import_playbook: _application.yml
+  ansible.builtin.import_playbook: private/_application.yml
   when: not ansible_check_mode
 
 - name: Complete the restore
@@ -226,7 +226,7 @@
       when: inventory_hostname in groups['pgha_database']
 
 - name: Record the deploy
-  ansible.builtin.import_playbook: _record.yml
+  ansible.builtin.import_playbook: private/_record.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

@@ -10,7 +10,7 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Look for updates
   hosts: "{{ __pgha_hosts }}"
@@ -82,7 +82,7 @@
       when: inventory_hostname in hostvars['localhost']['pgha_restart_order']['standbys']
 
 - name: Switch over
-  ansible.builtin.import_playbook: _switchover.yml
+  ansible.builtin.import_playbook: private/_switchover.yml
   vars:
     # Select the target again: with three nodes, the synchronous standby may have changed.
     pgha_target: ""
@@ -146,4 +146,4 @@
       ansible.builtin.import_tasks: tasks/require_votes.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

@@ -8,10 +8,10 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Check the identity and the secrets of the nodes
-  ansible.builtin.import_playbook: _identity.yml
+  ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Generate new passwords
   hosts: localhost
@@ -77,7 +77,7 @@
         tasks_from: passwords
 
 - name: Inspect the hosts
-  ansible.builtin.import_playbook: _inspect.yml
+  ansible.builtin.import_playbook: private/_inspect.yml
 
 - name: Update the other services, and the certificates
   ansible.builtin.import_playbook: set_up.yml
@@ -90,4 +90,4 @@
     pgpool_tls_renew: *renew
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

@@ -2,25 +2,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Internal: the phases of deploy.yml that change the hosts. Do not run it alone: it needs the results of the earlier plays.
 - name: Compare with the last deploy
-  ansible.builtin.import_playbook: _compare.yml
+  ansible.builtin.import_playbook: private/_compare.yml
 
 - name: Prepare the hosts
-  ansible.builtin.import_playbook: _hosts.yml
+  ansible.builtin.import_playbook: private/_hosts.yml
 
 - name: Set up the database nodes
-  ansible.builtin.import_playbook: _nodes.yml
+  ansible.builtin.import_playbook: private/_nodes.yml
 
 - name: Apply the access rules
-  ansible.builtin.import_playbook: _access.yml
+  ansible.builtin.import_playbook: private/_access.yml
 
 - name: Set up the application's roles and databases
-  ansible.builtin.import_playbook: _application.yml
+  ansible.builtin.import_playbook: private/_application.yml
 
 - name: Set up the proxies
-  ansible.builtin.import_playbook: _proxies.yml
+  ansible.builtin.import_playbook: private/_proxies.yml
 
 - name: Start the backups
   ansible.builtin.import_playbook: set_up_backups.yml
 
 - name: Record the deploy
-  ansible.builtin.import_playbook: _record.yml
+  ansible.builtin.import_playbook: private/_record.yml

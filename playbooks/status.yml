@@ -4,7 +4,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/status.yml [-e pgha_status_file=status.json] [-e pgha_status_html=status.html] [-e pgha_status_query=primary]
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

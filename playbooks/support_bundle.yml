@@ -5,7 +5,7 @@
 #
 #   ansible-playbook -i <inventory> playbooks/support_bundle.yml [-e pgha_log_hours=24] [-e pgha_output_directory=.]
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Check the options
   hosts: localhost
@@ -19,7 +19,7 @@
         __pgha_hours: "{{ pgha_config.log_hours }}"
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
 
 - name: Collect the configuration and the logs
   hosts: "{{ __pgha_hosts }}"

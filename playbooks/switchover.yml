@@ -4,10 +4,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/switchover.yml [-e pgha_target=n2] [-e pgha_accept=long_transaction]
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Switch over
-  ansible.builtin.import_playbook: _switchover.yml
+  ansible.builtin.import_playbook: private/_switchover.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml

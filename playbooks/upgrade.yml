@@ -50,7 +50,7 @@
       register: __pgha_inspected
 
 - name: Check the identity and the secrets of the nodes
-  ansible.builtin.import_playbook: _identity.yml
+  ansible.builtin.import_playbook: private/_identity.yml
 
 - name: Plan the upgrade
   hosts: localhost
@@ -108,7 +108,7 @@
         accept_collations: "{{ 'collation_mismatch' in pgha_config.accept }}"
 
 - name: Confirm the upgrade
-  ansible.builtin.import_playbook: _confirm.yml
+  ansible.builtin.import_playbook: private/_confirm.yml
   when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none'
 
 - name: Upgrade the data
@@ -139,29 +139,29 @@
         msg: The new version accepts writes. Failover stays paused until the deploy is complete; if that fails, run upgrade.yml again.
 
 - name: Inspect the hosts
-  ansible.builtin.import_playbook: _inspect.yml
+  ansible.builtin.import_playbook: private/_inspect.yml
   when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
 
 - name: Plan the deploy of the new version
-  ansible.builtin.import_playbook: _compare.yml
+  ansible.builtin.import_playbook: private/_compare.yml
   vars:
     pgha_thorough: true
   when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
 
 - name: Prepare the hosts
-  ansible.builtin.import_playbook: _hosts.yml
+  ansible.builtin.import_playbook: private/_hosts.yml
 
 - name: Deploy the new version
-  ansible.builtin.import_playbook: _nodes.yml
+  ansible.builtin.import_playbook: private/_nodes.yml
   vars:
     pgha_new_paths: true
 
 - name: Set up the application's roles and databases
-  ansible.builtin.import_playbook: _application.yml
+  ansible.builtin.import_playbook: private/_application.yml
   when: hostvars['localhost']['pgha_upgrade_order']['action'] != 'none' and not ansible_check_mode
 
 - name: Set up the proxies
-  ansible.builtin.import_playbook: _proxies.yml
+  ansible.builtin.import_playbook: private/_proxies.yml
 
 - name: Complete the upgrade
   hosts: "{{ __pgha_backup_hosts }}"
@@ -217,8 +217,8 @@
       when: pgha_config.backup | length > 0
 
 - name: Record the deploy
-  ansible.builtin.import_playbook: _record.yml
+  ansible.builtin.import_playbook: private/_record.yml
 
 - name: Show the status
-  ansible.builtin.import_playbook: _status.yml
+  ansible.builtin.import_playbook: private/_status.yml
   when: not ansible_check_mode

@@ -5,10 +5,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/verify_backup.yml [-e pgha_target=n2]
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Choose the node
   hosts: localhost

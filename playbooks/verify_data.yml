@@ -5,10 +5,10 @@
 #
 #   ansible-playbook -i <inventory> playbooks/verify_data.yml [-e pgha_verify_max_rate=200M]
 - name: Read the inventory
-  ansible.builtin.import_playbook: _resolve.yml
+  ansible.builtin.import_playbook: private/_resolve.yml
 
 - name: Read the cluster state
-  ansible.builtin.import_playbook: _discover.yml
+  ansible.builtin.import_playbook: private/_discover.yml
 
 - name: Choose the nodes
   hosts: localhost

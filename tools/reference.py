@@ -106,7 +106,7 @@ def playbooks() -> Iterator[str]:
     yield "# Playbooks"
     yield "Call them by name, as below, or by path in a clone: `playbooks/status.yml`."
     internal = []
-    paths = sorted((ROOT / "playbooks").glob("[!_]*.yml"))
+    paths = sorted((ROOT / "playbooks").glob("*.yml"))
     for path in sorted(paths, key=lambda path: FIRST.index(path.stem) if path.stem in FIRST else len(FIRST)):
         paragraphs = header_comment(path.read_text(encoding="utf-8"))
         if not any(paragraph.startswith("  ansible-playbook") for paragraph in paragraphs):
@@ -124,8 +124,8 @@ def playbooks() -> Iterator[str]:
             yield "Options: " + ", ".join(f"[`{name}`](variables.md#{name})" for name in options) + "."
     yield "## Internal playbooks"
     yield (
-        f"You need not call {_code(internal)}. They keep working for playbooks that already import them. One whose "
-        "name begins with an underscore is private, and may change in any release."
+        f"You need not call {_code(internal)}. They keep working for playbooks that already import them. Those in "
+        "`playbooks/private` may change in any release."
     )
 
 

@@ -1,8 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Start the timers
-  ansible.builtin.include_role:
-    name: pgha.cluster.pgbackrest
-    tasks_from: timers
+  ansible.builtin.include_tasks: pgbackrest.yml
   vars:
-    pgbackrest_postgresql: "{{ __pgha_backup_postgresql if __pgha_is_node else {} }}"
+    __pgha_entry: timers

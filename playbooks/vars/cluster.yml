@@ -19,9 +19,10 @@ ansible_pipelining: true
 pgha_module_environment: {}
 
 # Read from a node's variables, because the path usually contains inventory_dir, which the controller lacks. Made absolute,
-# because tasks differ in whether they expand ~ and in their working directory.
+# because tasks differ in whether they expand ~ and in their working directory. It is the same file in the private playbooks, whose
+# playbook_dir differs.
 pgha_secrets_file: >-
-  {{ hostvars[groups['pgha_database'] | first].pgha_secrets_file | trim | expanduser | realpath
+  {{ hostvars[groups['pgha_database'] | first].pgha_secrets_file | trim | replace('/playbooks/private/', '/playbooks/') | expanduser | realpath
   if hostvars[groups['pgha_database'] | first].pgha_secrets_file else '' }}
 
 # The parts of a deploy that have something to do, after _compare.yml.
@@ -30,33 +31,18 @@ __pgha_due: "{{ pgha_due.phases | default([]) }}"
 # Whether this is a standby cluster, after _plan_data.yml.
 __pgha_follows: "{{ 'follow' in (hostvars['localhost'].pgha_data_plan.actions | default({})).values() }}"
 
-__pgha_uses_pgdg: "{{ pgha_config.package_source.packages_from | default('') == 'pgdg' }}"
-
 # The stack roles. See docs/stack-operations.md.
 pgha_secrets: "{{ hostvars['localhost']['secrets_values'] }}"
 pgha_topology: "{{ pgha_config.topology }}"
 pgha_timeouts: "{{ pgha_config.timeouts }}"
 pgha_health_sources: "{{ pgha_config.health_sources }}"
-pgha_servers: "{{ pgha_config.servers }}"
-pgha_expected: "{{ pgha_config.expected }}"
 stack_drbd_timeouts: "{{ pgha_timeouts }}"
 stack_keepalived_timeouts: "{{ pgha_timeouts }}"
 stack_pacemaker_timeouts: "{{ pgha_timeouts }}"
 stack_pacemaker_proxy_vip: >-
   {{ {'address': pgha_config.proxies.vip, 'prefix': pgha_config.proxies.prefix} if pgha_config.proxies.mover == 'pacemaker' else {} }}
 
-# The base roles that the stacks include.
-corosync_timeouts: "{{ pgha_timeouts.corosync }}"
-drbd_timeouts: "{{ pgha_timeouts.drbd }}"
-etcd_members: "{{ pgha_config.etcd_layout.members | default({}) }}"
-etcd_name: "{{ pgha_config.cluster_name }}"
-etcd_peer_port: "{{ pgha_config.etcd.peer_port | default(2480) }}"
-etcd_port: "{{ pgha_config.etcd.port | default(2479) }}"
-etcd_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
-etcd_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
-failover_agent_cluster_name: "{{ pgha_config.cluster_name }}"
-failover_agent_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
-host_further_firewall: "{{ pgha_config.service_ports }}"
+# The role postgresql, whose entry points the stacks and most playbooks include.
 postgresql_archive_command: "{{ '/usr/local/sbin/pgha-pgbackrest-archive %p' if pgha_config.backup else '' }}"
 postgresql_client_networks: "{{ pgha_config.client_networks + pgha_config.proxies.addresses }}"
 postgresql_extra_packages: "{{ pgha_config.packages }}"

@@ -58,7 +58,7 @@ EXAMPLES = r"""
 - name: Check whether a drill may run
   pgha.cluster.cluster_drill_check:
     servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], 'pacemaker') }}"
-    expected: "{{ pgha_expected }}"
+    expected: "{{ pgha_config.expected }}"
 """
 
 RETURN = r"""

@@ -54,7 +54,7 @@ options:
 EXAMPLES = r"""
 - name: Write the reports
   pgha.cluster.cluster_drill_report:
-    expected: "{{ pgha_expected }}"
+    expected: "{{ pgha_config.expected }}"
     faults: [kill]
     figures: "{{ traffic.figures }}"
     directory: /tmp

@@ -54,7 +54,7 @@ EXAMPLES = r"""
 - name: Report the status
   pgha.cluster.cluster_status:
     servers: "{{ hostvars | pgha.cluster.observed(groups['pgha_database'], 'pacemaker') }}"
-    expected: "{{ pgha_expected }}"
+    expected: "{{ pgha_config.expected }}"
   register: status
 """
 

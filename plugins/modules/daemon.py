@@ -73,68 +73,17 @@ newer:
   sample: [/etc/pgha/agent.json]
 """
 
-import time
-from typing import Any
-
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.runner import Runner, run
-from ..module_utils.common.system.systemd import (
-    RELOADED,
-    RESTARTED,
-    START_SECONDS,
-    Unit,
-    apply_steps,
-    managed_steps_of,
-    newer_than,
-    read_unit,
-    steps_of,
-)
-from ..module_utils.common.wait import listens, wait_until
-
-
-def _newer(unit: Unit, files: list[str], on_change: str) -> list[str]:
-    if not unit.active:
-        return []
-    return newer_than(unit.state_changed if on_change == RELOADED else unit.started, files)
-
-
-def work(params: dict[str, Any], runner: Runner, *, check_mode: bool) -> dict[str, Any]:
-    """Read the unit's state, and run the necessary systemctl commands."""
-    name, on_change = params["name"], params["on_change"]
-    unit = read_unit(runner, name)
-    newer = _newer(unit, params["files"], on_change)
-    steps = (steps_of if params.get("start", True) else managed_steps_of)(unit, newer, on_change)
-    if steps and not check_mode:
-        apply_steps(runner, name, steps)
-        if (port := params.get("port")) and {"start", "restart"} & set(steps):
-            deadline = time.monotonic() + START_SECONDS
-            wait_until(lambda: listens("127.0.0.1", port), deadline, f"{name} listens on port {port}", 0.05)
-    return {
-        "changed": bool(steps),
-        "steps": steps,
-        "newer": newer,
-        "diff": {
-            "before": "".join(f"{name} has not read {path}\n" for path in newer),
-            "after": "".join(f"systemctl {step} {name}\n" for step in steps),
-        },
-    }
+from ..module_utils.common.runner import run
+from ..module_utils.common.system.systemd import SERVICE_OPTIONS, converge
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "files": {"type": "list", "elements": "path", "default": []},
-            "on_change": {"type": "str", "choices": [RESTARTED, RELOADED], "default": RESTARTED},
-            "start": {"type": "bool", "default": True},
-            "port": {"type": "int"},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, run, check_mode=module.check_mode))
+    module = AnsibleModule(argument_spec=SERVICE_OPTIONS, supports_check_mode=True)
+    finish(module, lambda: converge(run, module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -48,36 +48,10 @@ release:
   sample: 3f5a0c19be72
 """
 
-from pathlib import Path
-from typing import Any
-
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
-from ..module_utils.common.deploy.releases import ROOT, Releases, digest, unpack
-
-
-def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
-    """Install the release, then the launchers that need it."""
-    releases, sources = Releases(Path(params["path"])), unpack(params["sources"])
-    launchers = [releases.launcher(Path(path), module, sources) for path, module in params["programs"].items()]
-    launchers = [launcher for launcher in launchers if not launcher.matches()]
-    before, outdated = releases.current(), not releases.is_current(sources)
-    if not check_mode:
-        if outdated:
-            releases.install(sources)
-        for launcher in launchers:
-            launcher.path.parent.mkdir(mode=0o755, exist_ok=True)
-            launcher.apply()
-    after = digest(sources) if outdated and check_mode else releases.current()
-    return {
-        "changed": outdated or bool(launchers),
-        "release": after,
-        "diff": {
-            "before": f"release {before or 'none'}\n",
-            "after": f"release {after}\n" + "".join(f"install {launcher.path}\n" for launcher in launchers),
-        },
-    }
+from ..module_utils.common.deploy.releases import ROOT, install_code
 
 
 def main() -> None:
@@ -91,7 +65,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+    finish(module, lambda: install_code(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

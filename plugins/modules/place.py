@@ -1,31 +1,60 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes several files in one task; the action plugin of the same name produces the diff."""
+"""Installs what a role needs on a host in one module run."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: place
-short_description: Manage several files and directories in one task
+short_description: Manage a role's user, programs, files and services in one task
 version_added: 0.1.0
 author:
   - pgha.cluster contributors (@pgha)
 description:
   - Checks all given paths and corrects those that differ, in one module run. M(ansible.builtin.copy) needs two runs per
     file, which would dominate the time of a deploy.
-  - Processes the paths in the given order and stops at the first failure; the next run continues from there.
+  - Stops the services that are to be stopped, and then handles O(account), O(programs), O(files) and the other
+    O(services), each in the given order. It ends at the first failure; the next run continues from there.
   - A file gets its owner and mode before it is renamed into place, so no reader sees an unprotected secret or a partial
     file.
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal
 options:
+  account:
+    description: A system user without a password or a home, with a group of the same name.
+    type: dict
+    suboptions:
+      name: {description: Its name., type: str, required: true}
+      groups: {description: All its further groups. They are created too., type: list, elements: str, default: []}
+      login_shell: {description: The shell of a new user., type: str, default: /usr/sbin/nologin}
+  programs:
+    description: As for M(pgha.cluster.node_code). If it is empty, only the code is installed.
+    type: dict
+  sources:
+    description: The packed source files. The action plugin sets this.
+    type: str
+  services:
+    description: The systemd units, with the options of M(pgha.cluster.daemon).
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name: {description: The unit., type: str, required: true}
+      files: {description: What it reads., type: list, elements: path, default: []}
+      on_change: {description: How it reads them again., type: str, choices: [restarted, reloaded], default: restarted}
+      start: {description: Start and enable it. Otherwise it is only disabled., type: bool, default: true}
+      port: {description: The port to wait for., type: int}
+      answers: {description: After a change it must serve each of these URLs with this text in it., type: dict}
+      warning: {description: Show this if it does not start or answer. Otherwise the task fails., type: str}
+      stop: {description: Stop and disable it if it exists., type: bool, default: false}
+      only_if: {description: Whether this entry applies., type: bool, default: true}
   files:
     description: The files and directories.
     type: list
     elements: dict
-    required: true
+    default: []
     suboptions:
       path:
         description: An absolute path.
@@ -38,10 +67,25 @@ options:
             a number or a name with M(ansible.builtin.copy).
         type: str
       state:
-        description: Whether the path is a file or a directory.
+        description:
+          - What the path is. V(touched) is a file that another program writes, and is never read or replaced.
+          - V(certificate) is the pair C(<path>.key), which gets the mode, and C(<path>.crt).
         type: str
-        choices: [file, directory]
+        choices: [file, directory, touched, certificate, absent]
         default: file
+      block:
+        description: The content is a marked block among the lines of others. A new one goes to this end of the file.
+        type: str
+        choices: [top, bottom]
+      certificate:
+        description:
+          - Either C(own), the user's C(certificate) and C(key), or what to issue. That is C(names), C(ca_certificate),
+            C(ca_key), and optionally C(common_name), C(days), C(renew_days) and C(renew), even if it is not due.
+          - The first authority signs, on the controller, which takes a second module run. A certificate of any of
+            them is kept.
+        type: dict
+      secret: {description: Show no diff., type: bool, default: false}
+      only_if: {description: Whether this entry applies., type: bool, default: true}
       owner:
         description: The name of the owner.
         type: str
@@ -51,9 +95,8 @@ options:
         type: str
         default: root
       mode:
-        description: The mode, as four octal digits.
+        description: The mode, as four octal digits. Required unless the path is to be absent.
         type: str
-        required: true
       validate:
         description:
           - A command that must succeed before the file is replaced; C(%s) is the path of the new content.
@@ -64,7 +107,7 @@ options:
         type: bool
         default: false
       force:
-        description: Replace an existing file that differs. Otherwise an existing file is left unchanged.
+        description: Correct an existing path that differs. Otherwise it is left unchanged.
         type: bool
         default: true
 """
@@ -79,6 +122,8 @@ EXAMPLES = r"""
       - path: /etc/systemd/system/greet.service
         content: "{{ lookup('ansible.builtin.template', 'greet.service.j2') }}"
         mode: "0644"
+    services:
+      - {name: greet.service, files: [/usr/local/sbin/greet]}
 """
 
 RETURN = r"""
@@ -91,46 +136,113 @@ placed:
 """
 
 import base64
+import contextlib
+import time
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
+from ..module_utils.common.deploy.certificates import KeyPair
+from ..module_utils.common.deploy.placement import account_commands, change_of
+from ..module_utils.common.deploy.releases import install_code
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.files import FileSpec, attributes_of, write_atomically
+from ..module_utils.common.files import FileSpec, write_atomically
+from ..module_utils.common.runner import output_of, run
+from ..module_utils.common.system.systemd import SERVICE_OPTIONS, converge
+from ..module_utils.common.wait import wait_until
 
 
-def _current(path: Path) -> dict[str, str]:
-    """Return the current state. The text is encoded, or no_log would mask what it shares with the new content."""
-    if not path.exists():
-        return {"attributes": "", "text": ""}
-    text = path.read_bytes() if path.is_file() else b""
-    return {"attributes": attributes_of(path.lstat()), "text": base64.b64encode(text).decode()}
+class Placement:
+    """One run of the module."""
+
+    def __init__(self, module: AnsibleModule) -> None:
+        self.module = module
+        self.outcome: dict[str, Any] = {"changed": False, "placed": [], "diff": []}
+
+    def work(self) -> dict[str, Any]:
+        """Handle everything, or all up to a certificate that the controller has to sign."""
+        params = self.module.params
+        files = [(FileSpec.of(entry), entry) for entry in params["files"] if entry["only_if"]]
+        self._services(stop=True)
+        for argv in account_commands(params["account"]) if params["account"] else ():
+            self._report(argv[-1], "", " ".join(argv) + "\n")
+            if not self.module.check_mode:
+                output_of(argv, f"Could not set up the user {params['account']['name']}.", timeout=60)
+        if params["sources"] and (code := install_code(params, check_mode=self.module.check_mode))["changed"]:
+            self._report("programs", **code["diff"])
+        for spec, entry in files:
+            if entry["state"] != "certificate":
+                self._path(spec, entry)
+            elif public_key := self._certificate(KeyPair(spec), entry["certificate"]):
+                return {**self.outcome, "request": {"path": entry["path"], "public_key": public_key}}
+        self._services(stop=False)
+        return self.outcome
+
+    def _report(self, name: str, before: bytes | str, after: bytes | str) -> None:
+        self.outcome["changed"] = True
+        if self.module._diff:
+            # Encoded, or no_log would mask the content.
+            sides = (side.encode() if isinstance(side, str) else side for side in (before, after))
+            self.outcome["diff"].append([name, *(base64.b64encode(side).decode() for side in sides)])
+
+    def _path(self, spec: FileSpec, entry: dict[str, Any]) -> None:
+        if not (change := change_of(spec, entry["state"], entry["block"])):
+            return
+        if not self.module.check_mode:
+            if entry["validate"] and spec.content is not None:
+                _validate(self.module, spec, entry["validate"])
+            if entry["backup"] and spec.path.is_file():
+                self.module.backup_local(entry["path"])
+            change.apply()
+        self.outcome["placed"].append(entry["path"])
+        self._report(
+            entry["path"], *(("", "secret, not shown\n") if entry["secret"] else (change.before, change.after))
+        )
+
+    def _certificate(self, pair: KeyPair, wanted: dict[str, Any]) -> str:
+        """Return a public key if it needs a certificate."""
+        if "signed" in wanted:
+            pair.install(wanted["signed"])
+        elif not pair.is_due(wanted):
+            return ""
+        elif not self.module.check_mode:
+            return pair.draft()
+        self.outcome["placed"].append(str(pair.certificate))
+        self._report(str(pair.certificate), "", f"a new certificate for {', '.join(wanted['names'])}\n")
+        return ""
+
+    def _services(self, *, stop: bool) -> None:
+        for service in self.module.params["services"]:
+            try:
+                if service["only_if"] and service["stop"] == stop:
+                    self._service(service)
+            except PghaError as error:
+                if stop or not service["warning"]:
+                    raise
+                self.module.warn(f"{service['warning']} ({error.message})")
+                self.outcome["changed"] = True
+
+    def _service(self, service: dict[str, Any]) -> None:
+        name = service["name"]
+        edited = any(path.startswith(f"/etc/systemd/system/{name}") for path in self.outcome["placed"])
+        if not (result := converge(run, service, check_mode=self.module.check_mode, edited=edited))["changed"]:
+            return
+        self._report(name, **result["diff"])
+        if (answers := service["answers"]) and not service["stop"] and not self.module.check_mode:
+            wait_until(lambda: all(map(_serves, answers, answers.values())), time.monotonic() + 20, "it answers", 0.1)
 
 
-def _place(module: AnsibleModule) -> dict[str, Any]:
-    given = module.params["files"]
-    wanted = [FileSpec.of(one) for one in given]
-    outcome: dict[str, Any] = {"changed": False, "placed": [], "before": []}
-    for one, options in zip(wanted, given, strict=True):
-        if one.matches():
-            continue
-        if module._diff:
-            outcome["before"].append(_current(one.path))
-        if not module.check_mode:
-            _apply(module, one, options)
-        outcome["changed"] = True
-        outcome["placed"].append(str(one.path))
-    return outcome
+def _serves(url: str, text: str) -> bool:
+    # Few runs need it, and it is slow to import.
+    from http.client import HTTPConnection, HTTPException  # noqa: PLC0415
 
-
-def _apply(module: AnsibleModule, wanted: FileSpec, options: dict[str, Any]) -> None:
-    if options["validate"] and wanted.content is not None:
-        _validate(module, wanted, options["validate"])
-    if options["backup"] and wanted.path.is_file():
-        module.backup_local(str(wanted.path))
-    wanted.apply()
+    host, _slash, path = url.removeprefix("http://").partition("/")
+    with contextlib.suppress(OSError, HTTPException), contextlib.closing(HTTPConnection(host, timeout=3)) as server:
+        server.request("GET", f"/{path}")
+        return text.encode() in server.getresponse().read()
+    return False
 
 
 def _validate(module: AnsibleModule, wanted: FileSpec, command: str) -> None:
@@ -144,22 +256,50 @@ def _validate(module: AnsibleModule, wanted: FileSpec, command: str) -> None:
 
 def main() -> None:
     """Entry point."""
-    one = {
+    only_if = {"type": "bool", "default": True}
+    file = {
         "path": {"type": "path", "required": True},
         "content": {"type": "str", "no_log": True},
-        "state": {"type": "str", "choices": ["file", "directory"], "default": "file"},
+        "state": {
+            "type": "str",
+            "choices": ["file", "directory", "touched", "certificate", "absent"],
+            "default": "file",
+        },
+        "block": {"type": "str", "choices": ["top", "bottom"]},
+        "certificate": {"type": "dict"},
+        "secret": {"type": "bool", "default": False, "no_log": False},
+        "only_if": only_if,
         "owner": {"type": "str", "default": "root"},
         "group": {"type": "str", "default": "root"},
-        "mode": {"type": "str", "required": True},
+        "mode": {"type": "str"},
         "validate": {"type": "str"},
         "backup": {"type": "bool", "default": False},
         "force": {"type": "bool", "default": True},
     }
+    account = {
+        "name": {"type": "str", "required": True},
+        "groups": {"type": "list", "elements": "str", "default": []},
+        "login_shell": {"type": "str", "default": "/usr/sbin/nologin"},
+    }
+    service = {
+        **SERVICE_OPTIONS,
+        "stop": {"type": "bool", "default": False},
+        "answers": {"type": "dict"},
+        "warning": {"type": "str"},
+        "only_if": only_if,
+    }
     module = AnsibleModule(
-        argument_spec={"files": {"type": "list", "elements": "dict", "required": True, "options": one}},
+        argument_spec={
+            "account": {"type": "dict", "options": account},
+            "programs": {"type": "dict"},
+            # No secret, but too long for the output.
+            "sources": {"type": "str", "no_log": True},
+            "files": {"type": "list", "elements": "dict", "default": [], "options": file},
+            "services": {"type": "list", "elements": "dict", "default": [], "options": service},
+        },
         supports_check_mode=True,
     )
-    finish(module, lambda: _place(module))
+    finish(module, Placement(module).work)
 
 
 if __name__ == "__main__":

@@ -23,6 +23,8 @@ from ..module_utils.inventory.schema import INTERNAL, PREFIX, VARIABLES
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 GROUPS = ("pgha_database", "pgha_vote", "pgha_proxy", "pgha_backup")
+DERIVATION = re.compile(r"(?m)^(?: *(?=\w+: (?:>-\n)?.*\bpgha_(?:config|secrets|timeouts|topology)\b))?(?!pgha_)(\w+):")
+"""A variable of a whole play, or a role's argument that comes from the resolved configuration."""
 MISSING = re.compile(r"'([\w.-]+)' is undefined|has no attribute '([\w.-]+)'")
 
 
@@ -39,10 +41,10 @@ def _options(spec: Path) -> set[str]:
 
 @functools.cache
 def _overridden() -> set[str]:
-    """Return the role variables that the playbooks set, without those that they add to."""
-    texts = (path.read_text("utf-8") for path in ROLES.parent.glob("playbooks/vars/*.yml"))
-    names = {name for text in texts for name in re.findall(r"(?m)^(?!pgha_)(\w+):", text)}
-    return names - {"postgresql_tls_names"}
+    """Return the role variables that the playbooks set, without those that they add to or pass on."""
+    paths = (*ROLES.parent.glob("playbooks/*/*.yml"), *ROLES.glob("*_*/tasks/*.yml"))
+    names = {name for path in paths for name in DERIVATION.findall(path.read_text("utf-8"))}
+    return names - {"postgresql_tls_names", "postgresql_pgdg_key", "postgresql_pgdg_mirror"}
 
 
 def _is_role_variable(name: str) -> bool:
@@ -117,6 +119,8 @@ def refuse_unresolvable(templar: Any, variables: Mapping[str, Any], extra_vars: 
                 warnings += written.warnings(name, value)
                 if name in _overridden() and name not in extra_vars:
                     warnings.append(f"{name} has no effect in the inventory: the playbooks derive it from pgha_*.")
+                if name != "pgha_secrets_file" and "playbook_dir" in repr(value):
+                    warnings.append(f"{name} uses playbook_dir, which differs between plays. Use inventory_dir.")
     if problems:
         listing = "\n".join(f"  - {problem}" for problem in dict.fromkeys(problems))
         step = "correct the inventory and run this again. No host was changed."

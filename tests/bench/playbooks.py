@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The time of four playbook runs, beside release 0.2.0, on an idle example inventory with backups.
+"""The time of four playbook runs, beside release 0.3.0, on an idle example inventory with backups.
 
 PGHA_STACK selects the stack, PGHA_RELEASE the Debian release, and PGHA_BENCH_RUNS the number of runs (3).
 """
@@ -18,25 +18,27 @@ from pathlib import Path
 
 from ansible_collections.pgha.cluster.tests.bench.figures import shown
 from ansible_collections.pgha.cluster.tests.support.operations import releases
+from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.operations.steps import switch_over_on
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example, ExampleCluster, on_a_lab
 
-PACKAGE_TASK = re.compile(r"Install packages|package lists")
+PACKAGE_TASK = re.compile(r"Install packages|Refresh the package lists")
 ROWS = {
-    "first": ("First deploy, without package installation", 0.5),
-    "user": ("Deploy of one new user", 0.2),
-    "hba": ("Deploy of one new hba entry", 0.2),
-    "restore": ("`restore.yml` of an empty database", 0.4),
-    "switchover": ("`switchover.yml`, until the primary begins to shut down", 0.5),
+    "first": ("First deploy, without package installation", 0.6),
+    "calls": ("Remote calls of the first deploy", 0.5),
+    "user": ("Deploy of one new user", 1),
+    "hba": ("Deploy of one new hba entry", 1),
+    "restore": ("`restore.yml` of an empty database", 1),
+    "switchover": ("`switchover.yml`, until the primary begins to shut down", 1),
 }
 Times = Mapping[str, Sequence[float]]
 
 
-def first_deploy(cluster: ExampleCluster) -> float:
+def first_deploy(cluster: ExampleCluster, calls: RemoteCalls) -> float:
     """Return the seconds of all tasks but those that wait for apt."""
     playbooks, seconds, since, counted = cluster.playbooks, 0.0, time.monotonic(), True
-    environment = {**playbooks.environment(), "PYTHONUNBUFFERED": "1"}
+    environment = {**playbooks.environment(), **calls.environment, "PYTHONUNBUFFERED": "1"}
     with subprocess.Popen(
         playbooks.argv("deploy"), env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
     ) as process:
@@ -65,10 +67,12 @@ def measure(example: Example, times: dict[str, list[float]]) -> None:
             cluster.playbooks = releases.playbooks_of(example.tree, cluster.inventory, cluster.playbooks.variables)
         users = [{"name": "shop", "password": cluster.password}]
         cluster.declare("users", {"pgha_users": users, "pgha_databases": [{"name": "shop", "owner": "shop"}]})
-        times["first"].append(first_deploy(cluster))
+        calls = RemoteCalls(cluster.work)
+        times["first"].append(first_deploy(cluster, calls))
+        times["calls"].append(calls.by_task().total())
         cluster.declare("users_2", {"pgha_users": [*users, {"name": "reports", "password": cluster.password}]})
         times["user"].append(cluster.playbooks.must("deploy").seconds)
-        rule = {"type": "hostssl", "database": "all", "user": "all", "address": "192.0.2.0/24", "method": "reject"}
+        rule = {"type": "hostssl", "database": "all", "user": "all", "address": "192.0.3.0/24", "method": "reject"}
         cluster.declare("hba", {"postgresql_hba": [rule]})
         times["hba"].append(cluster.playbooks.must("deploy").seconds)
         times["switchover"].append(until_the_pause(cluster))
@@ -80,7 +84,7 @@ def measure(example: Example, times: dict[str, list[float]]) -> None:
 
 def table(ours: Times, release: Times) -> str:
     """Return the medians and their ratio, in Markdown."""
-    rows = [["", "This tree", "0.2.0", "Ratio", "Target"], ["---"] * 5]
+    rows = [["", "This tree", "0.3.0", "Ratio", "Target"], ["---"] * 5]
     for key, (title, target) in ROWS.items():
         ratio = statistics.median(ours[key]) / statistics.median(release[key])
         rows.append([title, shown(ours[key]), shown(release[key]), f"{ratio:.2f}", str(target)])
@@ -94,12 +98,12 @@ def main() -> None:
     runs, stack = int(os.environ.get("PGHA_BENCH_RUNS", "3")), os.environ.get("PGHA_STACK", "vote")
     debian = os.environ.get("PGHA_RELEASE", "bookworm")
     with tempfile.TemporaryDirectory() as directory:
-        trees = (PROJECT, releases.export(releases.RELEASE_0_2_0, Path(directory)))
+        trees = (PROJECT, releases.export(releases.RELEASE_0_3_0, Path(directory)))
         times = {tree: defaultdict(list) for tree in trees}
         for tree in trees * runs:
             measure(Example(stack, "plays", "10.166", debian, (BACKUPS,), tree=tree), times[tree])
-            print("this tree" if tree == PROJECT else "0.2.0", dict(times[tree]), flush=True)
-    print(f"\n{stack}, {debian}, seconds, median (min to max) of {runs}\n\n{table(*times.values())}")
+            print("this tree" if tree == PROJECT else "0.3.0", dict(times[tree]), flush=True)
+    print(f"\n{stack}, {debian}, seconds or calls, median (min to max) of {runs}\n\n{table(*times.values())}")
 
 
 if __name__ == "__main__":

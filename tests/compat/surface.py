@@ -58,6 +58,12 @@ def _options(owner: str, options: Mapping[str, Any] | None) -> Entries:
             yield from _options(name, spec.get("options") or spec.get("suboptions") or spec.get("contains"))
 
 
+def public(promised: Shape, part: str) -> Shape:
+    """Return a part of a snapshot without the private playbooks, modules and filters, which may change freely."""
+    has_private_names = part in ("playbooks", "modules", "filters")
+    return {name: kinds for name, kinds in promised.items() if not (has_private_names and name.startswith("_"))}
+
+
 def playbooks(tree: Path) -> Shape:
     """Return the playbooks."""
     return {path.stem: [] for path in tree.glob("playbooks/*.yml")}

@@ -15,12 +15,14 @@ import shlex
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, InstalledPlaybooks
 from ansible_collections.pgha.cluster.tests.support.operations.terminal import type_into_a_shell
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER, add_sudo_user
 
 EXAMPLE = Example("minimal", "jminimal", "10.150")
+MAX_REMOTE_CALLS = 85
 VAULT_PASSWORD = secrets.token_hex(8)
 
 
@@ -84,13 +86,19 @@ def test_the_tutorial_installs_and_deploys(cluster, application, home):
     editor = home / "editor"
     editor.write_text(f'#!/bin/sh\nfor file; do cp {shlex.quote(str(cluster.work))}/"$file" "$file" || exit; done\n')
     editor.chmod(0o755)
-    environment = {**cluster.playbooks.shell_environment(), "EDITOR": str(editor)}
+    calls = RemoteCalls(cluster.work)
+    environment = {**cluster.playbooks.shell_environment(), **calls.environment, "EDITOR": str(editor)}
     output = type_into_a_shell(recipe, PROJECT, environment, password=VAULT_PASSWORD, seconds=1200)
     (cluster.work / "recipe.log").write_text(output)
     assert cluster.password not in (home / "inventory/group_vars/all.yml").read_text() + output
     for line in blocks("text", 3, 4).replace("192.0.2.", f"{cluster.prefix}.0.").splitlines():
         assert line.strip() in ("...", *map(str.strip, output.splitlines())), line
     application.must_have_status_ok()
+    calls.must_not_exceed(MAX_REMOTE_CALLS)
+
+
+def test_a_thorough_deploy_changes_nothing(cluster):
+    assert not cluster.playbooks.must("deploy", pgha_thorough=True).changes
 
 
 def test_the_application_moves_in(cluster, application, home):

@@ -11,15 +11,25 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import 
 from ansible_collections.pgha.cluster.tests.support.clients import drivers
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.operations import steps
+from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, PROXIES, Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS))
+MAX_REMOTE_CALLS = 120
 
 
-def test_deploy(application):
+def test_deploy(cluster, application, monkeypatch):
+    calls = RemoteCalls(cluster.work)
+    for name, value in calls.environment.items():
+        monkeypatch.setenv(name, value)
     must_deploy_and_start(application)
+    calls.must_not_exceed(MAX_REMOTE_CALLS)
+
+
+def test_a_thorough_deploy_changes_nothing(cluster):
+    assert not cluster.playbooks.must("deploy", pgha_thorough=True).changes
 
 
 @pytest.mark.parametrize("entry", steps.ENTRIES)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.compat.shape import Shape, breaks
-from ansible_collections.pgha.cluster.tests.compat.surface import HERE, PARTS, SNAPSHOTS, modules
+from ansible_collections.pgha.cluster.tests.compat.surface import HERE, PARTS, SNAPSHOTS, modules, public
 from ansible_collections.pgha.cluster.tests.support.operations import releases
 
 from . import house
@@ -29,7 +29,9 @@ def test_no_public_name_is_removed_or_retyped(part: str) -> None:
     assert promised
     assert all(promised.values())
     current = PARTS[part](house.ROOT)
-    broken = [f"{line} (in {name})" for name, names in promised.items() for line in breaks(names, current)]
+    broken = [
+        f"{line} (in {name})" for name, names in promised.items() for line in breaks(public(names, part), current)
+    ]
     assert not broken, "\n".join(broken)
 
 

@@ -40,13 +40,15 @@
     - playbooks/converge.yml
     - playbooks/deploy.yml
     - playbooks/set_up.yml
-    - playbooks/_*.yml
+    - playbooks/private/*
     - plugins/*/deploy_record.py
     - plugins/*/node_code.py
     - plugins/*/place.py
     - plugins/modules/cluster_data_plan.py
     - plugins/modules/cluster_deploy_check.py
     - plugins/modules/daemon.py
+    - plugins/modules/_pg_objects.py
+    - plugins/modules/_pgdata.py
     - roles/host/*
     - roles/postgresql/*
   run: [journey-minimal, journey-release_upgrade, journey-older_upgrade, deploy/, upgrade/]

@@ -35,7 +35,7 @@ class FileSpec:
     """The desired state of a file or a directory.
 
     :ivar content: None for a directory.
-    :ivar force: replace an existing file that differs; otherwise it is left unchanged.
+    :ivar force: correct an existing path that differs; otherwise it is left unchanged.
     """
 
     path: Path
@@ -54,19 +54,19 @@ class FileSpec:
         path = Path(given["path"])
         if not path.is_absolute() or str(path) != given["path"]:
             raise PghaError(f"{path}: path must be absolute and normalised.")
-        if not re.fullmatch(r"[0-7]{4}", given["mode"]):
+        if not re.fullmatch(r"[0-7]{4}", mode := "0000" if given["state"] == "absent" else str(given["mode"])):
             raise PghaError(f"{path}: mode must be four octal digits in quotes, such as '0644'.")
         for key in ("owner", "group"):
             if not NAME.fullmatch(given[key]):
                 raise PghaError(f"{path}: {key} must be a name.")
         content = given["content"]
         if (content is None) is (given["state"] == "file"):
-            raise PghaError(f"{path}: content is required for a file, and not allowed for a directory.")
+            raise PghaError(f"{path}: content is required for a file, and not allowed otherwise.")
         return cls(
             path=path,
             owner=given["owner"],
             group=given["group"],
-            mode=int(given["mode"], 8),
+            mode=int(mode, 8),
             content=None if content is None else content.encode(),
             force=given["force"],
         )
@@ -86,34 +86,41 @@ class FileSpec:
         except FileNotFoundError:
             return False
         if self.content is None:
-            return stat.S_ISDIR(seen.st_mode) and attributes_of(seen) == self.attributes()
+            return stat.S_ISDIR(seen.st_mode) and (not self.force or attributes_of(seen) == self.attributes())
         if not self.force:
             return True
         same = stat.S_ISREG(seen.st_mode) and attributes_of(seen) == self.attributes()
         return same and self.path.read_bytes() == self.content
+
+    def _ids(self) -> tuple[int, int]:
+        try:
+            return pwd.getpwnam(self.owner).pw_uid, grp.getgrnam(self.group).gr_gid
+        except KeyError as unknown:
+            raise PghaError(
+                f"The owner or group of {self.path} does not exist.", said=str(unknown.args[0])
+            ) from unknown
 
     def apply(self) -> None:
         """Create or correct the file or directory.
 
         :raises PghaError: the owner or the group does not exist on this host.
         """
-        try:
-            owner, group = pwd.getpwnam(self.owner).pw_uid, grp.getgrnam(self.group).gr_gid
-        except KeyError as unknown:
-            raise PghaError(
-                f"The owner or group of {self.path} does not exist.", said=str(unknown.args[0])
-            ) from unknown
+        ids = self._ids()
         if self.content is not None:
-            write_atomically(self.path, self.content, self.mode, (owner, group))
+            write_atomically(self.path, self.content, self.mode, ids)
             return
         if not self.path.parent.exists():
             # The parent gets the same attributes, so that the directory is reachable regardless of the umask.
             replace(self, path=self.path.parent).apply()
         if not self.path.is_dir():
             self.path.mkdir(mode=0o700)
-        handle = os.open(self.path, os.O_DIRECTORY | (0 if self._follows_links() else os.O_NOFOLLOW))
+        self.set_attributes(os.O_DIRECTORY | (0 if self._follows_links() else os.O_NOFOLLOW))
+
+    def set_attributes(self, flags: int = os.O_NOFOLLOW | os.O_NONBLOCK) -> None:
+        """Give the existing path its owner, group and mode."""
+        handle = os.open(self.path, flags)
         try:
-            os.fchown(handle, owner, group)
+            os.fchown(handle, *self._ids())
             os.fchmod(handle, self.mode)
         finally:
             os.close(handle)

@@ -10,8 +10,11 @@
 - name: Install pgha-agent
   ansible.builtin.include_role:
     name: pgha.cluster.failover_agent
-  vars: &agent
+  vars:
+    __failover_agent_with_helper: true
     failover_agent_stack: "{{ pgha_config.stack }}"
+    failover_agent_cluster_name: "{{ pgha_config.cluster_name }}"
+    failover_agent_failure_tolerance_seconds: "{{ pgha_timeouts.tolerance }}"
     failover_agent_relay: "{{ __common_agent_relay }}"
     failover_agent_name: "{{ inventory_hostname }}"
     failover_agent_peer: "{{ __common_agent_peer }}"
@@ -49,12 +52,6 @@
   loop: >-
     {{ (__common_agent_previous.content | default('e30=') | b64decode | from_json).addresses | default([]) | map(attribute='ip')
     | difference(__common_agent_vip_addresses + pgha_topology.all_addresses) }}
-
-- name: Install the privileged helper of pgha-agent
-  ansible.builtin.include_role:
-    name: pgha.cluster.failover_agent
-    tasks_from: privileged_helper
-  vars: *agent
 
 # pgha-agent writes primary_conninfo only when it starts a standby.
 - name: Apply the replication timeouts to the running standby

@@ -24,9 +24,5 @@
           # By default the stop times out after a minute and systemd kills all processes, including the WAL sender. No failover happens
           # during a clean shutdown, so a longer wait than this costs more than a rewind.
           Environment=PGCTLTIMEOUT=300
-  register: __common_agent_drop_in
-
-- name: Reload systemd
-  ansible.builtin.systemd_service:
-    daemon_reload: true
-  when: __common_agent_drop_in is changed and not ansible_check_mode
+    services:
+      - {name: "{{ __common_agent_unit }}", start: false}

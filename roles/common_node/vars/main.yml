@@ -53,6 +53,9 @@ __common_node_files:
   - path: /etc/pgha/node.json
     mode: "0644"
     content: "{{ lookup('ansible.builtin.template', 'node.json.j2') }}"
+  # The URL of a webhook is often its password.
+  - {path: /etc/pgha/hooks.json, mode: "0600", content: "{{ pgha_config.hooks | to_nice_json }}\n", secret: true}
+  - {path: /etc/pgha/control.json, mode: "0600", content: "{{ lookup('ansible.builtin.template', 'control.json.j2') }}", secret: true}
   - {path: /usr/local/lib/pgha, state: directory, mode: "0755"}
   - path: /usr/local/lib/pgha/alert-agent
     mode: "0755"

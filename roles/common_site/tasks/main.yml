@@ -6,21 +6,11 @@
     __common_packages: [pgbackrest]
   when: __common_site_peer.kind == 'repository'
 
-- name: Install pgha-site
-  pgha.cluster.node_code:
+- name: Install and run pgha-site
+  pgha.cluster.place:
     programs: {/usr/local/sbin/pgha-site: site.daemon}
-
-- name: Write its configuration and units
-  pgha.cluster.place:
-    files: "{{ __common_site_files }}"
-
-- name: Write the credentials for the source
-  pgha.cluster.place:
-    files: "{{ __common_site_credentials }}"
-  diff: false
-
-# A restart leaves PostgreSQL running.
-- name: Run pgha-site, now and at boot
-  pgha.cluster.daemon:
-    name: pgha-site.service
-    files: [/usr/lib/pgha/current, /etc/pgha/site.json, "{{ __common_site_directory }}", /etc/systemd/system/pgha-site.service]
+    files: "{{ __common_site_files + __common_site_credentials }}"
+    services:
+      # A restart leaves PostgreSQL running.
+      - name: pgha-site.service
+        files: [/usr/lib/pgha/current, /etc/pgha/site.json, "{{ __common_site_directory }}", /etc/systemd/system/pgha-site.service]

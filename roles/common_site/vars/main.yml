@@ -48,10 +48,12 @@ __common_site_credentials:
   - path: "{{ __common_site_directory }}/pgpass"
     owner: postgres
     mode: "0600"
+    secret: true
     content: "{{ {__common_site_peer.user: __common_site_peer.password} | pgha.cluster.pgpass if 'user' in __common_site_peer else '' }}\n"
   - path: "{{ __common_site_directory }}/pgbackrest.conf"
     group: postgres
     mode: "0640"
+    secret: true
     content: "{{ lookup('ansible.builtin.template', 'pgbackrest.conf.j2') }}"
 
 # A playbook of the collection has registered it. See docs/stack-operations.md.

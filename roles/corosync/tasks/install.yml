@@ -15,14 +15,10 @@
   ansible.builtin.import_tasks: ../../common/tasks/remove_packages.yml
   vars:
     __common_packages: "{{ __corosync_qdevice_packages }}"
-  when: not (__corosync_has_qdevice | bool)
+  when:
+    - not (__corosync_has_qdevice | bool)
+    - host_installed is not defined or __corosync_qdevice_packages | intersect(host_installed.split()) | length > 0
 
 - name: Move the state of the package's default cluster aside
   pgha.cluster.corosync_leftover:
   register: __corosync_left
-
-# Newer packages leave it to the unit, but the validation of corosync.conf needs it before the first start.
-- name: Create the state directory of Corosync
-  ansible.builtin.file:  # noqa: risky-file-permissions - an existing directory keeps its mode
-    path: /var/lib/corosync
-    state: directory

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Write the unit of etcd
+- name: Write the unit and the certificate of etcd
   pgha.cluster.place:
     files:
       - {path: /etc/pgha, state: directory, mode: "0755"}
@@ -10,19 +10,14 @@
       - {path: "{{ __etcd_directory }}/ca.crt", mode: "0644", content: "{{ etcd_tls_ca_certificate }}"}
       - {path: "{{ __etcd_directory }}/etcdctl.env", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'etcdctl.env.j2') }}"}
       - {path: "{{ __etcd_unit }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'etcd.service.j2') }}"}
-
-- name: Set up the certificate of etcd
-  ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
-  vars:
-    __common_tls:
-      path: "{{ __etcd_directory }}/member"
-      owner: pgha-etcd
-      own: {}
-      common_name: "{{ __etcd_identity }}"
-      names: ["IP:{{ __etcd_address }}"]
-      ca_certificate: "{{ etcd_tls_ca_certificate }}"
-      ca_key: "{{ etcd_tls_ca_key }}"
-      days: 3650
-      renew_days: 1825
-      renew: "{{ etcd_tls_renew }}"
-      notify: []
+      - path: "{{ __etcd_directory }}/member"
+        state: certificate
+        owner: pgha-etcd
+        group: pgha-etcd
+        mode: "0600"
+        certificate:
+          common_name: "{{ __etcd_identity }}"
+          names: ["IP:{{ __etcd_address }}"]
+          ca_certificate: "{{ etcd_tls_ca_certificate }}"
+          ca_key: "{{ etcd_tls_ca_key }}"
+          renew: "{{ etcd_tls_renew }}"

@@ -1,37 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Write the unit of pgha-agent and the needrestart exclusions
+# A stack sets `__failover_agent_with_helper`, after the entry point postgresql, in place of running privileged_helper.
+- name: Install and configure pgha-agent
   pgha.cluster.place:
-    files:
-      - path: "{{ __failover_agent_unit }}"
-        mode: "0644"
-        content: "{{ lookup('ansible.builtin.template', 'pgha-agent.service.j2') }}"
-      - {path: "{{ __failover_agent_config_file | dirname }}", state: directory, mode: "0755"}
-      - {path: /etc/needrestart/conf.d, state: directory, mode: "0755"}
-      - path: /etc/needrestart/conf.d/pgha.conf
-        mode: "0644"
-        content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
-
-- name: Set up the client certificate for etcd
-  ansible.builtin.include_tasks: certificate.yml
-  when: failover_agent_etcd_members | length > 0 and not (ansible_check_mode and __failover_agent_groups | default({}) is changed)
-
-# Readable only by the agent: the secret in it is enough to make a standby promote.
-- name: Configure pgha-agent
-  block:
-    - name: Write agent.json
-      pgha.cluster.place:
-        files:
-          - path: "{{ __failover_agent_config_file }}"
-            group: "{{ __failover_agent_user }}"
-            mode: "0640"
-            content: "{{ __failover_agent_config | to_nice_json }}\n"
-            # An invalid file would stop both agents, and no node would have the write VIP.
-            validate: "{{ __failover_agent_check }}"
-      no_log: true
-  rescue:
-    # The agent's error names the invalid values, and never the secret.
-    - name: Report why agent.json was refused
-      ansible.builtin.fail:
-        msg: >-
-          {{ ansible_failed_result.stderr | default('', true) or ansible_failed_result.msg | default('agent.json could not be written.') }}
+    # Its only privileges are the exact commands in sudoers. The further group is for users who may query the agent, such as
+    # monitoring. Members of its own group can read its secret.
+    account: {name: "{{ __failover_agent_user }}", groups: ["{{ __failover_agent_readers }}"], login_shell: /bin/sh}
+    programs: {}
+    files: >-
+      {{ __failover_agent_files + (__failover_agent_etcd_files if failover_agent_etcd_members else []) + __failover_agent_config_files
+      + (__failover_agent_helper_files if __failover_agent_with_helper | default(false) else []) }}

@@ -17,3 +17,4 @@
   ansible.builtin.file:
     path: /usr/lib/pgha/ansible_collections
     state: absent
+  when: host_running is not defined or 'pgha-agent.service' in host_running.split()

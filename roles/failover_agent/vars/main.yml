@@ -51,3 +51,52 @@ __failover_agent_config:
   etcd: "{{ __failover_agent_etcd if failover_agent_etcd_members else {} }}"
   tolerance: "{{ failover_agent_failure_tolerance_seconds }}"
   timing: "{{ {'head_start': failover_agent_fence_delay_seconds | float} | combine(failover_agent_timing | pgha.cluster.agent_timing) }}"
+
+__failover_agent_files:
+  - path: "{{ __failover_agent_program }}"
+    mode: "0755"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-agent.j2') }}"
+  - path: /usr/lib/pgha/pgha-agent-hand
+    mode: "0755"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-agent-hand.j2') }}"
+  - path: "{{ __failover_agent_unit }}"
+    mode: "0644"
+    content: "{{ lookup('ansible.builtin.template', 'pgha-agent.service.j2') }}"
+  - {path: "{{ __failover_agent_config_file | dirname }}", state: directory, mode: "0755"}
+  - {path: /etc/needrestart/conf.d, state: directory, mode: "0755"}
+  - path: /etc/needrestart/conf.d/pgha.conf
+    mode: "0644"
+    content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
+__failover_agent_etcd_files:
+  - {path: "{{ __failover_agent_tls }}", state: directory, mode: "0755"}
+  - {path: "{{ __failover_agent_etcd.ca }}", mode: "0644", content: "{{ failover_agent_tls_ca_certificate }}"}
+  - path: "{{ __failover_agent_tls }}/client"
+    state: certificate
+    owner: "{{ __failover_agent_user }}"
+    group: "{{ __failover_agent_user }}"
+    mode: "0600"
+    certificate:
+      names: ["DNS:{{ failover_agent_name }}"]
+      ca_certificate: "{{ failover_agent_tls_ca_certificate }}"
+      ca_key: "{{ failover_agent_tls_ca_key }}"
+      renew: "{{ failover_agent_tls_renew }}"
+__failover_agent_helper_files:
+  - {path: /etc/pgha, state: directory, mode: "0755"}
+  # The peer's fence devices. It holds no password, only the name of a file that does (see the fencing role).
+  - path: /etc/pgha/fence.json
+    mode: "0600"
+    content: "{{ failover_agent_fence_devices | to_nice_json }}\n"
+  # A syntax error here would disable sudo for every user.
+  - path: /etc/sudoers.d/pgha-agent
+    mode: "0440"
+    content: "{{ lookup('ansible.builtin.template', 'sudoers.j2') }}"
+    validate: "{{ '/usr/sbin/visudo -cf %s' if not ansible_check_mode or 'sudo' in (host_installed | default('')).split() else '' }}"
+# Readable only by the agent: the secret in it is enough to make a standby promote.
+__failover_agent_config_files:
+  - path: "{{ __failover_agent_config_file }}"
+    group: "{{ __failover_agent_user }}"
+    mode: "0640"
+    content: "{{ __failover_agent_config | to_nice_json }}\n"
+    # An invalid file would stop both agents, and no node would have the write VIP.
+    validate: "{{ __failover_agent_check }}"
+    secret: true

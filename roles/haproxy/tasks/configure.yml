@@ -1,14 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Install the script that the configuration loads
+- name: Configure and run HAProxy
   pgha.cluster.place:
     files:
       - {path: "{{ __haproxy_file | dirname }}", state: directory, mode: "0755"}
       - {path: "{{ __haproxy_script }}", mode: "0644", content: "{{ lookup('ansible.builtin.file', 'old-worker.lua', rstrip=false) }}"}
-
-- name: Write the configuration and the unit of HAProxy
-  pgha.cluster.place:
-    files:
       - path: "{{ __haproxy_file }}"
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
@@ -16,12 +12,10 @@
       - path: "{{ __haproxy_unit }}"
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
+    services:
+      - name: "{{ __haproxy_unit | basename }}"
+        files: ["{{ __haproxy_file }}", "{{ __haproxy_script }}"]
+        on_change: reloaded
+        start: "{{ not haproxy_managed }}"
   vars:
     __common_proxy_service: "{{ __haproxy_service }}"
-
-- name: Run HAProxy
-  pgha.cluster.daemon:
-    name: "{{ __haproxy_unit | basename }}"
-    files: ["{{ __haproxy_file }}", "{{ __haproxy_script }}"]
-    on_change: reloaded
-    start: "{{ not haproxy_managed }}"

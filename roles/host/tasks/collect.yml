@@ -9,7 +9,6 @@
     start_policy: "{{ __host_start_policy }}"
     filter_probe: "{{ __host_filter_probe }}"
     moving: "{{ host_moving_addresses }}"
-    reads: "{{ {__host_rules_unit | basename: __host_rules_read} }}"
   register: __host_info
 
 - name: Share them with the other roles

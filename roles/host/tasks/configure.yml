@@ -1,15 +1,19 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Add the cluster's hosts to /etc/hosts
-  ansible.builtin.blockinfile:
-    path: /etc/hosts
-    marker: "# {mark} pgha.cluster"
-    block: |
-      {% for server in host_servers %}
-      {{ server.address }} {{ server.name }}
-      {% endfor %}
-    # In a container this file is a bind mount, which cannot be replaced atomically.
-    unsafe_writes: true
+# Not every kernel supports nftables' inet family. That is an error only if ports are to be restricted.
+- name: Check that the kernel supports nftables
+  ansible.builtin.command:
+    argv: "{{ __host_filter_probe }}"
+  register: __host_filters
+  changed_when: false
+  failed_when: __host_filters.rc not in [0, 1] or (__host_filters.rc == 1 and host_firewall | length > 0)
+  when: not __host_info.filters and (not ansible_check_mode or 'nftables' in host_installed.split())
+  check_mode: false
+
+- name: Write /etc/hosts and the exclusions from unattended upgrades, and load the packet filter rules
+  pgha.cluster.place:
+    files: "{{ __host_files + (__host_rules_files if __host_has_filters else []) }}"
+    services: "{{ __host_disabled_services + ([__host_rules_service] if __host_has_filters else []) }}"
 
 # `netplan apply` and `networkctl reconfigure` remove foreign addresses (observed with systemd 252), which disconnects clients until the
 # cluster manager's next monitor. systemd-networkd reads this file when it starts or reloads.
@@ -44,17 +48,3 @@
     enabled: true
   # In check mode the package may not be installed.
   when: __host_own_clock and (not ansible_check_mode or __host_time_package in host_installed.split())
-
-# Not every kernel supports nftables' inet family. That is an error only if ports are to be restricted.
-- name: Check that the kernel supports nftables
-  ansible.builtin.command:
-    argv: "{{ __host_filter_probe }}"
-  register: __host_filters
-  changed_when: false
-  failed_when: __host_filters.rc not in [0, 1] or (__host_filters.rc == 1 and host_firewall | length > 0)
-  when: not __host_info.filters and (not ansible_check_mode or 'nftables' in host_installed.split())
-  check_mode: false
-
-- name: Set up the packet filter rules
-  ansible.builtin.include_tasks: rules.yml
-  when: __host_filters.rc | default(0) == 0

@@ -15,12 +15,3 @@
   loop_control:
     loop_var: __pacemaker_setting
   when: not (ansible_check_mode and __pacemaker_install is changed)
-
-- name: Install the attrd resync daemon
-  pgha.cluster.node_code:
-    programs: "{{ {__pacemaker_recall: 'daemons.attrd_resync'} }}"
-
-- name: Write the unit of the attrd resync daemon and Pacemaker's drop-ins
-  pgha.cluster.place:
-    files: "{{ __pacemaker_recall_files + __pacemaker_addition_files }}"
-  register: __pacemaker_placed

@@ -1,25 +1,17 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Start and enable Pacemaker
+- name: Write the drop-ins of Pacemaker, and run it with the attrd resync daemon
+  pgha.cluster.place:
+    programs: "{{ {__pacemaker_recall: 'daemons.attrd_resync'} }}"
+    files: "{{ __pacemaker_recall_files + __pacemaker_addition_files }}"
+    services:
+      # Never restarted, because that would stop its resources.
+      - {name: pacemaker.service, start: "{{ pacemaker_enabled }}"}
+      - name: "{{ __pacemaker_recall_unit | basename }}"
+        files: [/usr/lib/pgha/current, "{{ __pacemaker_recall }}", "{{ __pacemaker_recall_unit }}"]
+
+- name: Start a Pacemaker that does not start at boot
   ansible.builtin.systemd_service:
     name: pacemaker
     state: started
-    enabled: "{{ pacemaker_enabled }}"
-    # An earlier, interrupted run may have written the drop-in.
-    daemon_reload: true
-  register: __pacemaker_started
-  when: >-
-    not (ansible_check_mode and __pacemaker_install is changed)
-    and not (pacemaker_enabled and 'pacemaker.service' in (host_running | default('')).split() and not corosync_moved | default(false))
-
-# If Pacemaker is already running, the drop-in must be loaded for its next start.
-- name: Reload systemd for the changed drop-in
-  ansible.builtin.systemd_service:
-    daemon_reload: true
-  when: __pacemaker_placed is changed and __pacemaker_started is skipped and not ansible_check_mode
-
-- name: Start and enable the attrd resync daemon
-  pgha.cluster.daemon:
-    name: "{{ __pacemaker_recall_unit | basename }}"
-    files: [/usr/lib/pgha/current, "{{ __pacemaker_recall }}", "{{ __pacemaker_recall_unit }}"]
-  when: not (ansible_check_mode and __pacemaker_placed is changed)
+  when: not pacemaker_enabled | bool and not (ansible_check_mode and __pacemaker_install is changed)

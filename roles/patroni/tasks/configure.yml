@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Write the configuration of Patroni
+- name: Write the configuration and the certificate of Patroni
   pgha.cluster.place:
     files:
       - {path: /etc/pgha, state: directory, mode: "0755"}
@@ -21,23 +21,18 @@
         content: |
           # Managed by pgha.cluster. A restart of Patroni on the primary is a failover.
           $nrconf{override_rc}{qr(^patroni)} = 0;
+      - path: "{{ __patroni_tls }}/node"
+        state: certificate
+        owner: postgres
+        group: postgres
+        mode: "0600"
+        certificate:
+          common_name: "{{ __patroni_identity }}"
+          names: ["IP:{{ __patroni_address }}"]
+          ca_certificate: "{{ patroni_tls_ca_certificate }}"
+          ca_key: "{{ patroni_tls_ca_key }}"
+          renew: "{{ patroni_tls_renew }}"
   register: __patroni_placed
-
-- name: Set up the certificate of Patroni
-  ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
-  vars:
-    __common_tls:
-      path: "{{ __patroni_tls }}/node"
-      owner: postgres
-      own: {}
-      common_name: "{{ __patroni_identity }}"
-      names: ["IP:{{ __patroni_address }}"]
-      ca_certificate: "{{ patroni_tls_ca_certificate }}"
-      ca_key: "{{ patroni_tls_ca_key }}"
-      days: 3650
-      renew_days: 1825
-      renew: "{{ patroni_tls_renew }}"
-      notify: []
 
 - name: Reload systemd
   ansible.builtin.systemd_service:

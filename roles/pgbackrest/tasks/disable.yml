@@ -1,12 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Entry point. The configuration of pgBackRest stays, so that the backups can still be read.
-- name: Remove the timers and the TLS server
-  ansible.builtin.import_tasks: remove_units.yml
-  vars:
-    __pgbackrest_unwanted: [full.timer, incremental.timer, verify.timer, check.timer, server.service]
-
-- name: Remove the configuration of pgha-backup
-  ansible.builtin.file:
-    path: "{{ __pgbackrest_files }}.json"
-    state: absent
+- name: Remove the timers, the TLS server and the configuration of pgha-backup
+  pgha.cluster.place:
+    services:
+      - {name: "{{ __pgbackrest_unit }}-full.timer", stop: true}
+      - {name: "{{ __pgbackrest_unit }}-incremental.timer", stop: true}
+      - {name: "{{ __pgbackrest_unit }}-verify.timer", stop: true}
+      - {name: "{{ __pgbackrest_unit }}-check.timer", stop: true}
+      - {name: "{{ __pgbackrest_unit }}-server.service", stop: true}
+    files:
+      - {path: "/etc/systemd/system/{{ __pgbackrest_unit }}-full.timer", state: absent}
+      - {path: "/etc/systemd/system/{{ __pgbackrest_unit }}-incremental.timer", state: absent}
+      - {path: "/etc/systemd/system/{{ __pgbackrest_unit }}-verify.timer", state: absent}
+      - {path: "/etc/systemd/system/{{ __pgbackrest_unit }}-check.timer", state: absent}
+      - {path: "/etc/systemd/system/{{ __pgbackrest_unit }}-server.service", state: absent}
+      - {path: "{{ __pgbackrest_files }}.json", state: absent}

@@ -27,7 +27,7 @@
         msg: "{{ __pgbouncer_pooling.warning }}"
       when: __pgbouncer_pooling.warning | length > 0
 
-    - name: Write PgBouncer's password and the trusted authorities
+    - name: Write the password, the certificate, the configuration and the unit of PgBouncer
       pgha.cluster.place:
         files:
           - {path: "{{ __pgbouncer_directory }}", state: directory, mode: "0755"}
@@ -36,27 +36,18 @@
             owner: pgha-proxy
             mode: "0600"
             content: "\"{{ pgbouncer_user }}\" \"{{ pgbouncer_password }}\"\n"
-      diff: false
-      no_log: true
-
-    - name: Set up PgBouncer's certificate
-      ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
-      vars:
-        __common_tls:
-          path: "{{ __pgbouncer_directory }}/server"
-          owner: pgha-proxy
-          own: "{{ pgbouncer_tls_own }}"
-          names: "{{ pgbouncer_tls_names }}"
-          ca_certificate: "{{ pgbouncer_tls_ca_certificate }}"
-          ca_key: "{{ pgbouncer_tls_ca_key }}"
-          days: 3650
-          renew_days: 1825
-          renew: "{{ pgbouncer_tls_renew }}"
-          notify: []
-
-    - name: Write the configuration and the unit of PgBouncer
-      pgha.cluster.place:
-        files:
+            secret: true
+          - path: "{{ __pgbouncer_directory }}/server"
+            state: certificate
+            owner: pgha-proxy
+            group: pgha-proxy
+            mode: "0600"
+            certificate:
+              own: "{{ pgbouncer_tls_own }}"
+              names: "{{ pgbouncer_tls_names }}"
+              ca_certificate: "{{ pgbouncer_tls_ca_certificate }}"
+              ca_key: "{{ pgbouncer_tls_ca_key }}"
+              renew: "{{ pgbouncer_tls_renew }}"
           - {path: "{{ __pgbouncer_directory }}/hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'hba.conf.j2') }}"}
           - path: "{{ __pgbouncer_directory }}/pgbouncer.ini"
             mode: "0644"
@@ -69,14 +60,8 @@
         __common_proxy_service: "{{ __pgbouncer_service }}"
 
     - name: Run PgBouncer
-      pgha.cluster.daemon:
-        name: "{{ __pgbouncer_unit | basename }}"
-        files: ["{{ item.path }}"]
-        on_change: "{{ item.on_change }}"
-        port: "{{ pgbouncer_port }}"
+      pgha.cluster.place:
+        services:
+          - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_unit }}"], port: "{{ pgbouncer_port }}"}
+          - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_directory }}"], on_change: reloaded}
       throttle: 1
-      loop:
-        - {path: "{{ __pgbouncer_unit }}", on_change: restarted}
-        - {path: "{{ __pgbouncer_directory }}", on_change: reloaded}
-      loop_control:
-        label: "{{ item.path }}"

@@ -23,38 +23,29 @@
       register: __pgpool_found
 
     # pcp.conf is empty, so no user can detach or promote a node.
-    - name: Write Pgpool-II's passwords and the trusted authorities
+    - name: Write the passwords, the certificate, the configuration and the unit of Pgpool-II
       pgha.cluster.place:
         files:
           - {path: "{{ __pgpool_directory }}", state: directory, mode: "0755"}
           - {path: "{{ __pgpool_directory }}/ca.crt", mode: "0644", content: "{{ pgpool_tls_trusted or pgpool_tls_ca_certificate }}"}
           - {path: "{{ __pgpool_directory }}/pcp.conf", mode: "0644", content: "# No users.\n"}
-          - {path: "{{ __pgpool_directory }}/key", owner: pgha-proxy, mode: "0600", content: "{{ pgpool_key }}\n"}
+          - {path: "{{ __pgpool_directory }}/key", owner: pgha-proxy, mode: "0600", content: "{{ pgpool_key }}\n", secret: true}
           - path: "{{ __pgpool_directory }}/pool_passwd"
             owner: pgha-proxy
             mode: "0600"
             content: "{{ pgpool_passwords | pgha.cluster.pool_passwd(pgpool_key) }}"
-      diff: false
-      no_log: true
-
-    - name: Set up Pgpool-II's certificate
-      ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
-      vars:
-        __common_tls:
-          path: "{{ __pgpool_directory }}/server"
-          owner: pgha-proxy
-          own: "{{ pgpool_tls_own }}"
-          names: "{{ pgpool_tls_names }}"
-          ca_certificate: "{{ pgpool_tls_ca_certificate }}"
-          ca_key: "{{ pgpool_tls_ca_key }}"
-          days: 3650
-          renew_days: 1825
-          renew: "{{ pgpool_tls_renew }}"
-          notify: []
-
-    - name: Write the configuration and the unit of Pgpool-II
-      pgha.cluster.place:
-        files:
+            secret: true
+          - path: "{{ __pgpool_directory }}/server"
+            state: certificate
+            owner: pgha-proxy
+            group: pgha-proxy
+            mode: "0600"
+            certificate:
+              own: "{{ pgpool_tls_own }}"
+              names: "{{ pgpool_tls_names }}"
+              ca_certificate: "{{ pgpool_tls_ca_certificate }}"
+              ca_key: "{{ pgpool_tls_ca_key }}"
+              renew: "{{ pgpool_tls_renew }}"
           - {path: "{{ __pgpool_directory }}/pool_hba.conf", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'pool_hba.conf.j2') }}"}
           - path: "{{ __pgpool_directory }}/pgpool.conf"
             mode: "0644"
@@ -68,14 +59,17 @@
 
     # Only passwords and client networks can change without a restart, so one host restarts at a time.
     - name: Run Pgpool-II
-      pgha.cluster.daemon:
-        name: "{{ __pgpool_unit | basename }}"
-        files: "{{ item.files | map('regex_replace', '^(?!/)', __pgpool_directory ~ '/') }}"
-        on_change: "{{ item.on_change }}"
-        port: "{{ pgpool_port }}"
+      pgha.cluster.place:
+        services:
+          - name: "{{ __pgpool_unit | basename }}"
+            files:
+              - "{{ __pgpool_unit }}"
+              - "{{ __pgpool_directory }}/pgpool.conf"
+              - "{{ __pgpool_directory }}/key"
+              - "{{ __pgpool_directory }}/server.crt"
+              - "{{ __pgpool_directory }}/ca.crt"
+            port: "{{ pgpool_port }}"
+          - name: "{{ __pgpool_unit | basename }}"
+            files: ["{{ __pgpool_directory }}/pool_passwd", "{{ __pgpool_directory }}/pool_hba.conf"]
+            on_change: reloaded
       throttle: 1
-      loop:
-        - {files: ["{{ __pgpool_unit }}", pgpool.conf, key, server.crt, ca.crt], on_change: restarted}
-        - {files: [pool_passwd, pool_hba.conf], on_change: reloaded}
-      loop_control:
-        label: "{{ item.on_change }}"

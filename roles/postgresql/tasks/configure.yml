@@ -7,18 +7,13 @@
       tags: [postgresql_configure]
   when: not postgresql_files_only and __postgresql_has_directories
 
-- name: Write the configuration files
+- name: Write the configuration files, the passwords and the certificate
   pgha.cluster.place:
-    files: "{{ __postgresql_files + (__postgresql_ident_files if postgresql_socket_users else []) }}"
+    files: >-
+      {{ __postgresql_files + (__postgresql_ident_files if postgresql_socket_users else [])
+      + ([] if postgresql_files_only else __postgresql_credentials) }}
   register: __postgresql_placed
   notify: Reload PostgreSQL
-
-- name: Set up the log, the passwords and TLS
-  ansible.builtin.include_tasks:
-    file: credentials.yml
-    apply:
-      tags: [postgresql_configure]
-  when: not postgresql_files_only
 
 # A pre-existing postgresql.conf may override conf.d further down, or not include it at all. A file from an interrupted deploy is
 # skipped: there the operator's files in conf.d must override ours, as on every other node.

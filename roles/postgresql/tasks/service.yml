@@ -1,20 +1,18 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# S2: an old primary that starts at boot would accept writes that no other node has.
-- name: Keep PostgreSQL from starting at boot
-  when: postgresql_managed and __postgresql_deployed
+# postgresql.service starts every cluster on the host, including unrelated ones. A host that has just got PostgreSQL has none.
+- name: Keep the other clusters starting at boot
+  when: postgresql_managed and __postgresql_deployed and __postgresql_common_packages is not subset(host_added | default([]))
   block:
-    # One command for both units; the systemd module takes seconds for each.
-    - name: Check whether the PostgreSQL units are enabled
+    - name: Check whether postgresql.service is enabled
       ansible.builtin.command:
-        argv: [systemctl, is-enabled, "{{ __postgresql_units | first }}", "{{ __postgresql_units | last }}"]
+        argv: [systemctl, is-enabled, "{{ __postgresql_units | first }}"]
       register: __postgresql_at_boot
       changed_when: false
       check_mode: false
-      # 1: neither is enabled.
+      # 1: it is not.
       failed_when: __postgresql_at_boot.rc not in [0, 1]
 
-    # postgresql.service starts every cluster on the host, including unrelated ones.
     - name: Find the other clusters that start at boot
       ansible.builtin.find:
         paths: /etc/postgresql
@@ -32,24 +30,14 @@
         {{ __postgresql_others.files | default([]) | map(attribute='path') | map('dirname') | map('relpath', '/etc/postgresql')
         | map('replace', '/', '-') | difference([postgresql_version ~ '-' ~ postgresql_cluster]) }}
 
-    - name: Disable the PostgreSQL units
-      ansible.builtin.systemd_service:
-        name: "{{ item }}"
-        enabled: false
-      loop: "{{ __postgresql_units }}"
-      loop_control:
-        index_var: __postgresql_unit_number
-      when: __postgresql_at_boot.stdout_lines[__postgresql_unit_number] | default('') != 'disabled'
-
-- name: Install pgha-start-permit
+# S2: an old primary that starts at boot would accept writes that no other node has.
+- name: Install pgha-start-permit, and keep PostgreSQL from starting at boot
   pgha.cluster.place:
     files:
       - path: /usr/local/sbin/pgha-start-permit
         mode: "0755"
         content: "{{ lookup('ansible.builtin.template', 'pgha-start-permit.j2') }}"
-
-- name: Remove the start guard from an unmanaged PostgreSQL
-  ansible.builtin.file:
-    path: "{{ postgresql_config_directory }}/pgha-start-guard.conf"
-    state: absent
-  when: not postgresql_managed
+      - {path: "{{ postgresql_config_directory }}/pgha-start-guard.conf", state: absent, only_if: "{{ not postgresql_managed }}"}
+    services:
+      - {name: "{{ __postgresql_units | first }}", start: false, only_if: "{{ postgresql_managed and __postgresql_deployed }}"}
+      - {name: "{{ __postgresql_units | last }}", start: false, only_if: "{{ postgresql_managed and __postgresql_deployed }}"}

@@ -4,7 +4,7 @@
 __postgresql_deployed: "{{ not ansible_check_mode or __postgresql_packages is subset((host_installed | default('')).split()) }}"
 
 # Packages that can be installed together with those of other roles: all, unless a repository must be added first.
-__postgresql_early_packages: "{{ __postgresql_common_packages if postgresql_packages_from == 'pgdg' else __postgresql_packages }}"
+__postgresql_early_packages: "{{ __postgresql_common_packages + ([] if postgresql_packages_from == 'pgdg' else __postgresql_packages) }}"
 
 __postgresql_has_directories: "{{ [postgresql_tablespace_directories, postgresql_wal_directory, postgresql_archive_directory] is any }}"
 
@@ -78,6 +78,37 @@ __postgresql_files:
     group: postgres
     mode: "0644"
     content: "{{ postgresql_tls_ca_certificate ~ postgresql_tls_trusted }}"
+# Backup jobs and subscriptions may have entries there too. The first matching line wins.
+__postgresql_passwords:
+  path: "{{ postgresql_password_file | normpath }}"
+  owner: postgres
+  group: postgres
+  mode: "0600"
+  block: top
+  secret: true
+  content: >-
+    {{ {postgresql_replication_user: postgresql_replication_password, postgresql_rewind_user: postgresql_rewind_password}
+    | pgha.cluster.pgpass }}
+__postgresql_credentials:
+  # The log may contain passwords from failed statements. Also, the resource agent runs as root and chowns a missing log to postgres,
+  # which could plant a symbolic link there. A file owned by root prevents that, because the directory is sticky.
+  - {path: "{{ __postgresql_log }}", state: touched, group: postgres, mode: "0660"}
+  - {path: "{{ __postgresql_passwords.path | dirname }}", state: directory, mode: "0755", force: false}
+  - "{{ __postgresql_passwords }}"
+  - path: "{{ postgresql_config_directory }}/pgha-server"
+    state: certificate
+    owner: postgres
+    group: postgres
+    mode: "0600"
+    certificate:
+      own: "{{ postgresql_tls_own }}"
+      names: "{{ postgresql_tls_names }}"
+      ca_certificate: "{{ postgresql_tls_ca_certificate }}"
+      ca_key: "{{ postgresql_tls_ca_key }}"
+      days: "{{ postgresql_tls_days }}"
+      renew_days: "{{ postgresql_tls_renew_days }}"
+      renew: "{{ postgresql_tls_renew }}"
+    only_if: "{{ __postgresql_deployed }}"
 # Maps operating system users to roles for socket connections.
 __postgresql_ident_files:
   - path: "{{ postgresql_config_directory }}/pg_ident.conf"

@@ -52,6 +52,7 @@
     public: true
   vars:
     drbd_servers: "{{ pgha_topology.disks }}"
+    drbd_timeouts: "{{ pgha_timeouts.drbd }}"
     drbd_secret: "{{ pgha_secrets.drbd_secret }}"
     drbd_cluster: "{{ __stack_drbd_new_cluster }}"
     drbd_fencing: "{{ __stack_drbd_fenced }}"

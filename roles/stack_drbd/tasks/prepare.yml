@@ -13,6 +13,16 @@
     - not (__stack_drbd_unit | bool)
     - "'postgres' not in stack_drbd_discovered.disk.owner.users"
 
+- name: Collect the packages of all roles, unless this is a deployed node
+  ansible.builtin.include_role:
+    name: pgha.cluster.common
+    tasks_from: collect_packages
+  vars:
+    __common_stack_roles: >-
+      {{ ['corosync', 'pacemaker', 'fencing'] + ([] if __stack_drbd_unit | bool else ['postgresql']) + ([] if __stack_drbd_shared | bool else ['drbd'])
+      if inventory_hostname in pgha_topology.database else ['vote_host'] if inventory_hostname == pgha_topology.vote else [] }}
+  when: pgha_data_plan.actions[inventory_hostname] | default('') != 'keep'
+
 - name: Prepare the host
   ansible.builtin.include_role:
     name: pgha.cluster.host
@@ -21,4 +31,5 @@
     host_cluster: "{{ pgha_config.cluster_name }}"
     host_servers: "{{ pgha_topology.hosts }}"
     host_firewall: "{{ __stack_drbd_firewall if pgha_config.firewall else [] }}"
+    host_further_firewall: "{{ pgha_config.service_ports }}"
     host_moving_addresses: "{{ [pgha_topology.virtual.write.address] if inventory_hostname in pgha_topology.database else [] }}"

@@ -37,7 +37,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.sbd
     tasks_from: disable
-  when: not pgha_config.watchdog
+  when: not pgha_config.watchdog and 'sbd' in (host_installed | default('sbd')).split()
 
 - name: Apply the ping dampening
   ansible.builtin.include_role:

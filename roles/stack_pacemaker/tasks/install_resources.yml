@@ -14,21 +14,16 @@
     fencing_devices: "{{ pgha_topology.fence_devices }}"
     fencing_self: "{{ inventory_hostname }}"
 
-- name: Install pgha-guard
-  pgha.cluster.node_code:
-    programs: "{{ {__stack_pacemaker_guard: 'ocf.guard'} }}"
-
-- name: Install its unit and the files of the resource agent
+- name: Install and run pgha-guard, and on a new cluster install the resource agent
   pgha.cluster.place:
+    programs: "{{ {__stack_pacemaker_guard: 'ocf.guard'} | combine({__stack_pacemaker_agent: 'ocf.entry'} if pgha_data_plan.first else {}) }}"
     files: "{{ __stack_pacemaker_agent_files + __stack_pacemaker_guard_files }}"
-
-- name: Run pgha-guard, now and at boot
-  pgha.cluster.daemon:
-    name: pgha-guard.service
-    files: [/usr/lib/pgha/current, "{{ __stack_pacemaker_guard }}", /etc/systemd/system/pgha-guard.service, /etc/pgha/pgsql.json]
+    services:
+      - name: pgha-guard.service
+        files: [/usr/lib/pgha/current, "{{ __stack_pacemaker_guard }}", /etc/systemd/system/pgha-guard.service, /etc/pgha/pgsql.json]
 
 # The primary comes last, in `start`: a standby with the resource agent of release 0.2.0 would not notice that it was dropped.
 - name: Install the resource agent on the standbys
   pgha.cluster.node_code:
     programs: "{{ {__stack_pacemaker_agent: 'ocf.entry'} }}"
-  when: not __stack_pacemaker_promoted_here
+  when: not __stack_pacemaker_promoted_here and not pgha_data_plan.first

@@ -1,15 +1,15 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Runs on every host, including the witness.
-- name: Collect the packages of a new node
-  ansible.builtin.include_tasks: collect_packages.yml
-  when: pgha_data_plan.actions[inventory_hostname] | default('keep') != 'keep'
-
-- name: Load the package list of the witness
+- name: Collect the packages of all roles, unless this is a deployed node
   ansible.builtin.include_role:
-    name: pgha.cluster.vote_host
-    tasks_from: preflight
-  when: inventory_hostname == pgha_topology.vote
+    name: pgha.cluster.common
+    tasks_from: collect_packages
+  vars:
+    __common_stack_roles: >-
+      {{ ['postgresql', 'corosync', 'pacemaker', 'fencing'] if inventory_hostname in pgha_topology.database
+      else ['vote_host'] if inventory_hostname == pgha_topology.vote else [] }}
+  when: pgha_data_plan.actions[inventory_hostname] | default('') != 'keep'
 
 - name: Prepare the host
   ansible.builtin.include_role:
@@ -19,5 +19,5 @@
     host_cluster: "{{ pgha_config.cluster_name }}"
     host_servers: "{{ pgha_topology.hosts }}"
     host_firewall: "{{ __stack_pacemaker_ports if pgha_config.firewall else [] }}"
-    host_packages: "{{ __stack_pacemaker_packages | default(__vote_host_packages | default([])) }}"
+    host_further_firewall: "{{ pgha_config.service_ports }}"
     host_moving_addresses: "{{ __stack_pacemaker_virtual if inventory_hostname in pgha_topology.database else [] }}"

@@ -17,7 +17,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.postgresql
     tasks_from: empty_pgdata.yml
-  when: stack_pacemaker_discovered.postgres.role | default('none') == 'none'
+  when: stack_pacemaker_discovered.postgres.role | default('none') == 'none' and pgha_data_plan.actions[inventory_hostname] != 'initialise'
 
 - name: Allow only Pacemaker to start PostgreSQL
   ansible.builtin.import_role:
@@ -76,7 +76,7 @@
   ansible.builtin.include_role:
     name: pgha.cluster.sbd
     tasks_from: disable
-  when: not pgha_config.watchdog
+  when: not pgha_config.watchdog and 'sbd' in (host_installed | default('sbd')).split()
 
 - name: Apply the ping dampening
   ansible.builtin.include_role:

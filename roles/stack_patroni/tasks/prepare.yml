@@ -26,6 +26,16 @@
   vars:
     __stack_patroni_ensemble: "{{ stack_patroni_discovered.crm.zookeeper | default({}) | sort }}"
 
+- name: Collect the packages of all roles, unless this is a deployed node
+  ansible.builtin.include_role:
+    name: pgha.cluster.common
+    tasks_from: collect_packages
+  vars:
+    __common_stack_roles: >-
+      {{ (['postgresql', 'patroni'] if inventory_hostname in pgha_topology.database else [])
+      + (['zookeeper'] if inventory_hostname in __stack_patroni_zookeeper else []) }}
+  when: pgha_data_plan.actions[inventory_hostname] | default('') != 'keep'
+
 - name: Prepare the host
   ansible.builtin.include_role:
     name: pgha.cluster.host
@@ -34,6 +44,7 @@
     host_cluster: "{{ pgha_config.cluster_name }}"
     host_servers: "{{ pgha_topology.hosts }}"
     host_firewall: "{{ __stack_patroni_ports + pgha_config.etcd_layout.firewall | default([]) if pgha_config.firewall else [] }}"
+    host_further_firewall: "{{ pgha_config.service_ports }}"
 
 # Here, so that the witness and the nodes form the ensemble together.
 - name: Set up ZooKeeper

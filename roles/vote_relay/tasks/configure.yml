@@ -1,34 +1,35 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Create the configuration directory of the relays
-  ansible.builtin.file:
-    path: "{{ __vote_relay_directory }}"
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-
 # On a shared witness each cluster has its own relay and port.
 - name: Search for another cluster's relay on this port
-  ansible.builtin.find:
-    paths: "{{ __vote_relay_directory }}"
-    patterns: "*.cfg"
-    excludes: "{{ __vote_relay_file | basename }}"
-    contains: '^\s*bind .*:{{ vote_relay_port }}$'
+  ansible.builtin.command:
+    argv:
+      - grep
+      - --recursive
+      - --files-with-matches
+      - --include=*.cfg
+      - --exclude={{ __vote_relay_file | basename }}
+      - '^\s*bind .*:{{ vote_relay_port }}$'
+      - "{{ __vote_relay_directory }}"
+  changed_when: false
+  check_mode: false
+  # 2: this is the first relay, and there is no directory yet.
+  failed_when: __vote_relay_others.rc not in [0, 1, 2]
   register: __vote_relay_others
 
 - name: Refuse a port that another cluster uses
   ansible.builtin.assert:
-    that: __vote_relay_others.matched == 0
+    that: __vote_relay_others.stdout_lines | length == 0
     fail_msg: >-
       Port {{ vote_relay_port }} on {{ inventory_hostname }} is already used by
-      {{ __vote_relay_others.files | map(attribute='path') | join(', ') }}. Choose another one with pgha_relay_port.
+      {{ __vote_relay_others.stdout_lines | join(', ') }}. Choose another one with pgha_relay_port.
     quiet: true
 
 # HAProxy validates the file before it is installed.
 - name: Write the configuration and the unit of the relay
   pgha.cluster.place:
     files:
+      - {path: "{{ __vote_relay_directory }}", state: directory, mode: "0755"}
       - path: "{{ __vote_relay_file }}"
         mode: "0644"
         content: "{{ lookup('ansible.builtin.template', 'relay.cfg.j2') }}"

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Write the configuration and the unit of ZooKeeper
+- name: Write the configuration, the unit and the certificate of ZooKeeper
   pgha.cluster.place:
     files:
       - {path: "{{ __zookeeper_directory | dirname }}", state: directory, mode: "0755"}
@@ -9,6 +9,16 @@
       - {path: "{{ __zookeeper_directory }}/ca.crt", mode: "0644", content: "{{ zookeeper_tls_ca_certificate }}"}
       - {path: "{{ __zookeeper_directory }}/zoo.cfg", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'zoo.cfg.j2') }}"}
       - {path: "{{ __zookeeper_unit }}", mode: "0644", content: "{{ lookup('ansible.builtin.template', 'pgha-zookeeper.service.j2') }}"}
+      - path: "{{ __zookeeper_directory }}/server"
+        state: certificate
+        owner: pgha-zookeeper
+        group: pgha-zookeeper
+        mode: "0600"
+        certificate:
+          names: ["IP:{{ __zookeeper_address }}"]
+          ca_certificate: "{{ zookeeper_tls_ca_certificate }}"
+          ca_key: "{{ zookeeper_tls_ca_key }}"
+          renew: "{{ zookeeper_tls_renew }}"
 
 - name: Write the server id of ZooKeeper
   ansible.builtin.copy:
@@ -17,18 +27,3 @@
     owner: root
     group: root
     mode: "0644"
-
-- name: Set up the certificate of ZooKeeper
-  ansible.builtin.import_tasks: ../../common/tasks/certificate.yml
-  vars:
-    __common_tls:
-      path: "{{ __zookeeper_directory }}/server"
-      owner: pgha-zookeeper
-      own: {}
-      names: ["IP:{{ __zookeeper_address }}"]
-      ca_certificate: "{{ zookeeper_tls_ca_certificate }}"
-      ca_key: "{{ zookeeper_tls_ca_key }}"
-      days: 3650
-      renew_days: 1825
-      renew: "{{ zookeeper_tls_renew }}"
-      notify: []

@@ -19,7 +19,7 @@ from ansible_collections.pgha.cluster.tests.support.operations.playbooks import 
 PLAYBOOKS = PROJECT / "playbooks"
 NO_VERBS = ("confirm", "converge", "lab", "refuse", "validate", "set_up", "set_up_backups", "set_up_clients")
 INSTALL_NO_SECRET = ("recover_secrets", "rolling_restart", "support_bundle", "switchover")
-VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS and path.stem[0] != "_")
+VERBS = sorted(path.stem for path in PLAYBOOKS.glob("*.yml") if path.stem not in NO_VERBS)
 
 
 @functools.cache
@@ -28,7 +28,7 @@ def plays(playbook: str) -> list[dict[str, Any]]:
     found = []
     for play in house.load(PLAYBOOKS / playbook):
         imported = play.get("ansible.builtin.import_playbook")
-        found += plays(imported) if imported else [play]
+        found += plays(str(Path(playbook).parent / imported)) if imported else [play]
     return found
 
 
@@ -39,7 +39,7 @@ def test_a_play_loads_the_variables_that_it_reads(verb: str) -> None:
     for play in plays(f"{verb}.yml"):
         text = repr(play)
         read = [name for name in derived if name in text]
-        assert not read or "vars/cluster.yml" in play.get("vars_files", ()), (play["name"], read)
+        assert not read or "vars/cluster.yml" in str(play.get("vars_files")), (play["name"], read)
 
 
 @pytest.mark.parametrize("verb", [*VERBS, "confirm", "converge", "refuse"])
@@ -63,6 +63,16 @@ def test_the_secrets_are_compared_with_the_hosts_as_soon_as_they_are_read(verb: 
     texts = map(repr, plays(f"{verb}.yml"))
     reading = [text for text in texts if "pgha.cluster.secrets" in text or "check_identity.yml" in text]
     assert not reading or "check_identity.yml" in reading[0]
+
+
+def test_private_playbooks_are_in_their_folder_and_every_file_that_a_playbook_names_exists() -> None:
+    """Ansible skips a missing entry of vars_files, and looks for an included file only when it gets there."""
+    assert not list(PLAYBOOKS.glob("_*"))
+    for path in PLAYBOOKS.rglob("*.yml"):
+        for task in house.mappings(house.load(path)):
+            included = [task.get(f"ansible.builtin.{verb}_tasks") for verb in ("include", "import")]
+            for name in (*task.get("vars_files", ()), *filter(None, included)):
+                assert (path.parent / (name if isinstance(name, str) else name["file"])).is_file(), (path, name)
 
 
 def output(place: Path, verb: str, *options: str, further: tuple[Path, ...] = ()) -> str:

@@ -154,7 +154,8 @@ class LocalProxies:
             "postgresql_hba": variables.get("postgresql_hba", []),
         }
         files = [roles / name / kind / "main.yml" for name in (*PORTS, "postgresql") for kind in ("defaults", "vars")]
-        files += [PROJECT / "playbooks/vars" / name for name in ("cluster.yml", "proxies.yml")]
+        files.append(PROJECT / "playbooks/vars/cluster.yml")
+        [include] = yaml.safe_load((PROJECT / "playbooks/tasks/proxies.yml").read_text())
         templates = ", ".join(f"'{roles / path}'" for path in TEMPLATES.values())
         derived = {
             "texts": f"query('ansible.builtin.template', {templates})",
@@ -167,6 +168,7 @@ class LocalProxies:
         }
         cache = {"pgha.cluster._resolve": {}, "register": "pgha_config"}
         tasks = [cache, show("{" + ", ".join(f"'{name}': {text}" for name, text in derived.items()) + "}")]
+        tasks[-1]["vars"] = include["vars"]
         play = {"hosts": "p1", "gather_facts": False, "vars_files": list(map(str, files)), "tasks": tasks}
         (place / "hosts.yml").write_text(yaml.safe_dump(inventory))
         (place / "play.yml").write_text(yaml.safe_dump([play]))

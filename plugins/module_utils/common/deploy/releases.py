@@ -20,6 +20,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 from ..errors import PghaError
 from ..files import FileSpec, sync, write_atomically
@@ -162,6 +163,29 @@ class Releases:
             raise PghaError(f"Cannot install {path}: the code for nodes has no module {module}.")
         text = LAUNCHER.format(module=f"{PACKAGE}.{module}", current=str(self.link))
         return FileSpec(path=path, owner="root", group="root", mode=0o755, content=text.encode())
+
+
+def install_code(params: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
+    """Install the release, then the launchers that need it. Takes and returns what the module ``node_code`` does."""
+    releases, sources = Releases(Path(params.get("path", ROOT))), unpack(params["sources"])
+    launchers = [releases.launcher(Path(path), module, sources) for path, module in params["programs"].items()]
+    launchers = [launcher for launcher in launchers if not launcher.matches()]
+    before, outdated = releases.current(), not releases.is_current(sources)
+    if not check_mode:
+        if outdated:
+            releases.install(sources)
+        for launcher in launchers:
+            launcher.path.parent.mkdir(mode=0o755, exist_ok=True)
+            launcher.apply()
+    after = digest(sources) if outdated and check_mode else releases.current()
+    return {
+        "changed": outdated or bool(launchers),
+        "release": after,
+        "diff": {
+            "before": f"release {before or 'none'}\n",
+            "after": f"release {after}\n" + "".join(f"install {launcher.path}\n" for launcher in launchers),
+        },
+    }
 
 
 def _write_release(release: Path, sources: Sources) -> None:

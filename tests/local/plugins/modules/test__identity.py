@@ -32,7 +32,7 @@ def playbooks(tmp_path):
     class OnTheController(Playbooks):
         def reference(self, playbook):
             last = [yaml.safe_load((PLAYBOOKS / f"{name}.yml").read_text())[-1] for name in playbook.split()]
-            first = {"import_playbook": str(PLAYBOOKS / "_resolve.yml")}
+            first = {"import_playbook": str(PLAYBOOKS / "private/_resolve.yml")}
             (tmp_path / "play.yml").write_text(yaml.safe_dump([first, *last]))
             return str(tmp_path / "play.yml")
 

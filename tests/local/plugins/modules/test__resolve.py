@@ -66,10 +66,14 @@ all:
       postgresql_data_directory: "/srv/{{ postgresql_version }}/main"
       host_motd: "{{ of_another_playbook }}"
       postgresql_client_networks: [10.0.0.0/8]
+      haproxy_write_port: 1
+      pgha_hooks: {command: "{{ playbook_dir }}/notify"}
 """,
     )
     assert result.rc == 0, result.output
     assert "postgresql_client_networks has no effect in the inventory" in result.output
+    assert "haproxy_write_port has no effect in the inventory" in result.output
+    assert "pgha_hooks uses playbook_dir" in result.output
 
 
 def test_a_secret_that_yaml_read_as_a_number_gets_a_warning():

@@ -107,3 +107,19 @@ def test_a_restart_ends_only_when_the_port_is_open(systemd: Systemd) -> None:
         must_stay(lambda: not result.done(), 1, "the module waits")
         server.listen()
         assert result.result(60)["changed"]
+
+
+def test_place_stops_a_unit_and_loads_nothing_that_is_left_out(systemd: Systemd) -> None:
+    systemd.runs()
+    services = [{"name": "a.timer", "stop": True}, {"name": "b.timer", "stop": True, "only_if": False}]
+    assert run_module("place", {"services": services}, check_mode=True)["changed"]
+    assert run_module("place", {"services": services})["changed"]
+    assert systemd.done() == ["stop a.timer", "disable a.timer"]
+
+
+def test_place_only_warns_about_a_service_that_has_a_warning(systemd: Systemd) -> None:
+    systemd.runs(active="failed", start="failed")
+    assert run_module("place", {"services": [{"name": "a.socket"}]})["failed"]
+    result = run_module("place", {"services": [{"name": "a.socket", "warning": "Choose another port."}]})
+    assert not result.get("failed")
+    assert "Choose another port." in str(result["warnings"])

@@ -8,6 +8,7 @@ from __future__ import annotations
 import grp
 import os
 import pwd
+import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -94,3 +95,43 @@ def test_invalid_arguments_are_refused_before_any_write(places: Places) -> None:
     assert done["failed"] is True
     assert "four octal digits" in done["msg"]
     assert list(places.place.iterdir()) == []
+
+
+def test_a_diff_shows_no_secret_and_entries_can_be_absent_or_left_out(places: Places) -> None:
+    (places.place / "key").write_text("former password")
+    (places.place / "old/below").mkdir(parents=True)
+    done = places.run(
+        places.one("key", content="next password", secret=True),
+        places.one("other", content="text", only_if=False),
+        {"path": str(places.place / "old"), "state": "absent"},
+        flags=("--diff",),
+    )
+    assert len(done["diff"]) == 2
+    assert "password" not in str(done)
+    assert [path.name for path in places.place.iterdir()] == ["key"]
+
+
+def test_a_certificate_takes_a_second_run_and_is_there_for_the_files_after_it(places: Places) -> None:
+    request = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.crt"
+    subprocess.run(request.split(), cwd=places.place, check=True, capture_output=True)
+    ca, key = places.place / "ca.crt", (places.place / "ca.key").read_text()
+    wanted = {"names": ["DNS:db1", "IP:192.0.2.1"], "ca_certificate": ca.read_text(), "ca_key": key}
+    verify = f"openssl verify -CAfile {ca} -verify_ip 192.0.2.1 -untrusted %s {places.place}/server.crt"
+    files = [
+        places.one("before", content="first\n"),
+        places.one("server", state="certificate", mode="0600", certificate=wanted),
+        places.one("after", content=ca.read_text(), validate=verify),
+    ]
+    paths = [str(places.place / name) for name in ("before", "server.crt", "after")]
+    assert places.run(*files, flags=("--check",))["placed"] == paths
+    assert not list(places.place.glob("server*"))
+    done = places.run(*files)
+    assert (done["placed"], places.runs) == (paths, ["place", "place"])
+    assert key.splitlines()[1] not in str(done)
+    assert (places.place / "server.key").stat().st_mode & 0o777 == 0o600
+    assert (places.run(*files)["changed"], places.runs) == (False, ["place"])
+
+    own = {"own": {"key": key, "certificate": ca.read_text()}}
+    done = places.run({**files[1], "certificate": own}, flags=("--diff",))
+    assert (places.place / "server.key").read_text() == key
+    assert key.splitlines()[1] not in str(done)

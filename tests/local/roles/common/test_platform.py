@@ -39,7 +39,7 @@ def test_deploy_warns_once_per_untested_host_and_continues(tmp_path: Path) -> No
         for task in house.mappings(house.load(path))
         if task.get("ansible.builtin.include_role") == {"name": "pgha.cluster.common"}
     ]
-    assert warning[0] in house.mappings(house.load(PROJECT / "playbooks/_inspect.yml"))
+    assert warning[0] in house.mappings(house.load(PROJECT / "playbooks/private/_inspect.yml"))
     preflights = [
         {"ansible.builtin.include_role": {"name": f"pgha.cluster.{role}", "tasks_from": "preflight", "public": True}}
         for role in ("host", "postgresql")

@@ -68,22 +68,3 @@ def test_a_port_shared_by_two_clusters_accepts_the_sources_of_both(rules: str, s
     """Within a table the first matching rule wins. Across tables any drop is final."""
     found = [one["verdict"] for one in RULE.finditer(rules) if one["sources"] in (None, source)]
     assert found[0] == verdict
-
-
-def test_rules_are_loaded_only_when_needed(tmp_path: Path) -> None:
-    """This saves one module call per host in a deploy without changes."""
-    load = yaml.safe_load((ROLE / "tasks/rules.yml").read_text("utf-8"))[-1]
-    del load["pgha.cluster.daemon"]
-    load["ansible.builtin.debug"] = {"msg": "loads on {{ inventory_hostname }}"}
-    play = {"hosts": "all", "gather_facts": False, "vars_files": [str(ROLE / "vars/main.yml")], "tasks": [load]}
-    servers = {
-        name: {"__host_rules": {"changed": placed}, "host_running": running}
-        for name, placed, running in (
-            ("same", False, "a.service pgha-rules.service"),
-            ("changed", True, "a.service pgha-rules.service"),
-            ("interrupted", False, "a.service"),
-        )
-    }
-    done = play_here(tmp_path, play, hosts=servers)
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert set(re.findall(r"loads on (\w+)", done.stdout)) == {"changed", "interrupted"}

@@ -17,10 +17,11 @@ def test_the_module_does_not_log_its_arguments(monkeypatch: pytest.MonkeyPatch) 
     action = ActionModule(task, MagicMock(), MagicMock(), MagicMock(), MagicMock(), MagicMock())
     given: dict[str, Any] = {}
 
-    def run(task_vars: dict[str, Any]) -> dict[str, Any]:
+    def run(module_args: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        assert module_args == task.args
         given.update(task_vars)
         return {"changed": False, "placed": []}
 
     monkeypatch.setattr(action, "_execute_module", run)
-    action.run(task_vars={"x": 1})
-    assert given == {"x": 1, "ansible_no_target_syslog": True}
+    action.run(task_vars={"inventory_hostname": "n1"})
+    assert given == {"inventory_hostname": "n1", "ansible_no_target_syslog": True}

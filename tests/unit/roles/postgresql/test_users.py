@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 
-import yaml
 from ansible_collections.pgha.cluster.plugins.filter.postgres_session import session_options
+from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 # Each of these settings can record a statement by itself (checked on PostgreSQL 15).
@@ -26,8 +26,8 @@ def test_no_statement_with_a_password_is_logged() -> None:
     sending = [
         task
         for path in PROJECT.glob("roles/*/tasks/*.yml")
-        for task in yaml.safe_load(path.read_text("utf-8")) or []
-        if "password" in task.get("community.postgresql.postgresql_user", {})
+        for task in house.load(path) or []
+        if any("password" in inner.get("community.postgresql.postgresql_user", {}) for inner in house.mappings(task))
     ]
     assert sending
     for task in sending:

@@ -5,7 +5,7 @@
   hosts: "{{ __pgha_hosts }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Gather network and platform facts
@@ -13,10 +13,10 @@
         gather_subset: ["!all", "!min", distribution, network, python, virtual]
 
     - name: Require Python 3.11
-      ansible.builtin.import_tasks: tasks/require_python.yml
+      ansible.builtin.import_tasks: ../tasks/require_python.yml
 
     - name: Read the identity
-      ansible.builtin.import_tasks: tasks/read_identity.yml
+      ansible.builtin.import_tasks: ../tasks/read_identity.yml
 
     - name: Warn about an untested platform
       ansible.builtin.include_role:
@@ -37,7 +37,7 @@
       when: inventory_hostname in groups['pgha_database']
 
     - name: Check who could connect through the proxies
-      ansible.builtin.include_tasks: tasks/check_access.yml
+      ansible.builtin.include_tasks: ../tasks/check_access.yml
       when: pgha_config.proxies.hosts | length > 0
 
 - name: Check the identity of the hosts
@@ -45,10 +45,10 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   tasks:
     - name: Check the identity
-      ansible.builtin.import_tasks: tasks/check_identity.yml
+      ansible.builtin.import_tasks: ../tasks/check_identity.yml
       vars:
         __pgha_asked: "{{ pgha_topology.addresses | list }}"
 

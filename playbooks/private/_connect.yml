@@ -5,7 +5,7 @@
   hosts: localhost
   become: false
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   vars:
     __pgha_trusted: "{{ pgha_secrets.tls_ca_certificate ~ pgha_config.authorities }}"
     __pgha_ca_file: "{{ pgha_secrets_file | dirname }}/{{ pgha_config.cluster_name }}-ca.crt"

@@ -5,7 +5,7 @@
   hosts: "{{ __pgha_hosts }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Compare the host with its deploy record

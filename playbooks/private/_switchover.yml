@@ -9,7 +9,7 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   tasks:
     - name: Check the preconditions
       pgha.cluster.cluster_switchover_check:
@@ -35,7 +35,7 @@
   hosts: pgha_database
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   vars:
     pgha_switchover: "{{ hostvars['localhost']['pgha_switchover'] }}"

@@ -7,7 +7,7 @@
   ignore_unreachable: true
   # A node that hangs must not delay the others.
   strategy: ansible.builtin.free
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     # Reading the variable compiles the expression.
@@ -33,7 +33,7 @@
   hosts: localhost
   become: false
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   tasks:
     - name: Build the status report
       pgha.cluster.cluster_status:

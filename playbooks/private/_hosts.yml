@@ -5,7 +5,7 @@
   hosts: "{{ __pgha_hosts }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
@@ -19,6 +19,13 @@
     - name: Set up etcd
       ansible.builtin.include_role:
         name: pgha.cluster.etcd
+      vars:
+        etcd_members: "{{ pgha_config.etcd_layout.members | default({}) }}"
+        etcd_name: "{{ pgha_config.cluster_name }}"
+        etcd_peer_port: "{{ pgha_config.etcd.peer_port | default(2480) }}"
+        etcd_port: "{{ pgha_config.etcd.port | default(2479) }}"
+        etcd_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
+        etcd_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
       when: "'hosts' in __pgha_due and inventory_hostname in etcd_members"
 
     - name: Use the nodes' package repository
@@ -29,7 +36,7 @@
         postgresql_pgdg_mirror: "{{ pgha_config.package_source.pgdg_mirror | default('') }}"
         postgresql_pgdg_key: "{{ pgha_config.package_source.pgdg_key | default('/usr/share/postgresql-common/pgdg/apt.postgresql.org.asc') }}"
       when:
-        - "'hosts' in __pgha_due and __pgha_uses_pgdg"
+        - "'hosts' in __pgha_due and pgha_config.package_source.packages_from | default('') == 'pgdg'"
         - inventory_hostname not in pgha_topology.database
         - inventory_hostname in pgha_topology.proxies + [pgha_topology.backup]
 
@@ -48,7 +55,7 @@
   hosts: pgha_vote
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Install and configure the witness

@@ -4,7 +4,7 @@
 - name: Read the inventory
   hosts: [localhost, pgha_database]
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   tasks:
     - name: Resolve the configuration
       pgha.cluster._resolve:

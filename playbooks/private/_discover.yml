@@ -6,11 +6,11 @@
   gather_facts: true
   gather_subset: ["!all", "!min", distribution, python]
   ignore_unreachable: true
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Require Python 3.11
-      ansible.builtin.import_tasks: tasks/require_python.yml
+      ansible.builtin.import_tasks: ../tasks/require_python.yml
 
     - name: Read the state of the database nodes
       ansible.builtin.include_role:

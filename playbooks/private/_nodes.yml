@@ -5,19 +5,20 @@
   hosts: "{{ groups['pgha_backup'] | default([]) or ['!all'] }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/backups.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Install and configure pgBackRest
-      ansible.builtin.include_role:
-        name: pgha.cluster.pgbackrest
+      ansible.builtin.include_tasks: ../tasks/pgbackrest.yml
+      vars:
+        __pgha_entry: main
       when: "'backups' in __pgha_due"
 
 - name: Set up the database nodes
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/proxies.yml, vars/backups.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   vars:
     pgha_data_plan: "{{ hostvars['localhost']['pgha_data_plan'] }}"
@@ -55,11 +56,9 @@
         - pgha_config.peer | length > 0 or 'pgha-site.service' in host_running.split()
 
     - name: Install or disable pgBackRest
-      ansible.builtin.include_role:
-        name: pgha.cluster.pgbackrest
-        tasks_from: "{{ 'main' if pgha_config.backup else 'disable' }}"
+      ansible.builtin.include_tasks: ../tasks/pgbackrest.yml
       vars:
-        pgbackrest_postgresql: "{{ __pgha_backup_postgresql }}"
+        __pgha_entry: "{{ 'main' if pgha_config.backup else 'disable' }}"
       when:
         - "'backups' in __pgha_due"
         - pgha_config.backup | length > 0 or 'backup' in hostvars[inventory_hostname]['stack_' ~ pgha_config.stack ~ '_discovered']
@@ -79,8 +78,10 @@
         - not pgha_config.service
 
     - name: Install HAProxy before Pacemaker starts it
-      ansible.builtin.include_role:
-        name: pgha.cluster.haproxy
+      ansible.builtin.include_tasks: ../tasks/proxies.yml
+      vars:
+        __pgha_entry: main
+        __pgha_proxies: [haproxy]
       when:
         - "'nodes' in __pgha_due"
         - pgha_config.proxies.mover == 'pacemaker'
@@ -123,11 +124,15 @@
   hosts: "{{ __pgha_nodes + groups['pgha_vote'] | default([]) }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Remove the member
       ansible.builtin.include_role:
         name: pgha.cluster.etcd
         tasks_from: remove
-      when: "'hosts' in __pgha_due and inventory_hostname not in etcd_members and 'etcd-server' in host_installed.split()"
+      vars:
+        etcd_name: "{{ pgha_config.cluster_name }}"
+      when:
+        - "'hosts' in __pgha_due and 'etcd-server' in host_installed.split()"
+        - inventory_hostname not in pgha_config.etcd_layout.members | default({})

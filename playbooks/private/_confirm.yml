@@ -6,7 +6,7 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   vars_prompt:
     - name: pgha_confirm
       prompt: Type the name of the cluster to proceed

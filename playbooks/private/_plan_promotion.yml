@@ -9,7 +9,7 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   tasks:
     - name: Check the preconditions
       pgha.cluster._promotion_check:

@@ -5,7 +5,7 @@
   hosts: "{{ __pgha_proxy_hosts }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Stop if there is nothing to do
@@ -13,12 +13,10 @@
       when: "'access' not in __pgha_due"
 
     - name: Write who may connect to the proxies, and reload
-      ansible.builtin.include_role:
-        name: "pgha.cluster.{{ __pgha_proxy }}"
-        tasks_from: access
-      loop: "{{ pgha_config.local_proxies | reject('in', __pgha_due) }}"
-      loop_control:
-        loop_var: __pgha_proxy
+      ansible.builtin.include_tasks: ../tasks/proxies.yml
+      vars:
+        __pgha_entry: access
+        __pgha_proxies: "{{ pgha_config.local_proxies | reject('in', __pgha_due) }}"
 
     - name: Write pg_hba.conf, and reload
       ansible.builtin.include_role:

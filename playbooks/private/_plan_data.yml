@@ -6,7 +6,7 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   tasks:
     - name: Decide what each data directory needs
       pgha.cluster.cluster_data_plan:

@@ -5,7 +5,7 @@
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Stop if none are declared, or there is no primary to apply them on
@@ -17,7 +17,7 @@
       when: inventory_hostname not in hostvars['localhost'].pgha_promotion.reached | default([inventory_hostname])
 
     - name: Find the primary
-      ansible.builtin.import_tasks: tasks/find_primary.yml
+      ansible.builtin.import_tasks: ../tasks/find_primary.yml
 
     - name: Skip the standbys
       ansible.builtin.meta: end_host
@@ -33,10 +33,10 @@
         application_postgresql_version: "{{ postgresql_version }}"
 
     - name: Let PgBouncer look up passwords
-      ansible.builtin.include_role:
-        name: pgha.cluster.pgbouncer
-        tasks_from: database
+      ansible.builtin.include_tasks: ../tasks/proxies.yml
       vars:
+        __pgha_entry: database
+        __pgha_proxies: [pgbouncer]
         pgbouncer_postgresql_port: "{{ postgresql_port }}"
         pgbouncer_postgresql_version: "{{ postgresql_version }}"
         pgbouncer_hidden_roles: ["{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]

@@ -5,7 +5,7 @@
   hosts: "{{ __pgha_proxy_hosts }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Stop if there is nothing to do
@@ -13,11 +13,10 @@
       when: not __pgha_due | intersect(['haproxy', 'pgbouncer', 'pgpool'])
 
     - name: Install the proxies
-      ansible.builtin.include_role:
-        name: "pgha.cluster.{{ __pgha_proxy }}"
-      loop: "{{ pgha_config.local_proxies | select('in', __pgha_due) }}"
-      loop_control:
-        loop_var: __pgha_proxy
+      ansible.builtin.include_tasks: ../tasks/proxies.yml
+      vars:
+        __pgha_entry: main
+        __pgha_proxies: "{{ pgha_config.local_proxies | select('in', __pgha_due) }}"
 
     - name: Stop unless the layout may have changed
       ansible.builtin.meta: end_play
@@ -44,7 +43,7 @@
   hosts: "{{ __pgha_nodes }}"
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml, vars/proxies.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Skip a node that has nothing to remove
@@ -58,9 +57,9 @@
         public: true
 
     - name: Drop the former schema of auth_query
-      ansible.builtin.include_role:
-        name: pgha.cluster.pgbouncer
-        tasks_from: former_schema
+      ansible.builtin.include_tasks: ../tasks/proxies.yml
       vars:
+        __pgha_entry: former_schema
+        __pgha_proxies: [pgbouncer]
         pgbouncer_postgresql_port: "{{ postgresql_port }}"
         pgbouncer_postgresql_version: "{{ postgresql_version }}"

@@ -6,11 +6,11 @@
   any_errors_fatal: true
   gather_facts: false
   ignore_unreachable: true
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Ask the nodes that have answered so far
-      ansible.builtin.import_tasks: tasks/read_identity.yml
+      ansible.builtin.import_tasks: ../tasks/read_identity.yml
       when: ansible_facts['distribution'] is defined
 
 - name: Check the identity of the nodes
@@ -18,9 +18,9 @@
   become: false
   any_errors_fatal: true
   gather_facts: false
-  vars_files: [vars/cluster.yml]
+  vars_files: [../vars/cluster.yml]
   tasks:
     - name: Check the identity
-      ansible.builtin.import_tasks: tasks/check_identity.yml
+      ansible.builtin.import_tasks: ../tasks/check_identity.yml
       vars:
         __pgha_asked: "{{ groups['pgha_database'] }}"

@@ -1,0 +1,27 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs the entry point `__pgha_entry` of the role pgbackrest. Needs the discovered state of the nodes.
+- name: Run the role pgbackrest
+  ansible.builtin.include_role:
+    name: pgha.cluster.pgbackrest
+    tasks_from: "{{ __pgha_entry }}"
+  vars:
+    pgbackrest_cluster: "{{ pgha_config.cluster_name }}"
+    pgbackrest_layout: >-
+      {{ pgha_config.backup | pgha.cluster.backup_layout(pgha_topology, inventory_hostname, pgha_config.cluster_name, __pgha_node_settings,
+      streaming=pgha_config.capabilities.streaming) }}
+    __pgha_node_settings: >-
+      {{ dict(pgha_topology.database | zip(pgha_topology.database | map('extract', hostvars, ['stack_' ~ pgha_config.stack ~ '_discovered', 'settings']))) }}
+    pgbackrest_latest: "{{ pgha_config.package_source.packages_from | default('') == 'pgdg' }}"
+    pgbackrest_cipher_pass: "{{ pgha_secrets.backup_key if pgha_config.backup.encrypt else '' }}"
+    pgbackrest_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
+    pgbackrest_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
+    pgbackrest_postgresql: "{{ __pgha_backup_postgresql if inventory_hostname in pgha_topology.database else {} }}"
+    __pgha_backup_postgresql:
+      data_directory: "{{ postgresql_data_directory }}"
+      bin_directory: "{{ postgresql_bin_directory }}"
+      config_directory: "{{ postgresql_config_directory }}"
+      wal_directory: "{{ postgresql_wal_directory | default('', true) }}"
+      tablespaces: "{{ postgresql_tablespace_directories }}"
+      archive_directory: "{{ postgresql_archive_directory }}"
+      port: "{{ postgresql_port | int }}"

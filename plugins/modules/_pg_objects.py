@@ -1,0 +1,162 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create the cluster's own roles and objects in PostgreSQL."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _pg_objects
+short_description: Create the cluster's own roles and objects in PostgreSQL
+author:
+  - pgha.cluster contributors (@pgha)
+extends_documentation_fragment:
+  - pgha.cluster.attributes
+  - pgha.cluster.attributes.private
+description:
+  - Runs as C(postgres) on a writable primary. The server logs none of its statements.
+options:
+  socket_directory: {description: The directory of the Unix socket., type: path, default: /var/run/postgresql}
+  port: {description: The port of PostgreSQL., type: int, default: 5432}
+  roles:
+    description: The roles.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name: {description: Its name., type: str, required: true}
+      password: {description: Its password. An empty one removes it., type: str}
+      attributes: {description: Such as V(NOSUPERUSER). Others are kept., type: list, elements: str, default: [LOGIN]}
+  steps:
+    description: What to run after that, in order.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name: {description: What it sets up., type: str, required: true}
+      databases: {description: Where., type: list, elements: str, default: [postgres]}
+      sql: {description: The statements. They run in one transaction., type: str, required: true}
+      unless: {description: A query whose first value is true if they are not needed., type: str, required: true}
+      parameters: {description: The values of the named placeholders in both., type: dict, default: {}}
+"""
+
+EXAMPLES = r"""
+- name: Create the replication role
+  pgha.cluster._pg_objects:
+    roles: [{name: replicator, attributes: [LOGIN, REPLICATION]}]
+"""
+
+RETURN = r"""
+found:
+  description: The C(database) and the C(row) of each O(steps[].unless) that was run.
+  returned: success
+  type: list
+  elements: dict
+"""
+
+import base64
+import contextlib
+import functools
+import hashlib
+import hmac
+import re
+import unicodedata
+from collections.abc import Callable
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.common.boundary import finish
+from ..module_utils.common.errors import PghaError
+from ..module_utils.postgres.gateway import SUPERUSER, Session
+from ..module_utils.postgres.session import PASSWORD, options
+
+SECONDS = 3600.0
+"""A commit may wait for a synchronous standby that is still starting."""
+ATTRIBUTES = ("LOGIN", "REPLICATION", "SUPERUSER", "CREATEDB", "CREATEROLE")
+ROLE = """SELECT quote_ident(name), oid IS NOT NULL, rolpassword, rolcanlogin, rolreplication, rolsuper, rolcreatedb,
+rolcreaterole FROM CAST(%s AS text) AS name LEFT JOIN pg_authid ON rolname = name::name"""
+Ask = Callable[..., list[Any]]
+
+
+def has_password(stored: str, password: str) -> bool:
+    """Return whether ``rolpassword`` is this password, or its SCRAM verifier (RFC 5802)."""
+    if stored == password or not (scram := re.fullmatch(r"SCRAM-SHA-256\$(\d+):(.+)\$.+:(.+)", stored)):
+        return stored == password
+    # PostgreSQL normalises a password unless SASLprep prohibits one of its characters.
+    forms = {password, unicodedata.normalize("NFKC", password)}
+    salted = (hashlib.pbkdf2_hmac("sha256", form.encode(), base64.b64decode(scram[2]), int(scram[1])) for form in forms)
+    return any(hmac.digest(key, b"Server Key", "sha256") == base64.b64decode(scram[3]) for key in salted)
+
+
+def _role_statement(ask: Ask, role: dict[str, Any]) -> str:
+    [(name, exists, stored, *flags)] = ask(ROLE, (role["name"],))
+    has = {attribute if flag else f"NO{attribute}" for attribute, flag in zip(ATTRIBUTES, flags, strict=True)}
+    clauses = [attribute for attribute in role["attributes"] if attribute not in has]
+    if role["password"] is not None and not has_password(stored or "", role["password"]):
+        clauses.append("PASSWORD %(password)s")
+    words = ["ALTER" if exists else "CREATE", "ROLE", name.replace("%", "%%"), *clauses]
+    return " ".join(words) if clauses or not exists else ""
+
+
+def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
+    """Run the statements that are needed."""
+    changes, found = [], []
+    steps = [(step, database) for step in params["steps"] for database in step["databases"]]
+    login = {"host": params["socket_directory"], "port": params["port"], "options": options(PASSWORD)}
+    with contextlib.ExitStack() as stack:
+
+        @functools.lru_cache(maxsize=1)
+        def ask_in(database: str) -> Ask:
+            # One connection at a time, however many databases there are.
+            stack.close()
+            session = Session(patience=60, user=SUPERUSER, dbname=database, **login)
+            return functools.partial(stack.enter_context(contextlib.closing(session)).ask, seconds=SECONDS)
+
+        def apply(what: str, database: str, statement: str, values: dict[str, Any]) -> None:
+            changes.append(f"{what}\n")
+            if not check_mode:
+                ask_in(database)(statement, values or None)
+
+        for role in params["roles"]:
+            if statement := _role_statement(ask_in("postgres"), role):
+                apply(f"role {role['name']}", "postgres", statement, {"password": role["password"] or None})
+        for step, database in steps:
+            try:
+                [row] = ask_in(database)(step["unless"], step["parameters"] or None)
+                found.append({"database": database, "row": list(row)})
+            except PghaError:
+                # Check mode has not created the role or the database that the query needs.
+                if not check_mode:
+                    raise
+                row = [False]
+                ask_in.cache_clear()
+            if not row[0]:
+                apply(f"{step['name']} in {database}", database, step["sql"], step["parameters"])
+    return {"changed": bool(changes), "found": found, "diff": {"before": "", "after": "".join(changes)}}
+
+
+def main() -> None:
+    """Entry point."""
+    text, words = {"type": "str", "required": True}, {"type": "list", "elements": "str"}
+    role = {"name": text, "password": {"type": "str", "no_log": True}, "attributes": {**words, "default": ["LOGIN"]}}
+    step = {
+        **dict.fromkeys(("name", "sql", "unless"), text),
+        "databases": {**words, "default": ["postgres"]},
+        "parameters": {"type": "dict", "default": {}},
+    }
+    module = AnsibleModule(
+        argument_spec={
+            "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
+            "port": {"type": "int", "default": 5432},
+            "roles": {"type": "list", "elements": "dict", "default": [], "options": role},
+            "steps": {"type": "list", "elements": "dict", "default": [], "options": step},
+        },
+        supports_check_mode=True,
+    )
+    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

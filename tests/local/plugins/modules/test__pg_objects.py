@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``_pg_objects`` on a real PostgreSQL."""
+
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
+
+NAME, PASSWORD = 'a%s"B', "it's 100% \ufb01ne"
+STEPS = [
+    {"name": "database", "sql": "CREATE DATABASE d", "unless": "SELECT 'd' IN (SELECT datname FROM pg_database)"},
+    {
+        "name": "view",
+        "databases": ["d", "postgres"],
+        "sql": "CREATE VIEW public.v AS SELECT 5 % 2",
+        "unless": "SELECT to_regclass('public.v') IS NOT NULL",
+    },
+]
+
+
+def test_only_what_differs_is_changed_and_check_mode_predicts_it():
+    with local_postgres() as server:
+
+        def changes(check_mode=False, **role):
+            roles = [{"name": NAME, "password": PASSWORD, "attributes": ["LOGIN", "NOCREATEDB"], **role}]
+            arguments = {"socket_directory": str(server.directory), "roles": roles, "steps": STEPS}
+            result = run_module("_pg_objects", arguments, check_mode=check_mode)
+            assert not result.get("failed"), result
+            assert result["changed"] == bool(result["diff"]["after"])
+            return result["diff"]["after"].splitlines()
+
+        server.sql("ALTER SYSTEM SET log_statement = 'all'", "SELECT pg_reload_conf()")
+        role = [f"role {NAME}"]
+        assert changes(check_mode=True) == changes() == [*role, "database in postgres", "view in d", "view in postgres"]
+        assert changes() == []
+        server.sql('ALTER ROLE "a%s""B" CREATEDB')
+        assert [changes(), changes()] == [role, []]
+        assert [changes(password="another"), changes(password=""), changes(password="")] == [role, role, []]
+        log = "".join(path.read_text() for path in server.directory.glob("*log"))
+        assert "CREATEDB" in log
+        assert "PASSWORD" not in log
