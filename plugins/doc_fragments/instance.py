@@ -8,7 +8,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The options that locate it."""
+    """The options that locate it; ``MEMBER`` has those that name its node and cluster manager."""
 
     DOCUMENTATION = r"""
 options:
@@ -28,4 +28,17 @@ options:
     description: The server's port.
     type: int
     default: 5432
+"""
+
+    MEMBER = r"""
+options:
+  name:
+    description: The name of this node in the cluster.
+    type: str
+    required: true
+  manager:
+    description: The cluster manager; V(agent) is pgha-agent.
+    type: str
+    choices: [pacemaker, agent, patroni]
+    required: true
 """

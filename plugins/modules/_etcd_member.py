@@ -70,9 +70,7 @@ import secrets
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.etcd import membership
 from ..module_utils.etcd.gateway import Gateway
@@ -109,17 +107,14 @@ def work(params: dict[str, Any], runner: Runner, *, check_mode: bool) -> dict[st
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "step": {"type": "str", "choices": ["inspect", "run", "join", "wait"], "required": True},
-            "member": {"type": "dict", "required": True},
-            "found": {"type": "dict", "default": {}},
-            "replace": {"type": "str", "default": ""},
-            "files": {"type": "list", "elements": "path", "default": []},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, run, check_mode=module.check_mode))
+    arguments = {
+        "step": {"type": "str", "choices": ["inspect", "run", "join", "wait"], "required": True},
+        "member": {"type": "dict", "required": True},
+        "found": {"type": "dict", "default": {}},
+        "replace": {"type": "str", "default": ""},
+        "files": {"type": "list", "elements": "path", "default": []},
+    }
+    run_module(arguments, lambda module: work(module.params, run, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -38,9 +38,7 @@ RETURN = r"""
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.migrations import resource_agent
 from ..module_utils.ocf import operator
@@ -60,13 +58,8 @@ def work(state: str, *, check: bool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "required": True, "choices": ["primary", "rebuilt", "taken_over", "cleaned"]}
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params["state"], check=module.check_mode))
+    arguments = {"state": {"type": "str", "required": True, "choices": ["primary", "rebuilt", "taken_over", "cleaned"]}}
+    run_module(arguments, lambda module: work(module.params["state"], check=module.check_mode))
 
 
 if __name__ == "__main__":

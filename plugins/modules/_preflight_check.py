@@ -58,9 +58,7 @@ lines:
 import time
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.verdict import Value
 from ..module_utils.model.ports import Port
 from ..module_utils.operations.preflight import PYTHON, FenceAnswer, Host, Probes, findings
@@ -104,8 +102,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

@@ -77,9 +77,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.system import host_probes as probes
 from ..module_utils.fencing import trial
@@ -119,15 +117,12 @@ def main() -> None:
     """Entry point."""
     names = {"type": "list", "elements": "str", "default": []}
     mappings = {"type": "list", "elements": "dict", "default": []}
-    module = AnsibleModule(
-        argument_spec={
-            **dict.fromkeys(("addresses", "vips", "directories", "locales", "database_locales"), names),
-            **dict.fromkeys(("ports", "fence_devices"), mappings),
-            "fence_secrets": {**mappings, "no_log": True},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, module.tmpdir, run))
+    arguments = {
+        **dict.fromkeys(("addresses", "vips", "directories", "locales", "database_locales"), names),
+        **dict.fromkeys(("ports", "fence_devices"), mappings),
+        "fence_secrets": {**mappings, "no_log": True},
+    }
+    run_module(arguments, lambda module: work(module.params, module.tmpdir, run))
 
 
 if __name__ == "__main__":

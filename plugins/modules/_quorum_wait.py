@@ -16,16 +16,8 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.private
+  - pgha.cluster.instance.member
 options:
-  name:
-    description: The name of this node.
-    type: str
-    required: true
-  manager:
-    description: The cluster manager.
-    type: str
-    choices: [pacemaker, agent, patroni]
-    required: true
   timeout:
     description: Seconds.
     type: float
@@ -45,9 +37,7 @@ RETURN = r"""
 import time
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.wait import wait_until
 from ..module_utils.stacks import managers
@@ -66,15 +56,12 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "manager": {"type": "str", "choices": ["pacemaker", "agent", "patroni"], "required": True},
-            "timeout": {"type": "float", "default": 180},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, run))
+    arguments = {
+        "name": {"type": "str", "required": True},
+        "manager": {"type": "str", "choices": ["pacemaker", "agent", "patroni"], "required": True},
+        "timeout": {"type": "float", "default": 180},
+    }
+    run_module(arguments, lambda module: work(module.params, run))
 
 
 if __name__ == "__main__":

@@ -43,9 +43,7 @@ host:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.system import os_updates
 
@@ -65,8 +63,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
 def main() -> None:
     """Entry point."""
     arguments = {"updates": {"type": "bool", "default": False}, "proxy_vip": {"type": "str", "default": ""}}
-    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
-    finish(module, lambda: work(module.params, run))
+    run_module(arguments, lambda module: work(module.params, run))
 
 
 if __name__ == "__main__":

@@ -74,9 +74,7 @@ done:
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.node.removal import Instance, Removal
 
@@ -98,19 +96,17 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["stopped", "plain", "cleared"], "required": True},
-            "cluster": {"type": "str", "required": True},
-            "postgres": {"type": "dict"},
-            "slots": {"type": "list", "elements": "str", "default": []},
-            "vips": {"type": "list", "elements": "str", "default": []},
-            "node": {"type": "bool", "default": False},
-            "zookeeper": {"type": "bool", "default": False},
-        },
-        required_if=[("state", "stopped", ["postgres"]), ("state", "plain", ["postgres"])],
-    )
-    finish(module, lambda: work(module.params, run))
+    arguments = {
+        "state": {"type": "str", "choices": ["stopped", "plain", "cleared"], "required": True},
+        "cluster": {"type": "str", "required": True},
+        "postgres": {"type": "dict"},
+        "slots": {"type": "list", "elements": "str", "default": []},
+        "vips": {"type": "list", "elements": "str", "default": []},
+        "node": {"type": "bool", "default": False},
+        "zookeeper": {"type": "bool", "default": False},
+    }
+    required = [("state", "stopped", ["postgres"]), ("state", "plain", ["postgres"])]
+    run_module(arguments, lambda module: work(module.params, run), required_if=required, supports_check_mode=False)
 
 
 if __name__ == "__main__":

@@ -58,9 +58,7 @@ lines:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.operations.remove_cluster import survivor
 from ..module_utils.stacks.registry import read_discovered
 
@@ -91,8 +89,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

@@ -84,9 +84,7 @@ import time
 from dataclasses import asdict
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.model.site import SiteView
 from ..module_utils.node.managers.base import manager_of
 from ..module_utils.node.state import site_view
@@ -190,17 +188,14 @@ def work(params: dict[str, Any], config: SiteConfig, *, check: bool) -> dict[str
 def main() -> None:
     """Entry point."""
     states = ["following", "rebuilt", "assessed", "promoted", "held", "rehearsed", "managed", "alone"]
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "required": True, "choices": states},
-            "force": {"type": "bool", "default": False},
-            "accept": {"type": "list", "elements": "str", "default": []},
-            "control_data": {"type": "str", "default": ""},
-            "token": {"type": "str", "default": "", "no_log": False},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, site_config.load(), check=module.check_mode))
+    arguments = {
+        "state": {"type": "str", "required": True, "choices": states},
+        "force": {"type": "bool", "default": False},
+        "accept": {"type": "list", "elements": "str", "default": []},
+        "control_data": {"type": "str", "default": ""},
+        "token": {"type": "str", "default": "", "no_log": False},
+    }
+    run_module(arguments, lambda module: work(module.params, site_config.load(), check=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -41,9 +41,7 @@ import json
 import zlib
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.node import config, support
 
@@ -61,8 +59,7 @@ def work(hours: int, runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"hours": {"type": "int", "default": 24}}, supports_check_mode=True)
-    finish(module, lambda: work(module.params["hours"], run))
+    run_module({"hours": {"type": "int", "default": 24}}, lambda module: work(module.params["hours"], run))
 
 
 if __name__ == "__main__":

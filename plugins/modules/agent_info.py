@@ -15,7 +15,6 @@ description:
   - Queries C(pgha-agent) on this node, and returns its status in the shape of M(pgha.cluster.crm_info).
   - An agent that is not installed or does not respond is not an error; the result is RV(cluster_running=false).
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 options:
   name:
@@ -132,18 +131,17 @@ configured_resources:
   elements: str
 """
 
-from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.control import gateway
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.stacks.crm_keys import crm_keys
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"name": {"type": "str", "required": True}}, supports_check_mode=True)
-    finish(module, lambda: crm_keys(gateway.look(run, module.params["name"])))
+    arguments = {"name": {"type": "str", "required": True}}
+    run_module(arguments, lambda module: crm_keys(gateway.look(run, module.params["name"])))
 
 
 if __name__ == "__main__":

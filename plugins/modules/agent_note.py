@@ -57,7 +57,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.agent.control import gateway
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 
 
 def _lines(notes: dict[str, dict[str, str]]) -> str:
@@ -83,15 +83,12 @@ def _note(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "attributes": {"type": "dict", "required": True},
-            "path": {"type": "path", "default": "/etc/pgha/servers.json"},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _note(module))
+    arguments = {
+        "name": {"type": "str", "required": True},
+        "attributes": {"type": "dict", "required": True},
+        "path": {"type": "path", "default": "/etc/pgha/servers.json"},
+    }
+    run_module(arguments, _note)
 
 
 if __name__ == "__main__":

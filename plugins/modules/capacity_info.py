@@ -50,9 +50,7 @@ import shutil
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.postgres.config.sizing import parse
 
 LIMITS = (Path("/sys/fs/cgroup/memory.max"), Path("/sys/fs/cgroup/memory/memory.limit_in_bytes"))
@@ -86,8 +84,8 @@ def work(storage: Path, settings_file: Path, limits: tuple[Path, ...] = LIMITS) 
 def main() -> None:
     """Entry point."""
     path = {"type": "path", "required": True}
-    module = AnsibleModule(argument_spec={"storage": path, "settings_file": path}, supports_check_mode=True)
-    finish(module, lambda: work(Path(module.params["storage"]), Path(module.params["settings_file"])))
+    arguments = {"storage": path, "settings_file": path}
+    run_module(arguments, lambda module: work(Path(module.params["storage"]), Path(module.params["settings_file"])))
 
 
 if __name__ == "__main__":

@@ -15,7 +15,6 @@ author:
 description:
   - Runs on the controller. Fails if a proxy cannot enforce a rule, unless that combination is deployed already.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -53,9 +52,7 @@ RETURN = r"""#"""
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.inventory.proxy.access import TITLES, bypasses, rules_of
 from ..module_utils.postgres.config.hba_file import Entry
@@ -91,8 +88,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

@@ -19,12 +19,8 @@ extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
-  idempotent:
-    support: full
 options:
   servers:
     description: The result of the filter P(pgha.cluster.servers#filter).

@@ -16,15 +16,9 @@ description:
   - Runs on the controller. With O(results) it fails unless every copy of the data was checked and is sound, and names
     the node to rebuild.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
-  - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
+  - pgha.cluster.discovered
 options:
-  servers:
-    description: The result of the filter P(pgha.cluster.discovered#filter).
-    type: list
-    elements: dict
-    required: true
   results:
     description: The result of M(pgha.cluster.pg_verify), by node.
     type: dict
@@ -56,9 +50,7 @@ lines:
 from dataclasses import replace
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.model.cluster import ClusterState
 from ..module_utils.model.config import ClusterConfig
@@ -104,8 +96,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

@@ -120,9 +120,7 @@ owner:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.model.config import ClusterConfig
 from ..module_utils.operations.deploy import plan
 from ..module_utils.stacks.registry import read_discovered, stack_named
@@ -164,8 +162,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

@@ -36,9 +36,7 @@ primary:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.model.config import ClusterConfig
 from ..module_utils.stacks.registry import read_discovered
@@ -63,8 +61,7 @@ ARGUMENTS: dict[str, Any] = {"servers": {"type": "list", "elements": "dict", "re
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

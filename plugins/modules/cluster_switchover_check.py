@@ -55,9 +55,7 @@ lines:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.model.config import ClusterConfig, Mode
 from ..module_utils.operations.switchover import ACCEPTABLE, plan_switchover
 from ..module_utils.stacks.registry import read_discovered
@@ -79,8 +77,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

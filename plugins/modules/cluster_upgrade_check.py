@@ -17,7 +17,6 @@ description:
     back and completing.
   - Changes nothing.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -66,9 +65,7 @@ lines:
 from dataclasses import asdict
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.operations.upgrade import plan
 from ..module_utils.upgrade.facts import NodeFacts
 
@@ -88,8 +85,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

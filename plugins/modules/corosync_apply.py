@@ -98,7 +98,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.corosync.gateway import CorosyncGateway
@@ -202,19 +202,16 @@ def _apply(module: AnsibleModule, gateway: CorosyncGateway) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "content": {"type": "str", "required": True},
-            "key_file": {"type": "path", "default": "/etc/corosync/authkey", "no_log": False},
-            "qdevice_files": {"type": "list", "elements": "path", "default": []},
-            "restart_files": {"type": "list", "elements": "path", "default": []},
-            "node": {"type": "str", "default": ""},
-            "complete": {"type": "bool", "default": False},
-            "wait": {"type": "int", "default": 120},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _apply(module, CorosyncGateway(run, module.params["wait"])))
+    arguments = {
+        "content": {"type": "str", "required": True},
+        "key_file": {"type": "path", "default": "/etc/corosync/authkey", "no_log": False},
+        "qdevice_files": {"type": "list", "elements": "path", "default": []},
+        "restart_files": {"type": "list", "elements": "path", "default": []},
+        "node": {"type": "str", "default": ""},
+        "complete": {"type": "bool", "default": False},
+        "wait": {"type": "int", "default": 120},
+    }
+    run_module(arguments, lambda module: _apply(module, CorosyncGateway(run, module.params["wait"])))
 
 
 if __name__ == "__main__":

@@ -61,7 +61,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.corosync.leftover import check_leftover, package_checksum
@@ -128,19 +128,16 @@ def _remove(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "config": {"type": "path", "default": "/etc/corosync/corosync.conf"},
-            "package": {"type": "str", "default": "corosync"},
-            "directories": {
-                "type": "list",
-                "elements": "path",
-                "default": ["/var/lib/pacemaker/cib", "/var/lib/pacemaker/pengine", "/var/lib/corosync"],
-            },
+    arguments = {
+        "config": {"type": "path", "default": "/etc/corosync/corosync.conf"},
+        "package": {"type": "str", "default": "corosync"},
+        "directories": {
+            "type": "list",
+            "elements": "path",
+            "default": ["/var/lib/pacemaker/cib", "/var/lib/pacemaker/pengine", "/var/lib/corosync"],
         },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _remove(module))
+    }
+    run_module(arguments, _remove)
 
 
 if __name__ == "__main__":

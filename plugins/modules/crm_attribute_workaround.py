@@ -51,7 +51,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.migrations.crm_attribute import Reading, WorkaroundGateway, plan_workaround
@@ -84,11 +84,7 @@ def _apply(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={"path": {"type": "path", "default": "/usr/sbin/crm_attribute"}},
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _apply(module))
+    run_module({"path": {"type": "path", "default": "/usr/sbin/crm_attribute"}}, _apply)
 
 
 if __name__ == "__main__":

@@ -55,9 +55,7 @@ RETURN = r"""
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.ocf import operator
 from ..module_utils.pacemaker.forced_promotion import promotion_change
@@ -77,14 +75,11 @@ def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "resource": {"type": "str", "default": "postgresql"},
-            "node": {"type": "str", "required": True},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, Gateway(run), module.check_mode))
+    arguments = {
+        "resource": {"type": "str", "default": "postgresql"},
+        "node": {"type": "str", "required": True},
+    }
+    run_module(arguments, lambda module: work(module.params, Gateway(run), module.check_mode))
 
 
 if __name__ == "__main__":

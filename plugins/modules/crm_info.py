@@ -15,7 +15,6 @@ description:
   - Returns nodes, resources, failures, fencing, quorum, constraints, properties and attributes as data.
   - A stopped cluster is not an error; the module returns RV(cluster_running=false).
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 seealso:
   - module: pgha.cluster.crm_config
@@ -125,17 +124,15 @@ window:
   type: str
 """
 
-from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.pacemaker.state import as_result, read_state
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
-    finish(module, lambda: {"changed": False, **as_result(read_state(run))})
+    run_module({}, lambda _module: {"changed": False, **as_result(read_state(run))})
 
 
 if __name__ == "__main__":

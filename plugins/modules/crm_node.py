@@ -85,7 +85,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.pacemaker import cib, parse, plan_node
@@ -166,21 +166,18 @@ def left(wanted: plan_node.Wanted, steps: tuple[plan_node.Step, ...]) -> PghaErr
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "state": {
-                "type": "str",
-                "choices": ["online", "standby", "maintenance", "unchanged", "absent"],
-                "default": "unchanged",
-            },
-            "attributes": {"type": "dict", "default": {}},
-            "lifetime": {"type": "str", "choices": ["forever", "reboot"], "default": "forever"},
-            "wait": {"type": "int", "default": 120},
+    arguments = {
+        "name": {"type": "str", "required": True},
+        "state": {
+            "type": "str",
+            "choices": ["online", "standby", "maintenance", "unchanged", "absent"],
+            "default": "unchanged",
         },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module, Gateway(run)))
+        "attributes": {"type": "dict", "default": {}},
+        "lifetime": {"type": "str", "choices": ["forever", "reboot"], "default": "forever"},
+        "wait": {"type": "int", "default": 120},
+    }
+    run_module(arguments, lambda module: work(module, Gateway(run)))
 
 
 if __name__ == "__main__":

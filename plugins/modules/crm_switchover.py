@@ -24,9 +24,8 @@ extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.poolers
   - pgha.cluster.attributes.internal
+  - pgha.cluster.instance
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
   idempotent:
@@ -49,10 +48,6 @@ options:
     description: An address of the other node.
     type: str
     required: true
-  port:
-    description: PostgreSQL's port on both nodes.
-    type: int
-    default: 5432
   user:
     description: The role for the connection to the other node. It only needs to connect to the database C(postgres).
     type: str
@@ -70,18 +65,6 @@ options:
     type: str
     choices: [sync, strict, async]
     default: sync
-  data_directory:
-    description: PostgreSQL's data directory.
-    type: path
-    required: true
-  bin_directory:
-    description: The directory of PostgreSQL's programs.
-    type: path
-    required: true
-  socket_directory:
-    description: The directory of PostgreSQL's Unix socket.
-    type: path
-    default: /var/run/postgresql
   state_directory:
     description: The resource agent's state directory.
     type: path
@@ -152,7 +135,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.ocf.switchover import Options, run_candidate, run_old_primary
 from ..module_utils.postgres.pooler import OPTIONS as POOLER
@@ -171,36 +154,33 @@ def _work(module: AnsibleModule) -> dict[str, Any]:
 def main() -> None:
     """Entry point."""
     path: dict[str, Any] = {"type": "path", "required": True}
-    module = AnsibleModule(
-        argument_spec={
-            "side": {**TEXT, "choices": ["give", "take"]},
-            "primary": TEXT,
-            "standby": TEXT,
-            "peer_host": TEXT,
-            "port": {"type": "int", "default": 5432},
-            "user": TEXT,
-            "password_file": path | {"no_log": False},
-            "ca_file": path,
-            "mode": {"type": "str", "choices": ["sync", "strict", "async"], "default": "sync"},
-            "data_directory": path,
-            "bin_directory": path,
-            "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
-            "state_directory": path,
-            "resource": {"type": "str", "default": "postgresql"},
-            "addresses": {
-                "type": "list",
-                "elements": "dict",
-                "required": True,
-                "options": {"resource": TEXT, "ip": TEXT, "prefix": {"type": "int", "required": True}},
-            },
-            "slots": {"type": "list", "elements": "str", "default": []},
-            "poolers": {"type": "list", "elements": "dict", "default": [], "options": POOLER},
-            "rest": {"type": "int", "default": 90},
-            "timeout": {"type": "int", "default": 300},
+    arguments = {
+        "side": {**TEXT, "choices": ["give", "take"]},
+        "primary": TEXT,
+        "standby": TEXT,
+        "peer_host": TEXT,
+        "port": {"type": "int", "default": 5432},
+        "user": TEXT,
+        "password_file": path | {"no_log": False},
+        "ca_file": path,
+        "mode": {"type": "str", "choices": ["sync", "strict", "async"], "default": "sync"},
+        "data_directory": path,
+        "bin_directory": path,
+        "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
+        "state_directory": path,
+        "resource": {"type": "str", "default": "postgresql"},
+        "addresses": {
+            "type": "list",
+            "elements": "dict",
+            "required": True,
+            "options": {"resource": TEXT, "ip": TEXT, "prefix": {"type": "int", "required": True}},
         },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _work(module))
+        "slots": {"type": "list", "elements": "str", "default": []},
+        "poolers": {"type": "list", "elements": "dict", "default": [], "options": POOLER},
+        "rest": {"type": "int", "default": 90},
+        "timeout": {"type": "int", "default": 300},
+    }
+    run_module(arguments, _work)
 
 
 if __name__ == "__main__":

@@ -104,9 +104,7 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.deploy.record import CIB_PREFIX, PRIVILEGES, SERVICES, compare, digest, files
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.files import write_atomically
@@ -168,19 +166,16 @@ def work(params: dict[str, Any], runner: Runner, *, check: bool) -> dict[str, An
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["compared", "recorded"], "required": True},
-            "asked": {"type": "str", "default": ""},
-            "inputs": {"type": "dict", "default": {}},
-            "full": {"type": "bool", "default": True},
-            "path": {"type": "path", "default": "/var/lib/pgha-deploy.json"},
-            "trees": {"type": "list", "elements": "path", "default": TREES},
-            "port": {"type": "int", "default": 5432},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, run, check=module.check_mode))
+    arguments = {
+        "state": {"type": "str", "choices": ["compared", "recorded"], "required": True},
+        "asked": {"type": "str", "default": ""},
+        "inputs": {"type": "dict", "default": {}},
+        "full": {"type": "bool", "default": True},
+        "path": {"type": "path", "default": "/var/lib/pgha-deploy.json"},
+        "trees": {"type": "list", "elements": "path", "default": TREES},
+        "port": {"type": "int", "default": 5432},
+    }
+    run_module(arguments, lambda module: work(module.params, run, check=module.check_mode))
 
 
 TREES = [

@@ -17,7 +17,6 @@ description:
     skipped, and whether their data has diverged.
   - Reads nothing itself. It evaluates the results of M(pgha.cluster.drbd_device) and M(pgha.cluster.drbd_info).
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -84,9 +83,7 @@ data:
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.storage.drbd.model import Generations
 from ..module_utils.storage.drbd.plan import BackingDevice, first_sync, fit
 from ..module_utils.storage.drbd.split_brain import Copy, report
@@ -133,15 +130,12 @@ def main() -> None:
         "device": {"type": "dict", "default": {}},
         "drbd": {"type": "dict", "default": {}},
     }
-    module = AnsibleModule(
-        argument_spec={
-            "servers": {"type": "list", "elements": "dict", "required": True, "options": server},
-            "primary": {"type": "str", "default": ""},
-            "has_data": {"type": "bool", "default": False},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params))
+    arguments = {
+        "servers": {"type": "list", "elements": "dict", "required": True, "options": server},
+        "primary": {"type": "str", "default": ""},
+        "has_data": {"type": "bool", "default": False},
+    }
+    run_module(arguments, lambda module: work(module.params))
 
 
 if __name__ == "__main__":

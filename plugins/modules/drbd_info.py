@@ -17,7 +17,6 @@ description:
     this node may be promoted. Supports DRBD 8.4 and 9.
   - It is not an error if DRBD is not installed.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 options:
   resource:
@@ -54,17 +53,16 @@ drbd:
   type: dict
 """
 
-from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.storage.drbd.state import read_state
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"resource": {"type": "str", "default": "pgha"}}, supports_check_mode=True)
-    finish(module, lambda: {"changed": False, "drbd": read_state(run, module.params["resource"])})
+    arguments = {"resource": {"type": "str", "default": "pgha"}}
+    run_module(arguments, lambda module: {"changed": False, "drbd": read_state(run, module.params["resource"])})
 
 
 if __name__ == "__main__":

@@ -43,9 +43,7 @@ import contextlib
 import datetime
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.drill.traffic import NAME
 from ..module_utils.node import config
@@ -79,14 +77,14 @@ def work(params: dict[str, Any], node: config.NodeConfig) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["present", "absent"], "required": True},
-            "password": {"type": "str", "no_log": True},
-        },
-        required_if=[("state", "present", ("password",))],
+    arguments = {
+        "state": {"type": "str", "choices": ["present", "absent"], "required": True},
+        "password": {"type": "str", "no_log": True},
+    }
+    required = [("state", "present", ("password",))]
+    run_module(
+        arguments, lambda module: work(module.params, config.load()), required_if=required, supports_check_mode=False
     )
-    finish(module, lambda: work(module.params, config.load()))
 
 
 if __name__ == "__main__":

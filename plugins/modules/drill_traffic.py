@@ -88,9 +88,7 @@ violations:
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.drill.client import Login
 from ..module_utils.drill.traffic import NAME, Traffic
 from ..module_utils.drill.verdict import violations
@@ -115,20 +113,18 @@ def work(params: dict[str, Any]) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["started", "marked", "measured", "stopped"], "required": True},
-            "directory": {"type": "path", "required": True},
-            "address": {"type": "str", "required": True},
-            "port": {"type": "int", "default": 5432},
-            "password": {"type": "str", "required": True, "no_log": True},
-            "nodes": {"type": "dict", "default": {}},
-            "streaming": {"type": "bool", "default": True},
-            "fault": {"type": "str", "default": ""},
-            "node": {"type": "str", "default": ""},
-        }
-    )
-    finish(module, lambda: work(module.params))
+    arguments = {
+        "state": {"type": "str", "choices": ["started", "marked", "measured", "stopped"], "required": True},
+        "directory": {"type": "path", "required": True},
+        "address": {"type": "str", "required": True},
+        "port": {"type": "int", "default": 5432},
+        "password": {"type": "str", "required": True, "no_log": True},
+        "nodes": {"type": "dict", "default": {}},
+        "streaming": {"type": "bool", "default": True},
+        "fault": {"type": "str", "default": ""},
+        "node": {"type": "str", "default": ""},
+    }
+    run_module(arguments, lambda module: work(module.params), supports_check_mode=False)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,6 @@ author:
 description:
   - Reads the state that pgha-observer publishes.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -68,9 +67,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.wait import poll_until
 from ..module_utils.node import config
@@ -126,16 +123,14 @@ def work(
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "until": {"type": "str", "choices": ["member", "redundant", "now"], "required": True},
-            "steady": {"type": "float", "default": 3},
-            "timeout": {"type": "float", "default": 900},
-        },
-        supports_check_mode=True,
-    )
-    finish(
-        module, lambda: work(module.params, lambda: snapshot.read(time.monotonic()), streaming=config.load().streaming)
+    arguments = {
+        "until": {"type": "str", "choices": ["member", "redundant", "now"], "required": True},
+        "steady": {"type": "float", "default": 3},
+        "timeout": {"type": "float", "default": 900},
+    }
+    run_module(
+        arguments,
+        lambda module: work(module.params, lambda: snapshot.read(time.monotonic()), streaming=config.load().streaming),
     )
 
 

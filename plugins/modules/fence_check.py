@@ -91,7 +91,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.common.wait import wait_until
@@ -167,19 +167,16 @@ def _check(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "devices": {"type": "list", "elements": "dict", "required": True},
-            "self": {"type": "str", "required": True},
-            "manager": {"type": "str", "choices": ["pacemaker", "agent"], "default": "pacemaker"},
-            "test": {"type": "str", "default": ""},
-            "unproven": {"type": "bool", "default": False},
-            "primary": {"type": "bool", "default": False},
-            "wait": {"type": "int", "default": 600},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _check(module))
+    arguments = {
+        "devices": {"type": "list", "elements": "dict", "required": True},
+        "self": {"type": "str", "required": True},
+        "manager": {"type": "str", "choices": ["pacemaker", "agent"], "default": "pacemaker"},
+        "test": {"type": "str", "default": ""},
+        "unproven": {"type": "bool", "default": False},
+        "primary": {"type": "bool", "default": False},
+        "wait": {"type": "int", "default": 600},
+    }
+    run_module(arguments, _check)
 
 
 if __name__ == "__main__":

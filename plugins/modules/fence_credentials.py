@@ -77,7 +77,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.files import write_atomically
 
@@ -118,23 +118,20 @@ def _keep(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "directory": {"type": "path", "required": True},
-            "files": {
-                "type": "list",
-                "elements": "dict",
-                "required": True,
-                "options": {
-                    "path": {"type": "path", "required": True},
-                    "mode": {"type": "str", "choices": ["0600", "0700"], "required": True},
-                    "content": {"type": "str", "required": True, "no_log": True},
-                },
+    arguments = {
+        "directory": {"type": "path", "required": True},
+        "files": {
+            "type": "list",
+            "elements": "dict",
+            "required": True,
+            "options": {
+                "path": {"type": "path", "required": True},
+                "mode": {"type": "str", "choices": ["0600", "0700"], "required": True},
+                "content": {"type": "str", "required": True, "no_log": True},
             },
         },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _keep(module))
+    }
+    run_module(arguments, _keep)
 
 
 if __name__ == "__main__":

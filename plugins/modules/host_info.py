@@ -15,7 +15,6 @@ author:
 description:
   - One query serves all roles. Names are returned as one string, because facts are copied for every later task.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -108,9 +107,7 @@ process_group:
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.system import host
@@ -174,19 +171,16 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
 def main() -> None:
     """Entry point."""
     words = {"type": "list", "elements": "str", "required": True}
-    module = AnsibleModule(
-        argument_spec={
-            "list_packages": words,
-            "package_lists": {"type": "str", "required": True},
-            "package_journal": {"type": "str", "required": True},
-            "start_policy": {"type": "path", "required": True},
-            "filter_probe": words,
-            "moving": {"type": "list", "elements": "str", "default": []},
-            "reads": {"type": "dict", "default": {}},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, run))
+    arguments = {
+        "list_packages": words,
+        "package_lists": {"type": "str", "required": True},
+        "package_journal": {"type": "str", "required": True},
+        "start_policy": {"type": "path", "required": True},
+        "filter_probe": words,
+        "moving": {"type": "list", "elements": "str", "default": []},
+        "reads": {"type": "dict", "default": {}},
+    }
+    run_module(arguments, lambda module: work(module.params, run))
 
 
 if __name__ == "__main__":

@@ -20,15 +20,8 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal
+  - pgha.cluster.lab.named
 options:
-  name:
-    description: Name of the lab. Up to 11 lower-case letters and digits, a letter first.
-    type: str
-    required: true
-  root:
-    description: The directory that holds a directory for each lab.
-    type: path
-    default: /var/lib/pgha-lab
   release:
     description: Debian release of the servers.
     type: str
@@ -139,7 +132,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.lab import plan
@@ -245,8 +238,7 @@ def _claim(claims: Claims, host: Host, lab: Lab, drop: Sequence[str], *, write: 
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: claim(module, Host(run)))
+    run_module(ARGUMENTS, lambda module: claim(module, Host(run)))
 
 
 if __name__ == "__main__":

@@ -19,15 +19,8 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal
+  - pgha.cluster.lab.named
 options:
-  name:
-    description: Name of the lab.
-    type: str
-    required: true
-  root:
-    description: The directory that holds a directory for each lab.
-    type: path
-    default: /var/lib/pgha-lab
   state:
     description: Whether the files exist. V(absent) removes the lab's directory and releases its subnets.
     type: str
@@ -55,7 +48,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.lab.files import LabFiles
@@ -113,15 +106,12 @@ def remove(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "root": {"type": "path", "default": "/var/lib/pgha-lab"},
-            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: ensure(module, run))
+    arguments = {
+        "name": {"type": "str", "required": True},
+        "root": {"type": "path", "default": "/var/lib/pgha-lab"},
+        "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    }
+    run_module(arguments, lambda module: ensure(module, run))
 
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.lab.guest import Recipe, Volumes
@@ -76,15 +76,12 @@ def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(
-        argument_spec={
-            "release": {"type": "str", "required": True},
-            "packages": {"type": "list", "elements": "str", "required": True},
-            "files": {"type": "list", "elements": "path", "required": True},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: ensure(module, run))
+    arguments = {
+        "release": {"type": "str", "required": True},
+        "packages": {"type": "list", "elements": "str", "required": True},
+        "files": {"type": "list", "elements": "path", "required": True},
+    }
+    run_module(arguments, lambda module: ensure(module, run))
 
 
 if __name__ == "__main__":

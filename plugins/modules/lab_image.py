@@ -47,7 +47,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.lab.image import Images, build_lock, contents, reference
 
@@ -71,15 +71,12 @@ def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(
-        argument_spec={
-            "release": {"type": "str", "required": True},
-            "packages": {"type": "list", "elements": "str", "required": True},
-            "files": {"type": "path", "required": True},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: ensure(module, run))
+    arguments = {
+        "release": {"type": "str", "required": True},
+        "packages": {"type": "list", "elements": "str", "required": True},
+        "files": {"type": "path", "required": True},
+    }
+    run_module(arguments, lambda module: ensure(module, run))
 
 
 if __name__ == "__main__":

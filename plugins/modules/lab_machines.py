@@ -20,15 +20,8 @@ description:
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal
+  - pgha.cluster.lab.named
 options:
-  name:
-    description: Name of the lab.
-    type: str
-    required: true
-  root:
-    description: The directory that holds a directory for each lab.
-    type: path
-    default: /var/lib/pgha-lab
   state:
     description: Whether the servers exist.
     type: str
@@ -86,7 +79,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.lab.gateway import Claims, LabGateway
@@ -135,21 +128,18 @@ def ensure(module: AnsibleModule, runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "root": {"type": "path", "default": "/var/lib/pgha-lab"},
-            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-            "only": {"type": "list", "elements": "str", "default": []},
-            "image": {"type": "str"},
-            "guest": {"type": "str", "default": ""},
-            "runtime": {"type": "str", "default": "crun"},
-            "shares": {"type": "int", "default": 8192},
-        },
-        required_if=[("state", "present", ["image"])],
-        supports_check_mode=True,
-    )
-    finish(module, lambda: ensure(module, run))
+    arguments = {
+        "name": {"type": "str", "required": True},
+        "root": {"type": "path", "default": "/var/lib/pgha-lab"},
+        "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+        "only": {"type": "list", "elements": "str", "default": []},
+        "image": {"type": "str"},
+        "guest": {"type": "str", "default": ""},
+        "runtime": {"type": "str", "default": "crun"},
+        "shares": {"type": "int", "default": 8192},
+    }
+    required = [("state", "present", ["image"])]
+    run_module(arguments, lambda module: ensure(module, run), required_if=required)
 
 
 if __name__ == "__main__":

@@ -17,19 +17,11 @@ description:
     so run it on both. Either survives a reboot.
 extends_documentation_fragment:
   - pgha.cluster.attributes
+  - pgha.cluster.instance.member
 options:
   enabled:
     description: Whether failover is paused.
     type: bool
-    required: true
-  manager:
-    description: The cluster manager; V(agent) is pgha-agent.
-    type: str
-    choices: [pacemaker, agent, patroni]
-    required: true
-  name:
-    description: The name of this node in the cluster.
-    type: str
     required: true
 """
 

@@ -39,9 +39,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.patroni.gateway import Gateway
 from ..module_utils.patroni.settings import merged
 
@@ -58,8 +56,8 @@ def work(gateway: Gateway, wanted: Mapping[str, Any], *, check_mode: bool) -> di
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"settings": {"type": "dict", "required": True}}, supports_check_mode=True)
-    finish(module, lambda: work(Gateway.load(), module.params["settings"], check_mode=module.check_mode))
+    arguments = {"settings": {"type": "dict", "required": True}}
+    run_module(arguments, lambda module: work(Gateway.load(), module.params["settings"], check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

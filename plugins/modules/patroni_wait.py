@@ -15,7 +15,6 @@ author:
 description:
   - Polls ZooKeeper or etcd, and the REST API of the leader, with the certificate that the role C(patroni) has set up.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:

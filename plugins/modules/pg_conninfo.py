@@ -20,12 +20,8 @@ extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
-  idempotent:
-    support: full
 options:
   data_directory:
     description: The data directory.
@@ -76,7 +72,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.postgres import conninfo
 
 
@@ -90,19 +86,16 @@ def _work(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "data_directory": {"type": "path", "required": True},
-            "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
-            "port": {"type": "int", "default": 5432},
-            "owner": {"type": "str", "default": ""},
-            "options": {"type": "str", "required": True},
-            "file": {"type": "path"},
-            "only_longer": {"type": "bool", "default": False},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _work(module))
+    arguments = {
+        "data_directory": {"type": "path", "required": True},
+        "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
+        "port": {"type": "int", "default": 5432},
+        "owner": {"type": "str", "default": ""},
+        "options": {"type": "str", "required": True},
+        "file": {"type": "path"},
+        "only_longer": {"type": "bool", "default": False},
+    }
+    run_module(arguments, _work)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,6 @@ author:
 description:
   - Runs on the primary as postgres. Warns about each object that does not exist yet, and leaves it out of the result.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -57,9 +56,7 @@ import contextlib
 import functools
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.postgres.contents import grants
 from ..module_utils.postgres.gateway import SUPERUSER, Session
 
@@ -97,16 +94,13 @@ def work(params: dict[str, Any]) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "users": {"type": "list", "elements": "dict", "required": True},
-            "applied": {"type": "bool", "default": False},
-            "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
-            "port": {"type": "int", "default": 5432},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params))
+    arguments = {
+        "users": {"type": "list", "elements": "dict", "required": True},
+        "applied": {"type": "bool", "default": False},
+        "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
+        "port": {"type": "int", "default": 5432},
+    }
+    run_module(arguments, lambda module: work(module.params))
 
 
 if __name__ == "__main__":

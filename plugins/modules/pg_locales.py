@@ -42,9 +42,7 @@ generated:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.postgres.config import locales
@@ -64,10 +62,8 @@ def work(params: dict[str, Any], runner: Runner, *, check_mode: bool) -> dict[st
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={"databases": {"type": "list", "elements": "dict", "required": True}}, supports_check_mode=True
-    )
-    finish(module, lambda: work(module.params, run, check_mode=module.check_mode))
+    arguments = {"databases": {"type": "list", "elements": "dict", "required": True}}
+    run_module(arguments, lambda module: work(module.params, run, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

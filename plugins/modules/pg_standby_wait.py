@@ -48,9 +48,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.postgres.gateway import SUPERUSER
 from ..module_utils.postgres.rebuild.standby_progress import follow, poll
 
@@ -71,8 +69,7 @@ def main() -> None:
         "port": {"type": "int", "default": 5432},
         "patience": {"type": "float", "default": 120},
     }
-    module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
-    finish(module, lambda: work(module.params))
+    run_module(spec, lambda module: work(module.params))
 
 
 if __name__ == "__main__":

@@ -84,10 +84,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ..module_utils.backup.config import is_configured
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.system.users import as_owner
 from ..module_utils.node import config
@@ -184,24 +182,23 @@ def work(params: dict[str, Any], warn: Callable[[str], None], *, check_mode: boo
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "choices": STATES, "required": True},
-            "new": {"type": "dict"},
-            "order": {"type": "dict"},
-            "extensions": {"type": "list", "elements": "str", "default": []},
-            "accept_collations": {"type": "bool", "default": False},
-            "checkpoint": {"type": "str"},
-        },
-        required_if=[
-            ("state", "inspected", ["new"]),
-            ("state", "checked", ["order"]),
-            ("state", "begun", ["order"]),
-            ("state", "received", ["checkpoint"]),
-        ],
-        supports_check_mode=True,
+    arguments = {
+        "state": {"type": "str", "choices": STATES, "required": True},
+        "new": {"type": "dict"},
+        "order": {"type": "dict"},
+        "extensions": {"type": "list", "elements": "str", "default": []},
+        "accept_collations": {"type": "bool", "default": False},
+        "checkpoint": {"type": "str"},
+    }
+    required = [
+        ("state", "inspected", ["new"]),
+        ("state", "checked", ["order"]),
+        ("state", "begun", ["order"]),
+        ("state", "received", ["checkpoint"]),
+    ]
+    run_module(
+        arguments, lambda module: work(module.params, module.warn, check_mode=module.check_mode), required_if=required
     )
-    finish(module, lambda: work(module.params, module.warn, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

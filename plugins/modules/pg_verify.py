@@ -73,9 +73,7 @@ unchecked:
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.postgres.contents.verification import Verification
 from ..module_utils.postgres.gateway import SUPERUSER
@@ -107,19 +105,16 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "data_directory": {"type": "path", "required": True},
-            "bin_directory": {"type": "path", "required": True},
-            "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
-            "port": {"type": "int", "default": 5432},
-            "max_rate": {"type": "int", "default": 0},
-            "token": {"type": "str", "default": "", "no_log": False},
-            "state": {"type": "str", "choices": ["prepared", "verified"], "default": "verified"},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+    arguments = {
+        "data_directory": {"type": "path", "required": True},
+        "bin_directory": {"type": "path", "required": True},
+        "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
+        "port": {"type": "int", "default": 5432},
+        "max_rate": {"type": "int", "default": 0},
+        "token": {"type": "str", "default": "", "no_log": False},
+        "state": {"type": "str", "choices": ["prepared", "verified"], "default": "verified"},
+    }
+    run_module(arguments, lambda module: work(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

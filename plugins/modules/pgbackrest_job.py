@@ -64,11 +64,9 @@ lines:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ..module_utils.backup.config import load
 from ..module_utils.backup.job import Job
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 
 WAIT_SECONDS = 10.0
@@ -84,15 +82,12 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "cluster": {"type": "str", "required": True},
-            "arguments": {"type": "list", "elements": "str", "required": True},
-            "token": {"type": "str", "required": True, "no_log": False},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+    arguments = {
+        "cluster": {"type": "str", "required": True},
+        "arguments": {"type": "list", "elements": "str", "required": True},
+        "token": {"type": "str", "required": True, "no_log": False},
+    }
+    run_module(arguments, lambda module: work(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

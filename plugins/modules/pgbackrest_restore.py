@@ -60,13 +60,11 @@ lines:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ..module_utils.backup import restore
 from ..module_utils.backup.config import BackupConfig, load
 from ..module_utils.backup.pgbackrest import SETTLE_SECONDS, PgBackRest
 from ..module_utils.backup.target import Target
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 
 STATES = ["planned", "stopping", "swapped", "started", "complete"]
 
@@ -85,15 +83,14 @@ def work(config: BackupConfig, params: dict[str, Any], *, check_mode: bool) -> d
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "cluster": {"type": "str", "required": True},
-            "state": {"type": "str", "choices": STATES, "required": True},
-            "target": {"type": "dict", "default": {}},
-        },
-        supports_check_mode=True,
+    arguments = {
+        "cluster": {"type": "str", "required": True},
+        "state": {"type": "str", "choices": STATES, "required": True},
+        "target": {"type": "dict", "default": {}},
+    }
+    run_module(
+        arguments, lambda module: work(load(module.params["cluster"]), module.params, check_mode=module.check_mode)
     )
-    finish(module, lambda: work(load(module.params["cluster"]), module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -13,7 +13,6 @@ author:
 description:
   - Reads the installed resource agent, and warns about each missing hook and the protection that depends on it.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -46,7 +45,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.pacemaker.agent_hooks import AGENT, problems
 
@@ -67,11 +66,8 @@ def work(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={"path": {"type": "path", "default": str(AGENT)}, "required": {"type": "bool", "default": False}},
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module))
+    arguments = {"path": {"type": "path", "default": str(AGENT)}, "required": {"type": "bool", "default": False}}
+    run_module(arguments, work)
 
 
 if __name__ == "__main__":

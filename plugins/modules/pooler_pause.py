@@ -62,9 +62,7 @@ from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.common.wait import wait_until
@@ -118,16 +116,13 @@ def _work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "poolers": {"type": "list", "elements": "dict", "default": [], "options": OPTIONS},
-            "command": {"type": "list", "elements": "str"},
-            "port": {"type": "int", "default": 5432},
-            "timeout": {"type": "int", "default": 900},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _work(module.params, check_mode=module.check_mode))
+    arguments = {
+        "poolers": {"type": "list", "elements": "dict", "default": [], "options": OPTIONS},
+        "command": {"type": "list", "elements": "str"},
+        "port": {"type": "int", "default": 5432},
+        "timeout": {"type": "int", "default": 900},
+    }
+    run_module(arguments, lambda module: _work(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -185,19 +185,14 @@ postgres:
       type: str
 """
 
-from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.postgres.info import ARGUMENTS, observe_params
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec=ARGUMENTS,
-        supports_check_mode=True,
-    )
-    finish(module, lambda: {"changed": False, "postgres": observe_params(module.params)})
+    run_module(ARGUMENTS, lambda module: {"changed": False, "postgres": observe_params(module.params)})
 
 
 if __name__ == "__main__":

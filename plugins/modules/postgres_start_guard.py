@@ -58,9 +58,7 @@ fixed:
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.postgres.config.start_guard import PERMIT, PROGRAM, StartGuard
 
@@ -93,17 +91,14 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "config_directory": {"type": "path", "required": True},
-            "data_directory": {"type": "path", "required": True},
-            "permit": {"type": "path", "default": str(PERMIT)},
-            "program": {"type": "path", "default": str(PROGRAM)},
-            "bound": {"type": "bool", "default": True},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+    arguments = {
+        "config_directory": {"type": "path", "required": True},
+        "data_directory": {"type": "path", "required": True},
+        "permit": {"type": "path", "default": str(PERMIT)},
+        "program": {"type": "path", "default": str(PROGRAM)},
+        "bound": {"type": "bool", "default": True},
+    }
+    run_module(arguments, lambda module: work(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -15,7 +15,6 @@ author:
 description:
   - A proxy that is not installed is reported as such, and is not a failure.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -48,9 +47,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.postgres.config.hba_file import host_entries_in
 from ..module_utils.proxy import installed
@@ -65,8 +62,7 @@ def work(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"hba_file": {"type": "path"}}, supports_check_mode=True)
-    finish(module, lambda: work(module.params, run))
+    run_module({"hba_file": {"type": "path"}}, lambda module: work(module.params, run))
 
 
 if __name__ == "__main__":

@@ -70,7 +70,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.corosync.certificates import NssDatabase, pem_body, renewal_reason
@@ -104,16 +104,13 @@ def _join(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "ca": {"type": "str", "required": True},
-            "cluster_name": {"type": "str", "required": True},
-            "certificate": {"type": "str"},
-            "database": {"type": "path", "default": "/etc/corosync/qdevice/net/nssdb"},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _join(module))
+    arguments = {
+        "ca": {"type": "str", "required": True},
+        "cluster_name": {"type": "str", "required": True},
+        "certificate": {"type": "str"},
+        "database": {"type": "path", "default": "/etc/corosync/qdevice/net/nssdb"},
+    }
+    run_module(arguments, _join)
 
 
 if __name__ == "__main__":

@@ -67,7 +67,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.corosync.certificates import NssDatabase
@@ -90,15 +90,12 @@ def _answer(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "request": {"type": "str", "default": ""},
-            "cluster_name": {"type": "str", "required": True},
-            "database": {"type": "path", "default": "/etc/corosync/qnetd/nssdb"},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: _answer(module))
+    arguments = {
+        "request": {"type": "str", "default": ""},
+        "cluster_name": {"type": "str", "required": True},
+        "database": {"type": "path", "default": "/etc/corosync/qnetd/nssdb"},
+    }
+    run_module(arguments, _answer)
 
 
 if __name__ == "__main__":

@@ -40,9 +40,7 @@ RETURN = r"""
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.node.config import STATE_DIRECTORY
 from ..module_utils.node.rejoin.ledger import LedgerFile
 from ..module_utils.node.rejoin.plan import HELD, Ledger
@@ -63,8 +61,7 @@ def work(directory: Path, *, check_mode: bool) -> dict[str, Any]:
 def main() -> None:
     """Entry point."""
     spec = {"state_directory": {"type": "path", "default": str(STATE_DIRECTORY)}}
-    module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
-    finish(module, lambda: work(Path(module.params["state_directory"]), check_mode=module.check_mode))
+    run_module(spec, lambda module: work(Path(module.params["state_directory"]), check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -15,19 +15,10 @@ description:
     module takes longer than any of their queries.
   - Software that is not installed or not running is reported as such, and is not a failure.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
+  - pgha.cluster.instance.member
 options:
-  name:
-    description: The name of this node in the cluster.
-    type: str
-    required: true
-  manager:
-    description: The cluster manager; V(agent) is pgha-agent.
-    type: str
-    choices: [pacemaker, agent, patroni]
-    required: true
   postgres:
     description: The location of PostgreSQL, with the options of M(pgha.cluster.postgres_info).
     type: dict
@@ -149,9 +140,7 @@ server:
 """
 
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.postgres import info as postgres
 from ..module_utils.stacks import drift
@@ -160,28 +149,27 @@ from ..module_utils.stacks.gather import gather
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "name": {"type": "str", "required": True},
-            "manager": {"type": "str", "choices": ["pacemaker", "agent", "patroni"], "required": True},
-            "postgres": {"type": "dict", "options": postgres.ARGUMENTS},
-            "unit": {
-                "type": "dict",
-                "options": {
-                    "unit": {"type": "str", "required": True},
-                    "directory": {"type": "path", "required": True},
-                },
+    arguments = {
+        "name": {"type": "str", "required": True},
+        "manager": {"type": "str", "choices": ["pacemaker", "agent", "patroni"], "required": True},
+        "postgres": {"type": "dict", "options": postgres.ARGUMENTS},
+        "unit": {
+            "type": "dict",
+            "options": {
+                "unit": {"type": "str", "required": True},
+                "directory": {"type": "path", "required": True},
             },
-            "drbd": {"type": "str"},
-            "shared_disk": {"type": "path"},
-            "fence_devices": {"type": "list", "elements": "dict"},
-            "watchdog": {"type": "bool", "default": False},
-            "drift": {"type": "dict", "options": drift.OPTIONS},
         },
-        supports_check_mode=True,
-        mutually_exclusive=[["postgres", "unit"], ["drbd", "shared_disk"]],
+        "drbd": {"type": "str"},
+        "shared_disk": {"type": "path"},
+        "fence_devices": {"type": "list", "elements": "dict"},
+        "watchdog": {"type": "bool", "default": False},
+        "drift": {"type": "dict", "options": drift.OPTIONS},
+    }
+    exclusive = [["postgres", "unit"], ["drbd", "shared_disk"]]
+    run_module(
+        arguments, lambda module: {"changed": False, "server": gather(module.params, run)}, mutually_exclusive=exclusive
     )
-    finish(module, lambda: {"changed": False, "server": gather(module.params, run)})
 
 
 if __name__ == "__main__":

@@ -63,9 +63,7 @@ server:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.storage.block import prepare
@@ -115,15 +113,14 @@ def work(params: dict[str, Any], disk: SharedDisk, check_mode: bool) -> dict[str
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "device": {"type": "path", "required": True},
-            "cluster": {"type": "str", "required": True},
-            "overwrite_signature": {"type": "str", "default": ""},
-        },
-        supports_check_mode=True,
+    arguments = {
+        "device": {"type": "path", "required": True},
+        "cluster": {"type": "str", "required": True},
+        "overwrite_signature": {"type": "str", "default": ""},
+    }
+    run_module(
+        arguments, lambda module: work(module.params, SharedDisk(run, module.params["device"]), module.check_mode)
     )
-    finish(module, lambda: work(module.params, SharedDisk(run, module.params["device"]), module.check_mode))
 
 
 if __name__ == "__main__":

@@ -19,7 +19,6 @@ description:
     That proves that it is the same disk.
   - Reads nothing itself. It evaluates the results of M(pgha.cluster.shared_disk_info).
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options:
@@ -55,9 +54,7 @@ RETURN = r"""
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.storage.shared_disk.model import DiskView
 from ..module_utils.storage.shared_disk.plan import same_disk
@@ -80,14 +77,11 @@ def work(params: dict[str, Any]) -> dict[str, Any]:
 def main() -> None:
     """Entry point."""
     server = {"name": {"type": "str", "required": True}, "device": {"type": "dict", "default": {}}}
-    module = AnsibleModule(
-        argument_spec={
-            "servers": {"type": "list", "elements": "dict", "required": True, "options": server},
-            "holder": {"type": "str", "default": ""},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params))
+    arguments = {
+        "servers": {"type": "list", "elements": "dict", "required": True, "options": server},
+        "holder": {"type": "str", "default": ""},
+    }
+    run_module(arguments, lambda module: work(module.params))
 
 
 if __name__ == "__main__":

@@ -16,7 +16,6 @@ description:
   - Bypasses the page cache, because the other node may have written to the disk.
   - A missing or unreadable disk is not an error.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
 options:
   device:
@@ -51,9 +50,7 @@ server:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.storage.shared_disk.gateway import SharedDisk
 
@@ -65,8 +62,8 @@ def work(disk: SharedDisk) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"device": {"type": "path", "required": True}}, supports_check_mode=True)
-    finish(module, lambda: work(SharedDisk(run, module.params["device"])))
+    arguments = {"device": {"type": "path", "required": True}}
+    run_module(arguments, lambda module: work(SharedDisk(run, module.params["device"])))
 
 
 if __name__ == "__main__":

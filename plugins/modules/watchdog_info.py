@@ -15,7 +15,6 @@ author:
 description:
   - Reports whether sbd runs with its configuration file and has a watchdog open. A node without sbd is not a failure.
 extends_documentation_fragment:
-  - pgha.cluster.attributes
   - pgha.cluster.attributes.info
   - pgha.cluster.attributes.internal
 options: {}
@@ -42,9 +41,7 @@ watchdog:
 from dataclasses import asdict
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import Runner, run
 from ..module_utils.fencing import watchdog
 
@@ -56,8 +53,7 @@ def work(runner: Runner) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
-    finish(module, lambda: work(run))
+    run_module({}, lambda _module: work(run))
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -38,3 +38,12 @@ def finish(module: AnsibleModule, work: Callable[[], dict[str, Any]]) -> None:
     for warning in result.pop("warnings", ()):
         module.warn(warning)
     module.exit_json(**result)
+
+
+def run_module(arguments: Mapping[str, Any], work: Callable[[AnsibleModule], dict[str, Any]], **options: Any) -> None:
+    """Validate the arguments, and :func:`finish`. The work also runs in check mode, unless the options rule that out.
+
+    :param options: further ones of ``AnsibleModule``.
+    """
+    module = AnsibleModule(argument_spec=arguments, **{"supports_check_mode": True, **options})
+    finish(module, lambda: work(module))
