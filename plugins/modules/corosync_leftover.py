@@ -63,7 +63,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.runner import run
+from ..module_utils.common.runner import output_of, run
 from ..module_utils.corosync.leftover import check_leftover, package_checksum
 from ..module_utils.corosync.parse import parse_config
 
@@ -77,13 +77,8 @@ def _package_nodes(config: str) -> frozenset[str]:
 def _stop(unit: str) -> None:
     if run(["systemctl", "is-active", "--quiet", unit], timeout=30).rc != 0:
         return
-    done = run(["systemctl", "stop", unit], timeout=300)
-    if done.rc != 0:
-        raise PghaError(
-            f"{unit} of the package's default cluster did not stop.",
-            said=done.stderr,
-            next_step=f"see `journalctl -u {unit}`",
-        )
+    failure = f"{unit} of the package's default cluster did not stop."
+    output_of(["systemctl", "stop", unit], failure, timeout=300, runner=run, next_step=f"see `journalctl -u {unit}`")
 
 
 def _move_aside(directory: Path) -> None:

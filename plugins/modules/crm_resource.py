@@ -82,7 +82,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.pacemaker import cib, parse, plan_node
@@ -179,19 +179,16 @@ def wait_for_promotion(module: AnsibleModule, gateway: Gateway) -> dict[str, Any
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "poolers": {"type": "list", "elements": "dict", "default": [], "options": POOLER},
-            "name": {"type": "str"},
-            "node": {"type": "str"},
-            "state": {"type": "str", "choices": ["cleaned", "moved", "promoted"], "default": "cleaned"},
-            "wait": {"type": "int", "default": 120},
-        },
-        required_if=[("state", "moved", ["name", "node"]), ("state", "promoted", ["name"])],
-        supports_check_mode=True,
-    )
-    do = {"moved": move, "promoted": wait_for_promotion}.get(module.params["state"], work)
-    finish(module, lambda: do(module, Gateway(run)))
+    states = {"cleaned": work, "moved": move, "promoted": wait_for_promotion}
+    arguments = {
+        "poolers": {"type": "list", "elements": "dict", "default": [], "options": POOLER},
+        "name": {"type": "str"},
+        "node": {"type": "str"},
+        "state": {"type": "str", "choices": list(states), "default": "cleaned"},
+        "wait": {"type": "int", "default": 120},
+    }
+    required = [("state", "moved", ["name", "node"]), ("state", "promoted", ["name"])]
+    run_module(arguments, lambda module: states[module.params["state"]](module, Gateway(run)), required_if=required)
 
 
 if __name__ == "__main__":

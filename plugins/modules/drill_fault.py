@@ -56,7 +56,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
-from ..module_utils.common.runner import Runner, run
+from ..module_utils.common.runner import Runner, output_of, run
 from ..module_utils.common.system.systemd import show
 from ..module_utils.common.wait import wait_until
 from ..module_utils.drill.faults import ISOLATION_SECONDS, STALL_SHARE
@@ -83,9 +83,7 @@ def _stall(node: config.NodeConfig, runner: Runner) -> None:
     # PID 0 would signal the whole process group.
     pids = [pid for pid in (int(shown.partition("=")[2]), *Processes(Path(node.data_directory)).all()) if pid]
     argv = stall_command(pids, STALL_SHARE * node.tolerance)
-    done = runner(argv, timeout=node.tolerance + NOTICE_SECONDS)
-    if done.rc != 0:
-        raise PghaError("The stall could not be injected.", ran=argv, said=done.stderr)
+    output_of(argv, "The stall could not be injected.", timeout=node.tolerance + NOTICE_SECONDS, runner=runner)
 
 
 def isolation_rules(addresses: list[str], seconds: int) -> str:

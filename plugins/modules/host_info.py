@@ -108,8 +108,7 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.common.boundary import run_module
-from ..module_utils.common.errors import PghaError
-from ..module_utils.common.runner import Runner, run
+from ..module_utils.common.runner import Runner, output_of, run
 from ..module_utils.common.system import host
 from ..module_utils.common.system.systemd import RELOADED, newer_than, read_unit, steps_of
 
@@ -122,10 +121,7 @@ DENY_ALL_POLICY = "#!/bin/sh\nexit 101\n"
 
 
 def _output(runner: Runner, argv: list[str]) -> str:
-    done = runner(argv, timeout=SECONDS)
-    if done.rc != 0:
-        raise PghaError("Could not query the state of the host.", ran=argv, said=done.stderr or done.stdout)
-    return done.stdout
+    return output_of(argv, "Could not query the state of the host.", timeout=SECONDS, runner=runner)
 
 
 def _any(pattern: str) -> bool:

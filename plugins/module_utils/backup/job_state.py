@@ -20,11 +20,9 @@ from typing import Any
 from ..common.errors import PghaError
 from ..postgres.rebuild.clone import write_json
 from .config import BackupConfig
-from .pgbackrest import PgBackRest, Progress, brief
+from .pgbackrest import LOCKED, PgBackRest, Progress, brief
 
 LOCAL = "backup.json"
-LOCKED = 50
-"""The exit status of pgBackRest."""
 ALIVE_SECONDS, STALL_SECONDS = 30.0, 3600.0
 
 

@@ -83,9 +83,17 @@ def run(
     return Completed(done.returncode, done.stdout, done.stderr)
 
 
-def output_of(argv: Sequence[str], failure: str, *, timeout: float, stdin: str | None = None) -> str:
+def output_of(
+    argv: Sequence[str],
+    failure: str,
+    *,
+    timeout: float,
+    runner: Runner = run,
+    stdin: str | None = None,
+    next_step: str | None = None,
+) -> str:
     """Run a command that must succeed, and return its standard output."""
-    done = run(argv, timeout=timeout, stdin=stdin)
+    done = runner(argv, timeout=timeout, stdin=stdin)
     if done.rc != 0:
-        raise PghaError(failure, ran=list(argv), said=done.stderr or done.stdout)
+        raise PghaError(failure, ran=list(argv), said=done.stderr or done.stdout, next_step=next_step)
     return done.stdout

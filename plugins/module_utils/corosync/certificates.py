@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..common.runner import Completed, Runner
+from ..common.runner import Completed, Runner, output_of
 
 # The names that corosync-qnetd and corosync-qdevice look for.
 _CA = "QNet CA"
@@ -72,19 +72,13 @@ class NssDatabase:
     def _beside(self, suffix: str) -> Path:
         return self._directory.with_name(f"{self._directory.name}.{suffix}")
 
-    def _certutil(self, *arguments: str, directory: Path | None = None) -> Completed:
-        return self._run(["certutil", "-d", str(directory or self._directory), *arguments], timeout=60)
+    def _certutil(self, *arguments: str) -> Completed:
+        return self._run(["certutil", "-d", str(self._directory), *arguments], timeout=60)
 
-    def _must(self, *arguments: str, directory: Path | None = None) -> Completed:
-        done = self._certutil(*arguments, directory=directory)
-        if done.rc != 0:
-            raise PghaError(
-                "certutil failed on the NSS database for the witness certificates.",
-                ran=["certutil", *arguments],
-                said=done.stderr or done.stdout,
-                next_step=f"inspect the database with `certutil -L -d {directory or self._directory}`",
-            )
-        return done
+    def _change_new(self, *arguments: str) -> None:
+        new, failure = self._beside("new"), "certutil failed on the NSS database for the witness certificates."
+        advice = f"inspect the database with `certutil -L -d {new}`"
+        output_of(["certutil", "-d", str(new), *arguments], failure, timeout=60, runner=self._run, next_step=advice)
 
     def ca(self) -> str:
         """Return the CA certificate as PEM; empty if there is no database."""
@@ -117,11 +111,9 @@ class NssDatabase:
         noise.touch(mode=0o600)
         noise.write_bytes(os.urandom(64))
         authority.write_text(ca, encoding="ascii")
-        self._must("-N", "-f", str(password), directory=new)
-        self._must("-A", "-t", "CT,c,c", "-n", _CA, "-f", str(password), "-i", str(authority), directory=new)
-        self._must(
-            "-R", "-s", f"CN={cluster}", "-o", str(request), "-f", str(password), "-z", str(noise), directory=new
-        )
+        self._change_new("-N", "-f", str(password))
+        self._change_new("-A", "-t", "CT,c,c", "-n", _CA, "-f", str(password), "-i", str(authority))
+        self._change_new("-R", "-s", f"CN={cluster}", "-o", str(request), "-f", str(password), "-z", str(noise))
         noise.unlink()
         return base64.b64encode(request.read_bytes()).decode()
 
@@ -136,7 +128,7 @@ class NssDatabase:
             )
         signed = new / "cluster.crt"
         signed.write_bytes(base64.b64decode(certificate))
-        self._must("-A", "-t", "u,u,u", "-n", _CLUSTER, "-i", str(signed), directory=new)
+        self._change_new("-A", "-t", "u,u,u", "-n", _CLUSTER, "-i", str(signed))
         if previous.exists():
             shutil.rmtree(previous)
         if self._directory.exists():

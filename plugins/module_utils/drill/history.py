@@ -41,18 +41,6 @@ class Attempt:
     reason: str = ""
 
 
-@dataclass(frozen=True)
-class Reading:
-    """One query of the reader and its result, if it got one."""
-
-    started: float
-    ended: float
-    answered: bool
-    in_recovery: bool | None = None
-    rows: int | None = None
-    reason: str = ""
-
-
 class State(enum.StrEnum):
     """The state of a node, as seen by an observer that connects to it directly."""
 
@@ -84,15 +72,6 @@ class Sample:
 
 
 @dataclass(frozen=True)
-class Holding:
-    """The nodes that answered ARP requests for an address, by name; unknown ones by MAC address."""
-
-    address: str
-    at: float
-    holders: tuple[str, ...]
-
-
-@dataclass(frozen=True)
 class Term:
     """An interval during which a node was certainly writable."""
 
@@ -116,34 +95,24 @@ class Term:
         return self.begin <= other.end and other.begin <= self.end
 
 
-def to_line(record: Attempt | Reading | Sample | Holding) -> str:
-    """Return a record as one line."""
+def to_line(record: Any) -> str:
+    """Return a record, which is a dataclass, as one line."""
     return json.dumps(asdict(record), separators=(",", ":")) + "\n"
 
 
-def _records(text: str) -> list[dict[str, Any]]:
-    # Anything after the last newline is a truncated record.
+def records(text: str) -> list[dict[str, Any]]:
+    """Parse the lines. Anything after the last newline is a truncated record."""
     return [json.loads(line) for line in text.split("\n")[:-1]]
 
 
 def attempts(text: str) -> list[Attempt]:
     """Read the ledger of a writer."""
-    return [Attempt(**{**record, "outcome": Outcome(record["outcome"])}) for record in _records(text)]
-
-
-def readings(text: str) -> list[Reading]:
-    """Parse the records of a reader."""
-    return [Reading(**record) for record in _records(text)]
+    return [Attempt(**{**record, "outcome": Outcome(record["outcome"])}) for record in records(text)]
 
 
 def samples(text: str) -> list[Sample]:
     """Parse the records of a node's observer."""
-    return [Sample(**{**record, "state": State(record["state"])}) for record in _records(text)]
-
-
-def holdings(text: str) -> list[Holding]:
-    """Parse the records of the VIP observer."""
-    return [Holding(**{**record, "holders": tuple(record["holders"])}) for record in _records(text)]
+    return [Sample(**{**record, "state": State(record["state"])}) for record in records(text)]
 
 
 def lost_commits(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
@@ -154,17 +123,6 @@ def lost_commits(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
         for attempt in ledger
         if attempt.outcome is Outcome.ACKNOWLEDGED and attempt.number not in present
     )
-
-
-def lost_in_between(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
-    """Return the lost rows that precede a surviving row from before the failover; only the latest may be lost.
-
-    For one failover with asynchronous replication, which loses what the standby had not received and nothing else.
-    """
-    present = set(rows)
-    lost = lost_commits(ledger, present)
-    newest = max((number for number in present if lost and number < lost[-1]), default=0)
-    return [number for number in lost if number < newest]
 
 
 def impossible_rows(ledger: Iterable[Attempt], rows: Iterable[int]) -> list[int]:
@@ -190,13 +148,6 @@ def write_outage(ledger: Iterable[Attempt], begin: float, end: float) -> float:
     return longest_gap(moments, before, end)
 
 
-def read_outage(seen: Iterable[Reading], begin: float, end: float) -> float:
-    """Return the longest time without an answered query, as :func:`write_outage`."""
-    moments = [reading.ended for reading in seen if reading.answered]
-    before = max((moment for moment in moments if moment <= begin), default=begin)
-    return longest_gap(moments, before, end)
-
-
 def terms(seen: Iterable[Sample]) -> list[Term]:
     """Return the intervals in which each node was certainly writable, ordered by their start."""
     accepted: dict[tuple[str, str], list[Sample]] = {}
@@ -217,8 +168,3 @@ def terms(seen: Iterable[Sample]) -> list[Term]:
 def two_writers(seen: Iterable[Sample]) -> list[tuple[Term, Term]]:
     """Return the pairs of terms in which two nodes were writable at the same time. There must never be any."""
     return [(one, two) for one, two in combinations(terms(seen), 2) if one.server != two.server and one.overlaps(two)]
-
-
-def two_holders(seen: Iterable[Holding]) -> list[Holding]:
-    """Return the samples in which more than one node answered for an address. There must never be any."""
-    return [holding for holding in seen if len(set(holding.holders)) > 1]

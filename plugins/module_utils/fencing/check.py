@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides whether a node can be fenced, from what its fence devices report and not from the configuration alone.
 
-Pure. Each node's results are evaluated separately, and the best verdict counts: one node that can fence is enough.
+Pure. Each node's results are evaluated separately; the status takes the best, because one node is enough to fence.
 
 This module util is private to the collection.
 """
@@ -226,16 +226,3 @@ def combine(views: Sequence[DeviceVerdict]) -> Verdict:
             elif reason.value is not Value.SAFE:
                 reasons.append(safe("spare", f"{view.device}, level {view.level}: {reason.message}"))
     return judge(reasons)
-
-
-def join(views: Sequence[Verdict]) -> Verdict:
-    """Merge the verdicts of several nodes on one target.
-
-    The best one counts, because one node that can fence is enough, unless any node found a wrong target.
-    """
-    if not views:
-        return judge([unknown("nobody_asked", "no other node could query its fence device")])
-    for view in views:
-        if any(reason.code in WRONG_TARGET_CODES for reason in view.reasons):
-            return view
-    return min(views, key=lambda one: _ORDER.index(one.value))

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
-from ..common.runner import Completed, Runner
+from ..common.runner import Completed, Runner, output_of
 from ..common.wait import wait_until
 from .check import DeviceStatus, addressed, stays_off
 from .device import SCSI_AGENT, off_means_no_power
@@ -154,9 +154,7 @@ def power(agent: str, params: Mapping[str, str], runner: Runner, timeout: float 
 def power_cycle(target: str, runner: Runner, timeout: float) -> None:
     """Fence a node through Pacemaker."""
     argv = ["stonith_admin", "--reboot", target, f"--timeout={int(timeout)}"]
-    done = runner(argv, timeout=timeout + 10)
-    if done.rc != 0:
-        raise PghaError(f"The cluster could not fence {target}.", ran=argv, said=done.stderr or done.stdout)
+    output_of(argv, f"The cluster could not fence {target}.", timeout=timeout + 10, runner=runner)
 
 
 def _must_switch(agent: str, params: Mapping[str, str], action: str, runner: Runner) -> None:

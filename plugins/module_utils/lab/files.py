@@ -14,9 +14,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..common.runner import Runner
+from ..common.runner import Runner, output_of
 from . import san
 from .model import Lab, Server
 
@@ -144,9 +143,7 @@ class LabFiles:
     def _generate_key(self, path: Path, comment: str) -> None:
         path.unlink(missing_ok=True)
         argv = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", str(path)]
-        done = self.runner(argv, timeout=KEY_SECONDS)
-        if done.rc != 0:
-            raise PghaError("An SSH key of the lab could not be generated.", ran=argv, said=done.stderr)
+        output_of(argv, "An SSH key of the lab could not be generated.", timeout=KEY_SECONDS, runner=self.runner)
 
     def write(self, file: File) -> None:
         """Write one file atomically, with its final mode from the start."""

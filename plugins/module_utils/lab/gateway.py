@@ -18,9 +18,9 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from ..common.errors import ParseError, PghaError
+from ..common.errors import ParseError
 from ..common.files import write_atomically
-from ..common.runner import Runner
+from ..common.runner import Runner, output_of
 from . import parse
 from .model import Lab, lab_of
 from .plan import Observed, Step
@@ -95,10 +95,8 @@ class Host:
         if not shutil.which("podman"):
             return {}
         argv = ["podman", "network", "ls", "--format", "json"]
-        done = self.runner(argv, timeout=QUERY_SECONDS)
-        if done.rc != 0:
-            raise PghaError("podman does not work on this host.", ran=argv, said=done.stderr)
-        return parse.podman_networks(done.stdout)
+        output = output_of(argv, "podman does not work on this host.", timeout=QUERY_SECONDS, runner=self.runner)
+        return parse.podman_networks(output)
 
     def has_namespaces(self) -> bool:
         """Return whether the kernel allows network and PID namespaces, which containers need."""
@@ -129,10 +127,7 @@ class LabGateway:
         self.runner = runner
 
     def _output(self, *argv: str) -> str:
-        done = self.runner(argv, timeout=QUERY_SECONDS)
-        if done.rc != 0:
-            raise PghaError(f"{argv[0]} failed.", ran=list(argv), said=done.stderr or done.stdout)
-        return done.stdout
+        return output_of(argv, f"{argv[0]} failed.", timeout=QUERY_SECONDS, runner=self.runner)
 
     def _statuses(self, program: str) -> dict[str, str]:
         """Run a lab program's ``status`` for every server that already has a directory."""
@@ -174,16 +169,11 @@ class LabGateway:
 
     def apply(self, step: Step) -> None:
         """Run one step."""
-        done = self.runner(step.argv, timeout=STEP_SECONDS)
-        if done.rc != 0:
-            raise PghaError(
-                f"Could not {step.title} in the lab {self.lab.name}.",
-                ran=list(step.argv),
-                said=done.stderr or done.stdout,
-                next_step="fix the reported error and run this again, which completes a partial lab",
-            )
+        advice = "fix the reported error and run this again, which completes a partial lab"
+        failure = f"Could not {step.title} in the lab {self.lab.name}."
+        output = output_of(step.argv, failure, timeout=STEP_SECONDS, runner=self.runner, next_step=advice)
         if step.creates:
-            self.store_id(step.server, done.stdout.strip())
+            self.store_id(step.server, output.strip())
 
     def apply_all(self, steps: Sequence[Step]) -> None:
         """Run the host's steps first, then those of the servers in parallel."""

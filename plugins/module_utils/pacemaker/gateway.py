@@ -57,17 +57,17 @@ class Gateway:
         self._clock = clock
         self._pause = pause
 
-    def _must(self, argv: Sequence[str], what: str, *, timeout: float = _QUICK, stdin: str | None = None) -> Completed:
+    def _must(self, argv: Sequence[str], what: str, *, timeout: float = _QUICK, stdin: str | None = None) -> str:
         done = self._run(argv, timeout=timeout, stdin=stdin)
         if done.rc in _DOWN:
             raise not_running(argv, done)
         if done.rc != 0:
             raise PghaError(what, ran=list(argv), said=done.stderr or done.stdout)
-        return done
+        return done.stdout
 
     def query_cib(self) -> str:
         """Return the live CIB."""
-        return self._must(["cibadmin", "--query"], "The CIB could not be read.").stdout
+        return self._must(["cibadmin", "--query"], "The CIB could not be read.")
 
     def monitor(self) -> str | None:
         """Return crm_mon's XML; None if the cluster is stopped."""
@@ -87,9 +87,7 @@ class Gateway:
 
     def is_member(self, node: str) -> bool:
         """Return whether a node is in this node's partition."""
-        return (
-            node in self._must(["crm_node", "--partition"], "The cluster's members could not be read.").stdout.split()
-        )
+        return node in self._must(["crm_node", "--partition"], "The cluster's members could not be read.").split()
 
     def must_monitor(self) -> str:
         """Return crm_mon's XML; a stopped cluster is an error."""
@@ -130,7 +128,7 @@ class Gateway:
         """Return as XML what the cluster would do with this CIB, its status included."""
         with _files(cib=xml) as paths:
             argv = ["crm_simulate", "--xml-file", str(paths["cib"]), "--run", "--output-as=xml"]
-            return self._must(argv, "The effect of the change could not be computed.", timeout=_SLOW).stdout
+            return self._must(argv, "The effect of the change could not be computed.", timeout=_SLOW)
 
     def patch(self, live: str, desired: str) -> Patched:
         """Apply the difference atomically, if the live CIB still has exactly the version that was read."""

@@ -16,7 +16,7 @@ import xml.etree.ElementTree as ET
 from collections.abc import Sequence
 
 from ..common.errors import PghaError
-from ..common.runner import Runner
+from ..common.runner import Runner, output_of
 from . import cib
 from .gateway import Gateway
 from .model import TRUE
@@ -82,14 +82,9 @@ class MaintenanceWindow:
         self._clear(now)
         until = now + datetime.timedelta(seconds=seconds)
         argv = ["cibadmin", "--create", "--scope=crm_config", f"--xml-text={window_xml(until)}"]
-        done = self._run(argv, timeout=COMMAND_SECONDS)
-        if done.rc != 0:
-            raise PghaError(
-                "Could not put Pacemaker into maintenance mode.",
-                ran=argv,
-                said=done.stderr or done.stdout,
-                next_step="run the status playbook to see whether another switchover is in progress",
-            )
+        advice = "run the status playbook to see whether another switchover is in progress"
+        failure = "Could not put Pacemaker into maintenance mode."
+        output_of(argv, failure, timeout=COMMAND_SECONDS, runner=self._run, next_step=advice)
         try:
             self._gateway.settle(SETTLE_SECONDS)
             if 'maintenance-mode="true"' not in self._gateway.must_monitor():

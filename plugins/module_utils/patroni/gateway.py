@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import http.client
 import json
 import socket
@@ -86,12 +87,10 @@ class Gateway:
             connection = http.client.HTTPSConnection(
                 self.nodes[name], self.port, timeout=seconds, context=self._context
             )
-            try:
+            with contextlib.closing(connection):
                 connection.request(method, path, None if body is None else json.dumps(body))
                 response = connection.getresponse()
                 return response.status, parse(response.read())
-            finally:
-                connection.close()
         except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
             raise PghaError(
                 f"Patroni on {name} does not answer {method} {path}.",

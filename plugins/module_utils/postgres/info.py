@@ -168,22 +168,20 @@ def stopped(control: Control | None, version: int | None, *, exists: bool) -> di
 
 
 def running(control: Control | None, results: list[list[dict[str, Any]]]) -> dict[str, Any]:
-    """Describe a running server from the query results."""
+    """Describe a running server from the query results. It has the same keys as a stopped one."""
     (row,), replicas, slots, rows, (pending,) = results
     standby = row["in_recovery"]
     # A WAL receiver that starts reports the beginning of its segment, until the primary has sent more.
     received = row["receive_lsn"] and max(filter(None, (row["receive_lsn"], row["replay_lsn"])), key=Lsn.parse)
     settings = {one["name"]: one["setting"] for one in rows}
-    return {
+    return stopped(control, row["version"], exists=True) | {
         "running": True,
         "role": "standby" if standby else "primary",
         "in_recovery": standby,
         "accepts_writes": not standby and not row["read_only"],
         "system_identifier": row["system_identifier"],
-        "version": row["version"],
         "timeline": row["recovery_timeline"] if standby else int(row["wal_file"][:8], 16),
         "lsn": row["write_lsn"] or received or row["replay_lsn"],
-        "wal": None,
         "receive_lsn": received if standby else None,
         "replay_lsn": row["replay_lsn"] if standby else None,
         "lag_bytes": row["replay_lag_bytes"] if standby else None,
@@ -203,13 +201,6 @@ def running(control: Control | None, results: list[list[dict[str, Any]]]) -> dic
         "restart_lowers": list(pending["restart_lowers"]),
         "reload_pending": pending["reload_pending"],
         "archive_waits": pending["archive_waits"],
-        "control": control.as_result() if control else None,
-        "elsewhere": "",
-        "altered": [],
-        "configured": [],
-        "stored": {},
-        "unarchived": 0,
-        "room": [],
         # After a long clone the standby accepts connections well before it has replayed the WAL written since.
         "problem": REPLAYS if standby and row["replays"] and row["receiver"] != "streaming" else "",
     }

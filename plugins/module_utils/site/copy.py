@@ -113,10 +113,6 @@ def _from_server(config: SiteConfig, host: str, force: bool, clone: bool) -> str
     return f"{done['decision']}: {done['reason']}" + f"; what it had is kept in {kept}" * bool(kept)
 
 
-def _from_repository(config: SiteConfig) -> str:
-    return Repository(config).copy_backup()
-
-
 def _shut_down_cleanly(config: SiteConfig, server: Standby) -> None:
     """pg_rewind does not take a standby that has lost its power, and only a start as a standby repairs that."""
     control = pgdata.control(config.data, config.binaries)
@@ -161,19 +157,16 @@ def _replaying(data: Path) -> str:
     return next((title for title in titles if "startup recovering" in title), "")
 
 
-def _overwrite(config: SiteConfig) -> str:
-    return Repository(config).overwrite()
-
-
 def _end_drill(config: SiteConfig, host: str, *, force: bool) -> tuple[str, bool]:
     """Discard the writes of a drill; return what was done, and whether a full copy is still needed."""
     writable_copy.stop(config, state := config.state())
     if force:
         return "", True
     try:
-        return as_owner(writable_copy.undo, config, state, host) if host else as_owner(_overwrite, config), False
+        done = as_owner(writable_copy.undo, config, state, host) if host else as_owner(Repository(config).overwrite)
     except RewindRefusedError as refused:
         return f"not rewound: {refused.message}", True
+    return done, False
 
 
 def _must_move_aside(config: SiteConfig, state: SiteState, host: str, *, accept_loss: bool) -> bool:
@@ -230,7 +223,7 @@ def copy(
             _shut_down_cleanly(config, server)
         done = as_owner(_from_server, config, host, force, clone) if host else ""
         if not host and (force or not drilled):
-            done = as_owner(_from_repository, config)
+            done = as_owner(Repository(config).copy_backup)
     except standby.CloneNotAllowedError:
         with config.locked():
             config.store(state if pgdata.half_rewound(config.data) else before)

@@ -20,7 +20,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..common.runner import Runner, run
+from ..common.runner import Runner, output_of, run
 from ..common.system.identity import acting_as
 from ..common.wait import wait_until
 from ..model.replication import slot_name
@@ -171,9 +171,7 @@ class Standby:
             Processes(config.data).reload()
 
     def _systemctl(self, verb: str) -> None:
-        argv = ["systemctl", verb, UNIT]
-        if (done := self._run(argv, timeout=LONG_SECONDS)).rc != 0:
-            raise PghaError(f"{UNIT} did not {verb}.", ran=argv, said=done.stderr)
+        output_of(["systemctl", verb, UNIT], f"{UNIT} did not {verb}.", timeout=LONG_SECONDS, runner=self._run)
 
     def as_owner(self, program: str, *words: str) -> list[str]:
         """Return the command that runs one of PostgreSQL's programs on the data directory."""

@@ -39,7 +39,6 @@ SKIPPED_TIMELINES = 100
 """pg_rewind takes equal numbers for one timeline, and the source may fail over during the drill."""
 SETTINGS = {
     **private_instance.SETTINGS,
-    "max_logical_replication_workers": "0",
     "archive_cleanup_command": "",
     "recovery_end_command": "",
     # What pg_rewind needs.

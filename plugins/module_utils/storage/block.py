@@ -18,7 +18,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from ..common.errors import PghaError
-from ..common.runner import Runner
+from ..common.runner import Runner, output_of
 from .device import Action, Decision, Device, parse_signatures, preparation
 
 MIB = 1024 * 1024
@@ -67,10 +67,8 @@ class Block:
     def signatures(self) -> tuple[str, ...]:
         """Return the types of all signatures on the device."""
         argv = ["wipefs", "--no-act", "--json", self.path]
-        done = self._run(argv, timeout=60)
-        if done.rc != 0:
-            raise PghaError(f"{self.path} could not be examined.", ran=argv, said=done.stderr)
-        return parse_signatures(done.stdout)
+        output = output_of(argv, f"{self.path} could not be examined.", timeout=60, runner=self._run)
+        return parse_signatures(output)
 
     def read_direct(self, start: int, length: int) -> bytes:
         """Read without the page cache. O_DIRECT needs a page-aligned buffer."""

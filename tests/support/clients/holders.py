@@ -21,7 +21,9 @@ from ipaddress import IPv4Address
 from pathlib import Path
 from types import FrameType
 
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Holding, to_line
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import to_line
+
+from .records import Holding
 
 ETHERTYPE_ARP = 0x0806
 REQUEST, REPLY = 1, 2

@@ -15,9 +15,10 @@ from pathlib import Path
 from types import FrameType
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Client, Timeouts, reason_of
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Reading, to_line
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import to_line
 
 from .client import login
+from .records import Reading
 
 QUERY = "SELECT pg_is_in_recovery(), (SELECT coalesce(max(id), 0) FROM written)"
 

@@ -21,15 +21,14 @@ from typing import Generic, TypeVar
 from ansible_collections.pgha.cluster.plugins.module_utils.drill import history
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import (
     Attempt,
-    Holding,
     Outcome,
-    Reading,
     Sample,
     State,
 )
 
 from ..servers.lab import patient, wait_until
 from .client import DATABASE, USER
+from .records import Holding, Reading, holdings, lost_in_between, read_outage, readings, two_holders
 
 PACKAGE = __package__ or ""
 Record = TypeVar("Record")
@@ -99,13 +98,12 @@ class Traffic:
     def __post_init__(self) -> None:
         self.directory.mkdir(parents=True)
         self._ledger = GrowingFile(self.directory / "writer", history.attempts)
-        self._readings = GrowingFile(self.directory / "reader", history.readings)
+        self._readings = GrowingFile(self.directory / "reader", readings)
         self._samples = {
             server: GrowingFile(self.directory / f"observer-{server}", history.samples) for server in self.place.servers
         }
         self._holdings = [
-            GrowingFile(self.directory / f"holders-{network}", history.holdings)
-            for network in ("public", "replication")
+            GrowingFile(self.directory / f"holders-{network}", holdings) for network in ("public", "replication")
         ]
 
     def __enter__(self) -> Traffic:
@@ -212,7 +210,7 @@ class Traffic:
     def outages(self, begin: float) -> tuple[float, float]:
         """Return the longest write outage and read outage since the fault at ``begin``; NaN without a read VIP."""
         now = time.monotonic()
-        reads = history.read_outage(self.readings(), begin, now) if self.place.read else math.nan
+        reads = read_outage(self.readings(), begin, now) if self.place.read else math.nan
         return history.write_outage(self.ledger(), begin, now), reads
 
     def check_guarantees(
@@ -226,11 +224,11 @@ class Traffic:
         :param resumed: an old primary resumed without having been fenced. It may commit locally until it is demoted.
         """
         ledger = self.ledger()
-        lost = (history.lost_in_between if asynchronous else history.lost_commits)(ledger, rows)
+        lost = (lost_in_between if asynchronous else history.lost_commits)(ledger, rows)
         assert not lost, f"{len(lost)} acknowledged commits are lost, starting with: {lost[:10]}"
         impossible = history.impossible_rows(ledger, rows)
         assert not impossible, f"rows exist that were never committed: {impossible[:10]}"
         both = history.two_writers(self.samples())
         assert resumed or not both, f"two nodes accepted writes at the same time: {both[:3]}"
-        double = [one for one in history.two_holders(self.holdings()) if one.address not in shared]
+        double = [one for one in two_holders(self.holdings()) if one.address not in shared]
         assert not double, f"two nodes answered for one address: {double[:3]}"

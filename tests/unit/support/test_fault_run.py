@@ -10,7 +10,10 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Holding, Sample, State, to_line
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Sample, State, to_line
+from ansible_collections.pgha.cluster.tests.support.clients.records import (
+    Holding,
+)
 from ansible_collections.pgha.cluster.tests.support.clients.traffic import Endpoints, Traffic
 from ansible_collections.pgha.cluster.tests.support.failures.fault_run import FaultRun, Measurement
 from ansible_collections.pgha.cluster.tests.support.fakes.labs import server

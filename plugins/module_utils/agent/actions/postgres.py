@@ -13,7 +13,6 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Protocol
 
 from ...common.errors import PghaError
 from ...common.runner import Completed, Runner
@@ -24,6 +23,7 @@ from ...postgres.local.link import Connect, Link, SqlSession, code_of
 from ...postgres.local.processes import Processes
 from ...postgres.local.promotion import PROMOTE_RETRY_SECONDS
 from ...postgres.local.sync_proof import SyncProof, SyncProofHolder, force_reload
+from ..config import Config
 from ..core.model import Observation, Postgres
 from ..monitor.health_query import standby_names
 from ..monitor.sessions import HELPER, HELPER_SECONDS
@@ -52,19 +52,6 @@ RECOVERING = "SELECT pg_is_in_recovery()"
 POSITION = "SELECT (pg_current_wal_lsn() - '0/0')::bigint"
 
 
-class Settings(Protocol):
-    """The part of the configuration that these actions need."""
-
-    @property
-    def peer(self) -> str: ...
-    @property
-    def strict(self) -> bool: ...
-    @property
-    def unit(self) -> str: ...
-    @property
-    def peer_slot(self) -> str: ...
-
-
 class LocalPostgres:
     """The agent's access to the local PostgreSQL.
 
@@ -75,7 +62,7 @@ class LocalPostgres:
 
     def __init__(
         self,
-        settings: Settings,
+        settings: Config,
         processes: Processes,
         sync_proof: SyncProofHolder,
         *,

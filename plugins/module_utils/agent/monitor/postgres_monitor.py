@@ -27,9 +27,10 @@ from ...postgres.local.sync_proof import SyncProofHolder
 from ...postgres.local.write_probe import PROBE_QUERY, WriteProbe
 from ...runtime import site_state
 from ...runtime.loop import Worker
+from ..config import Config
 from ..core.model import Postgres, Timing
 from .health_query import LocalState, Progress, of_primary, of_standby
-from .sessions import DATABASE, HELPER, HELPER_SECONDS, ROLE, Instance, socket_of
+from .sessions import DATABASE, HELPER, HELPER_SECONDS, ROLE, socket_of
 
 WAITING_HELPER = [*HELPER, "control", "wait"]
 PERIOD_SECONDS = 0.4
@@ -79,7 +80,7 @@ class PostgresMonitor:
 
     def __init__(
         self,
-        instance: Instance,
+        instance: Config,
         names: tuple[str, str],
         processes: Processes,
         sync_proof: SyncProofHolder,

@@ -14,11 +14,11 @@ import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
-from typing import Protocol
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
 from ...postgres.local.ping import Answer, ping_tcp
+from ..config import Config
 from ..core.model import Witness
 from .sessions import HELPER
 
@@ -46,23 +46,6 @@ DEVICES_SECONDS = 300.0
 """The timeout of the whole check. Each device has its own shorter one."""
 WATCH_INSTANCE = "watch"
 KEEPALIVED = Path("/run/keepalived.pid")
-
-
-class Settings(Protocol):
-    """The part of the configuration that the probes need."""
-
-    @property
-    def uses_vrrp(self) -> bool: ...
-    @property
-    def fencing(self) -> bool: ...
-    @property
-    def port(self) -> int: ...
-    @property
-    def peers(self) -> tuple[Endpoint, ...]: ...
-    @property
-    def ping_targets(self) -> tuple[str, ...]: ...
-    @property
-    def relay(self) -> Endpoint | None: ...
 
 
 def reachability(pings: Sequence[bool | None]) -> bool | None:
@@ -133,7 +116,7 @@ class Probes:
 
     def __init__(
         self,
-        settings: Settings,
+        settings: Config,
         *,
         runner: Runner,
         silent_for: Callable[[], float],

@@ -9,9 +9,9 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Protocol
 
 from ...postgres.local.link import QUERY_SECONDS, Connect, SqlSession, open_session
+from ..config import Config
 
 ROLE = "pgha_agent"
 DATABASE = "pgha"
@@ -20,33 +20,18 @@ HELPER = ["sudo", "-n", "/usr/lib/pgha/pgha-agent-hand"]
 HELPER_SECONDS = 20.0
 
 
-class Instance(Protocol):
-    """The part of the configuration that locates the local PostgreSQL."""
-
-    @property
-    def port(self) -> int: ...
-    @property
-    def data_directory(self) -> str: ...
-    @property
-    def socket_directory(self) -> str: ...
-    @property
-    def unit(self) -> str: ...
-    @property
-    def peer_slot(self) -> str: ...
-
-
-def socket_of(instance: Instance) -> str:
+def socket_of(instance: Config) -> str:
     """Return the path of PostgreSQL's Unix socket."""
     return f"{instance.socket_directory}/.s.PGSQL.{instance.port}"
 
 
-def pid_file_of(instance: Instance) -> Path:
+def pid_file_of(instance: Config) -> Path:
     """Return the world-readable PID file. The agent's user cannot read the one in the data directory."""
     name = instance.unit.removesuffix(".service").partition("@")[2]
     return Path(instance.socket_directory) / f"{name}.pid"
 
 
-def connector(instance: Instance) -> Connect:
+def connector(instance: Config) -> Connect:
     """Return a function that opens a session of the agent's role."""
 
     def connect(database: str = "postgres", options: str = "") -> SqlSession:

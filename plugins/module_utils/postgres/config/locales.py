@@ -12,9 +12,8 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from ...common.errors import PghaError
 from ...common.files import write_atomically
-from ...common.runner import Runner
+from ...common.runner import Runner, output_of
 
 DEFAULT = "C.UTF-8"
 SUPPORTED, WANTED = Path("/usr/share/i18n/SUPPORTED"), Path("/etc/locale.gen")
@@ -85,14 +84,8 @@ def generate(runner: Runner, locale: str, wanted: Path = WANTED) -> None:
         f"--charmap={charset}",
         locale,
     ]
-    done = runner(argv, timeout=300)
-    if done.rc != 0:
-        raise PghaError(
-            f"The locale {locale} cannot be generated.",
-            ran=argv,
-            said=done.stderr,
-            next_step=f"choose one from {SUPPORTED}",
-        )
+    advice = f"choose one from {SUPPORTED}"
+    output_of(argv, f"The locale {locale} cannot be generated.", timeout=300, runner=runner, next_step=advice)
     listed = wanted.read_text(encoding="utf-8") if wanted.exists() else ""
     if (line := f"{locale} {charset}") not in listed.splitlines():
         write_atomically(wanted, f"{listed.rstrip()}\n{line}\n".lstrip(), 0o644)

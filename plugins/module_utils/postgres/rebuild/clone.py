@@ -33,7 +33,7 @@ from typing import Any, TextIO
 
 from ...common.errors import PghaError
 from ...common.files import sync, write_atomically
-from ...common.runner import Runner, run
+from ...common.runner import Runner, output_of, run
 from .. import parse
 from ..pgdata import backup, beside, record
 from ..session import copy_options
@@ -137,6 +137,12 @@ def warnings_in(output: str) -> dict[str, list[str]]:
     return {"warnings": list(found)} if found else {}
 
 
+def report_of(progress: TextIO) -> dict[str, Any]:
+    """Return what a module's result says of a finished copy."""
+    progress.seek(0)
+    return {"progress_file": progress.name, **warnings_in(progress.read())}
+
+
 def _wait_while_advancing(copy: subprocess.Popen[bytes], timeout: float, progress: TextIO) -> int:
     deadline, written = time.monotonic() + timeout, -1
     while (size := os.fstat(progress.fileno()).st_size) != written:
@@ -220,14 +226,8 @@ def streaming_wal(options: CloneOptions, bin_directory: Path, place: Path, progr
 def _verify(bin_directory: Path, place: Path, timeout: float, runner: Runner) -> None:
     """Compare every file with the manifest, and parse all the WAL that the clone needs."""
     call = [str(bin_directory / "pg_verifybackup"), "--exit-on-error", str(place)]
-    done = runner(call, timeout=timeout)
-    if done.rc != 0:
-        raise PghaError(
-            "The clone is damaged; nothing was replaced.",
-            ran=call,
-            said=done.stderr or done.stdout,
-            next_step="check the disks and the network of both nodes, then run this again",
-        )
+    advice = "check the disks and the network of both nodes, then run this again"
+    output_of(call, "The clone is damaged; nothing was replaced.", timeout=timeout, runner=runner, next_step=advice)
 
 
 def links(data_directory: Path) -> dict[Path, Path]:

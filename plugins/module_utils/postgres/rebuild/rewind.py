@@ -39,7 +39,7 @@ from ..wal import wal_supply
 from ..wal.wal_files import is_written, position_in, segment_name, segment_on, segments_between, start_of, waldump
 from ..wal.wal_supply import WalArchive
 from . import file_access, tablespace_isolation
-from .clone import conninfo, run_copy, warnings_in, write_json
+from .clone import conninfo, report_of, run_copy, write_json
 from .pgdata_swap import mark_standby
 from .plan import Source
 
@@ -302,7 +302,7 @@ class Rewinder:
             complete = gateway.flushed(dict(self.login))
             self._run(journal, stamp, progress)
         progress.seek(0)
-        cost = _cost(said := progress.read())
+        cost = _cost(progress.read())
         if cost is None:
             raise PghaError("pg_rewind found no divergence, although the timelines have diverged.")
         # It describes the clone that this directory once was, and would be mistaken for its current state.
@@ -312,7 +312,7 @@ class Rewinder:
         mark_standby(self.data)
         journal.unlink()
         sync(self.data.parent)
-        return {"copied_bytes": cost, "diverged_wal": str(kept), "progress_file": progress.name, **warnings_in(said)}
+        return {"copied_bytes": cost, "diverged_wal": str(kept), **report_of(progress)}
 
     def _needs_checkpoint(self, history: History, divergence: Lsn, segment_bytes: int) -> bool:
         """Spare a busy primary. An idle one may never write the record after which the rewound data is consistent."""

@@ -27,7 +27,16 @@ from ..model import Control, Position, State
 from ..wal import wal_directory, wal_supply
 from ..wal.wal_supply import WalArchive
 from . import tablespace_isolation
-from .clone import CloneOptions, clone, has_leftovers, links, locked, remove_leftovers, utc_stamp, warnings_in
+from .clone import (
+    CloneOptions,
+    clone,
+    has_leftovers,
+    links,
+    locked,
+    remove_leftovers,
+    report_of,
+    utc_stamp,
+)
 from .pgdata_swap import drop_older, mark_standby, put_in_place
 from .plan import CloneStep, Decision, Source, Target, clone_plan, position_of, refuse_source
 from .rewind import CLEAN_SHUTDOWN, InaccessibleFileError, Rewinder, RewindRefusedError, WalGoneError, is_passing
@@ -213,15 +222,7 @@ class Job:
         given = self.given
         origin = {"stamp": utc_stamp(), "source": given["host"], "system_identifier": source.system_identifier}
         if self.restorer:
-            label = self.restorer(origin, progress)
-            progress.seek(0)
-            moved = put_in_place(self.data)
-            return {
-                "backup": label,
-                "moved_aside": moved,
-                "progress_file": progress.name,
-                **warnings_in(progress.read()),
-            }
+            return {"backup": self.restorer(origin, progress), "moved_aside": put_in_place(self.data)}
         self.log(f"cloning {given['host']} for {self.data}; progress in {progress.name}")
         options = CloneOptions(
             connection={**gateway.KEEPALIVE, **self.connection},
@@ -236,13 +237,7 @@ class Job:
         copied = clone(self.data, self.binaries, options, origin, progress)
         moved = put_in_place(self.data)
         self.log(f"cloned {copied} bytes from {given['host']}; the old data directory is {moved or 'none'}")
-        progress.seek(0)
-        return {
-            "copied_bytes": copied,
-            "moved_aside": moved,
-            "progress_file": progress.name,
-            **warnings_in(progress.read()),
-        }
+        return {"copied_bytes": copied, "moved_aside": moved}
 
     def rewind(self, source: Source, target: Target, progress: TextIO) -> dict[str, Any]:
         """Rewind. Lost WAL or a failure inside pg_rewind is returned as a result, and the next plan chooses a clone.
@@ -274,7 +269,7 @@ class Job:
             return self.rewind(source, target, progress)
         if decision is Decision.CLONE:
             try:
-                return self.clone(source, progress)
+                return self.clone(source, progress) | report_of(progress)
             except (PghaError, OSError):
                 # Without a clone to use it, the slot would retain WAL until the primary's disk is full.
                 if made and not pgdata.beside(self.data, "checked").exists():

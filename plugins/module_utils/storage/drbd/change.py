@@ -10,7 +10,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from ...common.errors import PghaError
@@ -58,8 +58,8 @@ def _with_disks(one: Resource) -> Resource:
     return one
 
 
-def _first_sync_steps(now: ResourceState) -> tuple[str, ...] | None:
-    """Return no steps if the initial sync is done, and None if both disks are fresh; refuse anything else."""
+def _first_sync(now: ResourceState, *needed: str) -> tuple[str, ...]:
+    """Return no steps if the initial sync is done, and those given if both disks are fresh; refuse anything else."""
     one = _up(now)
     if one.disk is Disk.UP_TO_DATE:
         return ()
@@ -67,22 +67,12 @@ def _first_sync_steps(now: ResourceState) -> tuple[str, ...] | None:
     both = one.disk is Disk.INCONSISTENT and one.peer_disk is Disk.INCONSISTENT
     secondary = one.role is Role.SECONDARY and one.peer_role is Role.SECONDARY
     if fresh and both and secondary and one.connected:
-        return None
+        return needed
     raise PghaError(
         "The initial sync is refused: the nodes are not both fresh, connected and Secondary "
         f"(this node {one.disk.value}, the peer {one.peer_disk.value}, {one.connection}).",
         next_step="a node that has data syncs a fresh peer automatically as soon as they are connected",
     )
-
-
-def _skip(now: ResourceState) -> tuple[str, ...]:
-    left = _first_sync_steps(now)
-    return ("skip_first_sync",) if left is None else left
-
-
-def _start(now: ResourceState) -> tuple[str, ...]:
-    left = _first_sync_steps(now)
-    return ("force_primary", "secondary") if left is None else left
 
 
 def _connect(now: ResourceState) -> tuple[str, ...]:
@@ -168,13 +158,13 @@ def _bring_up(now: ResourceState) -> tuple[str, ...]:
     return ("up",) if now.resource is None else _adjust(now)
 
 
-_STEPS = {
+_STEPS: dict[str, Callable[[ResourceState], tuple[str, ...]]] = {
     "adjusted": _adjust,
     "up": _bring_up,
     "connected": _connect,
     "primary": _promote,
-    "first_sync_skipped": _skip,
-    "first_sync_started": _start,
+    "first_sync_skipped": lambda now: _first_sync(now, "skip_first_sync"),
+    "first_sync_started": lambda now: _first_sync(now, "force_primary", "secondary"),
     "vouched": _force_up_to_date,
     "synchronized": _synchronize,
     "discarding": _discard,

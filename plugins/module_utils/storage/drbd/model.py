@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import UTC, datetime
 from typing import Any
 
@@ -97,26 +97,7 @@ class Resource:
 
     def as_result(self) -> dict[str, Any]:
         """Return plain data for a module's result."""
-        progress = self.progress
-        return {
-            "minor": self.minor,
-            "connection": self.connection,
-            "replication": self.replication,
-            "role": self.role.value,
-            "peer_role": self.peer_role.value,
-            "disk": self.disk.value,
-            "peer_disk": self.peer_disk.value,
-            "out_of_sync": self.out_of_sync,
-            "suspended": self.suspended,
-            "progress": None
-            if progress is None
-            else {
-                "kind": progress.kind,
-                "direction": progress.direction,
-                "percent": progress.percent,
-                "seconds_left": progress.seconds_left,
-            },
-        }
+        return {name: value.value if isinstance(value, enum.Enum) else value for name, value in asdict(self).items()}
 
 
 @dataclass(frozen=True)
@@ -195,14 +176,9 @@ class Generations:
     def as_result(self) -> dict[str, Any]:
         """Return plain data for a module's result: generations as DRBD writes them."""
         return {
+            **asdict(self),
             "current": f"{self.current:016X}",
             "bitmap": f"{self.bitmap:016X}",
             "history": [f"{one:016X}" for one in self.history],
             "fresh": self.fresh,
-            "consistent": self.consistent,
-            "up_to_date": self.up_to_date,
-            "was_primary": self.was_primary,
-            "was_connected": self.was_connected,
-            "peer_outdated": self.peer_outdated,
-            "crashed_primary": self.crashed_primary,
         }

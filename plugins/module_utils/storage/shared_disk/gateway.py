@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...common.errors import PghaError
-from ...common.runner import Runner
+from ...common.runner import Runner, output_of
 from ..block import Block
 from ..device import Device
 from .model import MMP_INTERVAL, DiskView, FileSystem, label_of
@@ -73,9 +73,7 @@ class SharedDisk(Block):
             *("mke2fs", "-q", "-F", "-t", "ext4", "-L", label_of(cluster), "-O", "mmp"),
             *("-E", f"mmp_update_interval={MMP_INTERVAL}", "-e", "remount-ro", self.path),
         ]
-        done = self._run(argv, timeout=3600)
-        if done.rc != 0:
-            raise PghaError(f"Could not create a file system on {self.path}.", ran=argv, said=done.stderr)
+        output_of(argv, f"Could not create a file system on {self.path}.", timeout=3600, runner=self._run)
 
     def numbers(self) -> str:
         """Return the device's ``major:minor`` numbers."""

@@ -11,14 +11,21 @@ from ansible_collections.pgha.cluster.plugins.module_utils.drill import history
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import NoAnswerError
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import (
     Attempt,
-    Holding,
     Outcome,
-    Reading,
     Sample,
     State,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import classify
 from ansible_collections.pgha.cluster.tests.support.clients import holders
+from ansible_collections.pgha.cluster.tests.support.clients.records import (
+    Holding,
+    Reading,
+    holdings,
+    lost_in_between,
+    read_outage,
+    readings,
+    two_holders,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -65,7 +72,7 @@ def test_an_acknowledged_row_that_is_gone_is_lost_and_an_unknown_one_is_not() ->
 )
 def test_asynchronous_replication_may_lose_only_the_latest_commits(rows: list[int], missed: list[int]) -> None:
     ledger = [Attempt(number, Outcome.ACKNOWLEDGED, number, number + 0.5) for number in range(1, 7)]
-    assert history.lost_in_between(ledger, rows) == missed
+    assert lost_in_between(ledger, rows) == missed
 
 
 def test_a_row_reported_as_failed_must_not_exist() -> None:
@@ -123,8 +130,8 @@ def test_a_second_writer_inside_a_term_is_always_found(begin: float, length: flo
 def test_two_answers_for_an_address_are_found() -> None:
     fine = [Holding("10.86.0.100", 1, ("n1",)), Holding("10.86.0.100", 2, ()), Holding("10.86.0.100", 3, ("n2",))]
     double = Holding("10.86.0.100", 4, ("n1", "n2"))
-    assert history.two_holders(fine) == []
-    assert history.two_holders([*fine, double]) == [double]
+    assert two_holders(fine) == []
+    assert two_holders([*fine, double]) == [double]
 
 
 def test_outage_counts_from_the_last_commit_before_the_fault_to_the_first_after() -> None:
@@ -140,7 +147,7 @@ def test_writes_that_never_come_back_count_to_the_end() -> None:
 
 def test_read_outage_counts_only_answered_queries() -> None:
     listed = [Reading(0, 1, True, True, 1), Reading(2, 3, False), Reading(4, 5, True, False, 2)]
-    assert history.read_outage(listed, 1.5, 5.5) == pytest.approx(4.0)
+    assert read_outage(listed, 1.5, 5.5) == pytest.approx(4.0)
 
 
 @given(ledgers, st.integers(0, 200))
@@ -155,8 +162,8 @@ def test_samples_readings_and_holdings_round_trip() -> None:
     reading = Reading(1, 2, False, reason="x")
     holding = Holding("10.86.0.1", 1, ("n1", "n2"))
     assert history.samples(history.to_line(sample)) == [sample]
-    assert history.readings(history.to_line(reading)) == [reading]
-    assert history.holdings(history.to_line(holding)) == [holding]
+    assert readings(history.to_line(reading)) == [reading]
+    assert holdings(history.to_line(holding)) == [holding]
 
 
 class Refused(psycopg2.Error):  # type: ignore[misc]

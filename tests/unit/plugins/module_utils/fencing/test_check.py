@@ -14,7 +14,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import
     Verdict,
     judge,
     safe,
-    unknown,
     unsafe,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import (
@@ -24,7 +23,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.fencing.check import 
     addressed,
     combine,
     fingerprint,
-    join,
     same_hardware,
     verdict,
 )
@@ -94,13 +92,6 @@ def test_another_guid_does_not_match() -> None:
 )
 def test_durations(text: str, value: float) -> None:
     assert milliseconds(text, 1) == value
-
-
-def test_one_node_that_can_fence_is_enough() -> None:
-    bad, dim, good = judge([unsafe("a", "")]), judge([unknown("b", "")]), judge([safe("c", "")])
-    assert join([bad, good, dim]).value is Value.SAFE
-    assert join([bad, dim]).value is Value.UNKNOWN
-    assert join([]).value is Value.UNKNOWN
 
 
 def test_a_missing_reservation_key_does_not_invalidate_a_working_power_device() -> None:
@@ -215,7 +206,6 @@ verdicts = st.lists(st.sampled_from([GOOD, DEAD, FOREIGN, judge([])]), max_size=
 
 
 @given(verdicts)
-def test_a_wrong_target_found_by_any_node_wins(views: list[Verdict]) -> None:
-    assert (join(views).value is Value.SAFE) == (GOOD in views and FOREIGN not in views)
+def test_a_wrong_target_on_any_level_wins(views: list[Verdict]) -> None:
     levels = [DeviceVerdict(str(number), number, view) for number, view in enumerate(views)]
     assert FOREIGN not in views or combine(levels).value is Value.UNSAFE
