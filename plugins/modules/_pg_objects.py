@@ -65,9 +65,7 @@ import unicodedata
 from collections.abc import Callable
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.postgres.gateway import SUPERUSER, Session
 from ..module_utils.postgres.session import PASSWORD, options
@@ -146,16 +144,13 @@ def main() -> None:
         "databases": {**words, "default": ["postgres"]},
         "parameters": {"type": "dict", "default": {}},
     }
-    module = AnsibleModule(
-        argument_spec={
-            "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
-            "port": {"type": "int", "default": 5432},
-            "roles": {"type": "list", "elements": "dict", "default": [], "options": role},
-            "steps": {"type": "list", "elements": "dict", "default": [], "options": step},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: work(module.params, check_mode=module.check_mode))
+    arguments = {
+        "socket_directory": {"type": "path", "default": "/var/run/postgresql"},
+        "port": {"type": "int", "default": 5432},
+        "roles": {"type": "list", "elements": "dict", "default": [], "options": role},
+        "steps": {"type": "list", "elements": "dict", "default": [], "options": step},
+    }
+    run_module(arguments, lambda module: work(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

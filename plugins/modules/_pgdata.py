@@ -35,9 +35,7 @@ import shutil
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.files import FileSpec, sync
 from ..module_utils.common.runner import output_of
@@ -77,16 +75,16 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "path": {"type": "path", "required": True},
-            "initdb": {"type": "list", "elements": "str"},
-            "placeholder": {"type": "str"},
-        },
+    arguments = {
+        "path": {"type": "path", "required": True},
+        "initdb": {"type": "list", "elements": "str"},
+        "placeholder": {"type": "str"},
+    }
+    run_module(
+        arguments,
+        lambda module: work(module.params, check_mode=module.check_mode),
         required_one_of=[("initdb", "placeholder")],
-        supports_check_mode=True,
     )
-    finish(module, lambda: work(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -114,9 +114,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.drill import verdict
 from ..module_utils.drill.html import as_html
 from ..module_utils.site.takeover import Takeover
@@ -154,8 +152,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params), supports_check_mode=False)
 
 
 if __name__ == "__main__":

@@ -20,12 +20,8 @@ extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.internal
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: none
-  idempotent:
-    support: full
 options:
   servers:
     description: What the filter P(pgha.cluster.observed#filter) returned.
@@ -224,9 +220,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.stacks.registry import read_observed
 from ..module_utils.status.html import as_html
 from ..module_utils.status.json_report import as_json
@@ -256,8 +250,7 @@ ARGUMENTS: dict[str, Any] = {
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    finish(module, lambda: decide(module.params))
+    run_module(ARGUMENTS, lambda module: decide(module.params))
 
 
 if __name__ == "__main__":

@@ -73,17 +73,14 @@ newer:
   sample: [/etc/pgha/agent.json]
 """
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.common.system.systemd import SERVICE_OPTIONS, converge
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=SERVICE_OPTIONS, supports_check_mode=True)
-    finish(module, lambda: converge(run, module.params, check_mode=module.check_mode))
+    run_module(SERVICE_OPTIONS, lambda module: converge(run, module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -48,24 +48,19 @@ release:
   sample: 3f5a0c19be72
 """
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.deploy.releases import ROOT, install_code
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "path": {"type": "path", "default": str(ROOT)},
-            "programs": {"type": "dict", "default": {}},
-            # No secret, but too long for the node's log.
-            "sources": {"type": "str", "no_log": True},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, lambda: install_code(module.params, check_mode=module.check_mode))
+    arguments = {
+        "path": {"type": "path", "default": str(ROOT)},
+        "programs": {"type": "dict", "default": {}},
+        # No secret, but too long for the node's log.
+        "sources": {"type": "str", "no_log": True},
+    }
+    run_module(arguments, lambda module: install_code(module.params, check_mode=module.check_mode))
 
 
 if __name__ == "__main__":

@@ -18,8 +18,7 @@ from pathlib import Path
 from shutil import which
 from typing import Any
 
-from ..common.errors import PghaError
-from ..common.runner import Runner
+from ..common.runner import Runner, output_of
 from ..common.system.systemd import show
 from ..fencing import watchdog
 from ..migrations.resource_agent import last_synchronous_standby
@@ -44,21 +43,17 @@ def addresses(runner: Runner) -> list[str]:
     if which("ip") is None:
         return []
     argv = ["ip", "-json", "address", "show"]
-    result = runner(argv, timeout=10)
-    if result.rc != 0:
-        raise PghaError("The addresses of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
-    links = json.loads(result.stdout or "[]")
+    output = output_of(argv, "The addresses of this node cannot be read.", timeout=10, runner=runner)
+    links = json.loads(output or "[]")
     return [entry["local"] for link in links for entry in link.get("addr_info", []) if entry.get("scope") != "host"]
 
 
 def unheard(runner: Runner, port: int, own: list[str]) -> list[str]:
     """Return those of a node's addresses on which nothing listens on a port."""
     argv = ["ss", "--no-header", "--listening", "--tcp", "--numeric", f"sport = :{port}"]
-    result = runner(argv, timeout=10)
-    if result.rc != 0:
-        raise PghaError("The sockets of this node cannot be read.", ran=argv, said=result.stderr or result.stdout)
+    output = output_of(argv, "The sockets of this node cannot be read.", timeout=10, runner=runner)
     # Local address and port are the fourth column; an IPv6 one is in brackets, and may name its interface.
-    ends = [line.split()[3].rpartition(":")[0].partition("%")[0].strip("[]") for line in result.stdout.splitlines()]
+    ends = [line.split()[3].rpartition(":")[0].partition("%")[0].strip("[]") for line in output.splitlines()]
     return [address for address in own if not {address, "*", "::" if ":" in address else "0.0.0.0"} & set(ends)]
 
 

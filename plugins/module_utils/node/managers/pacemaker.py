@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 
 from ...common.errors import PghaError
-from ...common.runner import Runner
+from ...common.runner import Runner, output_of
 from ...common.wait import wait_until
 from ...ocf import operator
 from ...ocf.settings import PATH
@@ -83,9 +83,7 @@ class PacemakerManager(Manager):
         return view, situation_of(root, view, self._config, locked=locked, doubt=doubt, resuming=resuming)
 
     def _must(self, *argv: str) -> None:
-        done = self._run(argv, timeout=SETTLE_SECONDS)
-        if done.rc != 0:
-            raise PghaError(f"{argv[0]} failed.", ran=list(argv), said=done.stderr or done.stdout)
+        output_of(argv, f"{argv[0]} failed.", timeout=SETTLE_SECONDS, runner=self._run)
 
     def is_paused(self) -> bool:
         """Return whether the whole cluster is in maintenance mode."""
