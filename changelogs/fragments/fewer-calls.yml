@@ -1,7 +1,7 @@
 ---
 minor_changes:
-  - A first deploy makes about half as many remote calls, and installs the packages of a new host in one transaction. Only sbd, the packages of
-    ``pgha_service``, those from PGDG, the locales and the pgBackRest that reads another site's repository follow later.
+  - A first deploy makes about half as many remote calls, and installs the packages of a new host in one transaction. Only sbd, packages from
+    PGDG, the locales and the pgBackRest that reads another site's repository follow later. With ``pgha_service``, each role installs its own.
   - The private playbooks are in ``playbooks/private``. ``playbook_dir`` therefore differs between the plays of a run, and the inventory check
     warns about a variable that uses it. Keep ``group_vars`` and ``host_vars`` beside the inventory, and not in ``playbooks``.
 bugfixes:

@@ -13,15 +13,16 @@
     - not (__stack_drbd_unit | bool)
     - "'postgres' not in stack_drbd_discovered.disk.owner.users"
 
+# Not with pgha_service: the UID of its user depends on the order of installation, and must match that on a node of an earlier release.
 - name: Collect the packages of all roles, unless this is a deployed node
   ansible.builtin.include_role:
     name: pgha.cluster.common
     tasks_from: collect_packages
   vars:
     __common_stack_roles: >-
-      {{ ['corosync', 'pacemaker', 'fencing'] + ([] if __stack_drbd_unit | bool else ['postgresql']) + ([] if __stack_drbd_shared | bool else ['drbd'])
+      {{ ['corosync', 'pacemaker', 'fencing', 'postgresql'] + ([] if __stack_drbd_shared | bool else ['drbd'])
       if inventory_hostname in pgha_topology.database else ['vote_host'] if inventory_hostname == pgha_topology.vote else [] }}
-  when: pgha_data_plan.actions[inventory_hostname] | default('') != 'keep'
+  when: pgha_data_plan.actions[inventory_hostname] | default('') != 'keep' and not (__stack_drbd_unit | bool)
 
 - name: Prepare the host
   ansible.builtin.include_role:

@@ -58,7 +58,7 @@ def properties_of(unit: str, shown: str, names: Iterable[str]) -> dict[str, str]
 class Unit:
     """The current state of a unit. Times are seconds on the monotonic clock, or 0 for never.
 
-    :ivar loaded: systemd has loaded the unit.
+    :ivar loaded: systemd has loaded the unit, or its mask.
     :ivar outdated: the unit files have changed on disk since systemd loaded them.
     :ivar started: when it began to start; a daemon reads its files after that.
     :ivar state_changed: when its state last changed, which includes a reload.
@@ -76,7 +76,7 @@ class Unit:
         """Parse the output of ``systemctl show``."""
         properties = properties_of(unit, shown, PROPERTIES)
         return cls(
-            loaded=properties["LoadState"] == "loaded",
+            loaded=properties["LoadState"] in ("loaded", "masked"),
             active=properties["ActiveState"] in ACTIVE,
             enabled=properties["UnitFileState"] == "enabled",
             outdated=properties["NeedDaemonReload"] == "yes",

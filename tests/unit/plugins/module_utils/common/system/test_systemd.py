@@ -12,9 +12,11 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import ParseError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.systemd import (
+    PROPERTIES,
     RELOADED,
     RESTARTED,
     Unit,
+    managed_steps_of,
     newer_than,
     steps_of,
 )
@@ -128,3 +130,8 @@ def _wait_for_the_clock(directory: Path) -> None:
         probe.write_text("")
         if probe.stat().st_ctime_ns > began:
             return
+
+
+def test_a_masked_unit_counts_as_disabled() -> None:
+    shown = "".join(f"{name}=\n" for name in PROPERTIES) + "LoadState=masked\nUnitFileState=masked"
+    assert managed_steps_of(Unit.of("postgresql.service", shown), [], "restarted") == []
