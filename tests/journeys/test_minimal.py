@@ -22,7 +22,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.examples import Exam
 from ansible_collections.pgha.cluster.tests.support.servers.users import SUDO_USER, add_sudo_user
 
 EXAMPLE = Example("minimal", "jminimal", "10.150")
-MAX_REMOTE_CALLS = 85
+MAX_REMOTE_CALLS = 80
 VAULT_PASSWORD = secrets.token_hex(8)
 
 

@@ -33,7 +33,7 @@ def playbooks(tmp_path):
         def reference(self, playbook):
             last = [yaml.safe_load((PLAYBOOKS / f"{name}.yml").read_text())[-1] for name in playbook.split()]
             first = {"import_playbook": str(PLAYBOOKS / "private/_resolve.yml")}
-            (tmp_path / "play.yml").write_text(yaml.safe_dump([first, *last]))
+            (tmp_path / "play.yml").write_text(yaml.safe_dump([first, *last]).replace("../", ""))
             return str(tmp_path / "play.yml")
 
     variables = {"pgha_cluster_name": "orders", "pgha_secrets_file": str(tmp_path / "secrets.yml")}
@@ -44,7 +44,9 @@ def test_a_recovered_file_is_private_accepted_and_never_overwritten(playbooks, t
     path = tmp_path / "secrets.yml"
     playbooks.must("recover_secrets", "--check", pgha_recover_from="n1")
     assert not path.exists()
-    result = playbooks.run("recover_secrets _identity recover_secrets", "-vvv", "--diff", pgha_recover_from="n1")
+    result = playbooks.run(
+        "recover_secrets private/_identity recover_secrets", "-vvv", "--diff", pgha_recover_from="n1"
+    )
     assert "is never overwritten" in result.errors, result.output[-3000:]
     assert path.stat().st_mode & 0o777 == 0o600
     recovered = as_written(path.read_text())
@@ -53,7 +55,7 @@ def test_a_recovered_file_is_private_accepted_and_never_overwritten(playbooks, t
     with pytest.raises(FileExistsError):
         create(path, {})
     first = str(path.rename(tmp_path / "first.yml"))
-    playbooks.must("recover_secrets _identity", pgha_recover_from="n1", pgha_recover_with=first)
+    playbooks.must("recover_secrets private/_identity", pgha_recover_from="n1", pgha_recover_with=first)
     assert as_written(path.read_text())["tls_ca_key"] == recovered["tls_ca_key"]
 
 
@@ -64,4 +66,4 @@ def test_recovery_skips_no_host_by_itself(playbooks):
 @pytest.mark.parametrize("options", [("--check",), ("--tags", "untagged,secrets_configure")], ids=" ".join)
 def test_no_option_skips_the_check(playbooks, tmp_path, options):
     secrets_file(tmp_path / "secrets.yml", new_secrets())
-    assert "belongs to another cluster" in playbooks.run("_identity", *options).errors
+    assert "belongs to another cluster" in playbooks.run("private/_identity", *options).errors

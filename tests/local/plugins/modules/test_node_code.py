@@ -20,7 +20,7 @@ needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="launchers belong to r
 
 def install(root, sources, *, check_mode=False, programs=None):
     params = {"path": str(root), "sources": releases.pack(sources), "programs": programs or {}}
-    return node_code.work(params, check_mode=check_mode)
+    return node_code.install_code(params, check_mode=check_mode)
 
 
 def installed(root):

@@ -140,7 +140,7 @@ def test_an_unknown_owner_is_reported(there: Path) -> None:
         ({**FILE, "path": "y.conf"}, "path must be absolute"),
         ({**FILE, "path": "/etc//x"}, "path must be absolute"),
         ({**FILE, "path": "/etc/x/"}, "path must be absolute"),
-        ({**FILE, "state": "directory"}, "not allowed for a directory"),
+        ({**FILE, "state": "directory"}, "not allowed otherwise"),
         ({**FILE, "content": None}, "required for a file"),
         ({**FILE, "mode": "420"}, "four octal digits"),
         ({**FILE, "mode": "u+x"}, "four octal digits"),
