@@ -32,6 +32,8 @@ NAMES = ("n1", "n2")
 
 class SteppedGuard(Guard):
     def step(self):
+        # The clock of these tests jumps between two steps, which would leave every reading stale.
+        self._cib.worker.step()
         super().step()
         for worker in self.workers:
             worker.step()
