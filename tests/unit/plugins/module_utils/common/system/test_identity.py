@@ -54,7 +54,7 @@ def test_an_unknown_user_is_named():
 def test_other_threads_stay_root():
     with ThreadPoolExecutor(1) as other:
         other.submit(os.geteuid).result()
-        with acting_as("nobody"):
-            assert (os.geteuid(), os.getegid(), os.getgroups()) == (*pwd.getpwnam("nobody")[2:4], [])
+        with acting_as("daemon"):
+            assert (os.geteuid(), os.getegid(), os.getgroups()) == (*pwd.getpwnam("daemon")[2:4], [])
             assert other.submit(os.geteuid).result() == 0
     assert (os.geteuid(), os.getegid()) == (0, 0)
