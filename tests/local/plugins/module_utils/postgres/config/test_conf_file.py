@@ -149,8 +149,8 @@ def test_any_password_logs_in(server: LocalPostgres, password: str) -> None:
 def test_the_role_writes_working_passwords_and_keeps_other_entries(server: LocalPostgres, tmp_path: Path) -> None:
     others, passfile = "backup:*:*:archive:secret\n*:*:*:*:any\n", tmp_path / ".pgpass"
     passfile.write_text(others)
-    tasks = yaml.safe_load((PROJECT / "roles/postgresql/tasks/passwords.yml").read_text("utf-8"))
-    [task] = [one for one in tasks if "postgresql_password_file" in str(one.get("ansible.builtin.blockinfile"))]
+    entry = yaml.safe_load((PROJECT / "roles/postgresql/vars/main.yml").read_text("utf-8"))["__postgresql_passwords"]
+    task = {"pgha.cluster.place": {"files": [entry]}}
     passwords = {"standby": "a:b", "rewind": "a\\b "}
     variables = {
         "postgresql_password_file": str(passfile),
