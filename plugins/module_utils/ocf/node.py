@@ -214,6 +214,9 @@ class Node:
             self.monitor.request_promotion(connected=self.row is not None)
 
     def _stop_stale_primary(self) -> None:
+        if (processes := self.monitor.processes).status() in ("stopping", "") and processes.was_shut_down():
+            # After a switchover it only archives its last WAL, and can take no commit.
+            return
         LOG.error("PostgreSQL runs as a primary here, but another node holds the term: stopping it")
         if self._settings.watchdog and self.instance.lock.exists():
             overtaken.reset(self._run)

@@ -320,3 +320,17 @@ def test_a_primary_that_answers_queries_but_cannot_commit_fails_its_monitor(pair
     os.kill(pid, signal.SIGCONT)
     pair.until(lambda: not hangs.exists(), "it commits again")
     probe.worker.stop()
+
+
+def test_a_former_primary_that_only_archives_is_left_to_finish_its_shutdown(tmp_path):
+    with local_postgres("archive_mode = on", "archive_command = 'while test -e ../slow; do sleep 0.1; done'") as first:
+        pair = Pair(first, tmp_path)
+        old, slow = pair.guards["n1"]._node.monitor.processes, pair.servers["n1"].directory / "slow"
+        slow.touch()
+        pair.servers["n1"].sql("CREATE TABLE t ()", "SELECT pg_switch_wal()")
+        os.kill(old.postmaster(), signal.SIGINT)
+        wait_until(old.was_shut_down, 60, "it has written its shutdown checkpoint")
+        pair.promote("n2")
+        pair.until(lambda: pair.record("n1").config.primary == "n2", "it knows its successor")
+        assert old.postmaster()
+        slow.unlink()
