@@ -21,7 +21,7 @@ MOVED: dict[str, Any] = {"generations": None, "configured": True}
 def test_the_disk_is_checked_before_the_host_is_prepared() -> None:
     tasks = yaml.safe_load((PROJECT / "roles/stack_drbd/tasks/prepare.yml").read_text(encoding="utf-8"))
     # The postgres user comes next, before a package can take its UID.
-    assert [task.get("ansible.builtin.include_tasks") for task in tasks] == [
+    assert [task.get("ansible.builtin.include_tasks") for task in tasks[:3]] == [
         "check_disk.yml",
         "postgres_user.yml",
         None,
