@@ -71,6 +71,11 @@ def must_switch_over_from_a_node(application: Application, pooler: Server | None
         wait_until(lambda: all("; redundant" in node.ssh("pgha status").stdout for node in nodes), 120, "it resumes")
         wait_until(lambda: primary.ssh("pgha switchover --check", timeout=60).rc == 0, 120, "nothing blocks it")
         if pooler:
+            # A pool in session mode, the default, cannot be paused.
+            mode = "sed -i 's/^pool_mode = .*/pool_mode = {}/' /etc/pgha-pgbouncer/pgbouncer.ini"
+            mode += " && systemctl reload pgha-pgbouncer"
+            pooler.must(mode.format("transaction"))
+            stack.callback(pooler.must, mode.format("session"))
             pooled, entry = cluster.traffic("pgbouncer"), (pooler.address, PORTS["pgbouncer"])
             pooled.place = Endpoints({}, "", "", "", cluster.password, entry=entry, database=SHOP, user=SHOP)
             pooled.answer_seconds = 100.0

@@ -21,6 +21,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     copy,
     divergence,
     follower,
+    protocol,
     received,
 )
 from ansible_collections.pgha.cluster.tests.support.local.sites import INSERT, local_sites
@@ -73,7 +74,9 @@ def test_the_old_site_can_be_kept(commits):
     with diverged(commits) as (a, b):
         with pytest.raises(PghaError, match="cannot be promoted"):
             a.promotion().run([])
-        a.promotion().run([KEEP_THIS_SITE])
+        promotion = a.promotion()
+        wait_until(lambda: not protocol.incomplete(promotion.survey.answers(), "b"), 30, "b has announced itself")
+        promotion.run([KEEP_THIS_SITE])
         a.server.sql("SELECT pg_switch_wal()", INSERT, INSERT)
         wait_until(lambda: re.search(r"only b has \d commits", b.view["diverged"]), 30, "b waits")
         b.must_have(10)
