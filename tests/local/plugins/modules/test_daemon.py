@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.pgha.cluster.tests.support.fakes.programs import FakePrograms
-from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
+from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module, start_module
 from ansible_collections.pgha.cluster.tests.support.servers.lab import must_stay, wait_until
 
 
@@ -120,6 +120,7 @@ def test_place_stops_a_unit_and_loads_nothing_that_is_left_out(systemd: Systemd)
 def test_place_only_warns_about_a_service_that_has_a_warning(systemd: Systemd) -> None:
     systemd.runs(active="failed", start="failed")
     assert run_module("place", {"services": [{"name": "a.socket"}]})["failed"]
-    result = run_module("place", {"services": [{"name": "a.socket", "warning": "Choose another port."}]})
+    # In a fork of a process that has loaded the controller, Ansible prints warnings and does not return them.
+    result = start_module("place", {"services": [{"name": "a.socket", "warning": "Choose another port."}]})
     assert not result.get("failed")
     assert "Choose another port." in str(result["warnings"])
