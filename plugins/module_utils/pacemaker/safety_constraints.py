@@ -11,9 +11,21 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 from collections.abc import Collection
 from dataclasses import dataclass
+from typing import Protocol
 
 PRIMARY_VIPS = ("write", "replication")
 """The kinds of VIP that move with the primary."""
+
+
+class Constraint(Protocol):
+    """One constraint. As a string, it is in crmsh syntax."""
+
+    @property
+    def name(self) -> str:
+        """Its id in the CIB."""
+
+    def is_intact(self, element: ET.Element) -> bool:
+        """Return whether the constraint in the CIB still has the effect of this one."""
 
 
 @dataclass(frozen=True)
@@ -81,10 +93,6 @@ class Order:
     def is_intact(self, element: ET.Element) -> bool:
         """Return whether the constraint in the CIB is still mandatory."""
         return element.get("kind", "Mandatory") == "Mandatory"
-
-
-Constraint = Ban | Colocation | Order
-"""Its ``name`` is its ID in the CIB. As a string, it is in crmsh syntax."""
 
 
 def for_streaming(vips: Collection[str]) -> list[Constraint]:
