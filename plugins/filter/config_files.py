@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
@@ -14,7 +14,9 @@ from ansible.errors import AnsibleFilterError
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.text.endpoint import endpoint
 from ..module_utils.corosync.render import sections
+from ..module_utils.postgres import session
 from ..module_utils.postgres.config import conf_file, hba_file
+from ..module_utils.postgres.config.sizing import CONNECTIONS, cluster_settings
 
 
 def hba_entries(written: Any) -> dict[str, list[str]]:
@@ -37,6 +39,25 @@ def _as_filter(serialise: Callable[..., Any]) -> Callable[..., Any]:
     return run
 
 
+def session_options(version: str | int, superuser: bool = True, password: bool = False) -> str:
+    """Return the value of PGOPTIONS for this major version, or for every supported one if the version is empty."""
+    settings = session.pinned(int(version or 0), superuser=superuser)
+    return session.options(settings | (session.PASSWORD if password else {}))
+
+
+def sized_settings(
+    nodes: Sequence[Mapping[str, Any]],
+    when: str,
+    new: bool,
+    memory: str = "",
+    settings: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
+    """Return the sized settings of a cluster."""
+    wanted = str((settings or {}).get("max_connections", ""))
+    connections = int(wanted) if wanted.isdecimal() and int(wanted) else CONNECTIONS
+    return cluster_settings(nodes, when, new=new, memory=memory, connections=connections)
+
+
 class FilterModule:
     """The filters of this file."""
 
@@ -49,4 +70,6 @@ class FilterModule:
             "hba_name": _as_filter(hba_file.token),
             "pgpass": _as_filter(conf_file.render_pgpass),
             "postgresql_conf": _as_filter(conf_file.render_settings),
+            "session_options": session_options,
+            "sized_settings": sized_settings,
         }

@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ..module_utils.common.text.status_query import query
+from ..module_utils.inventory.backup.layout import backup_layout
 from ..module_utils.inventory.topology import discovered_of, known_ids, observed_of, servers_of, topology
 from ..module_utils.inventory.variables import canonical, canonical_server
 from ..plugin_utils.filter_errors import filter_errors
@@ -107,6 +109,12 @@ def how_to_call(
     return " ".join(word for word in (_shorter(program, start), inventories, options.strip(), prefix) if word)
 
 
+def status_query(report: Mapping[str, Any], expression: str) -> str:
+    """Return what a JMESPath expression selects from the status JSON."""
+    with filter_errors():
+        return query(report, expression)
+
+
 class FilterModule:
     """The filters of this file."""
 
@@ -122,4 +130,6 @@ class FilterModule:
             "since": since,
             "_probed": probed,
             "how_to_call": how_to_call,
+            "backup_layout": backup_layout,
+            "status_query": status_query,
         }

@@ -10,9 +10,12 @@ from dataclasses import asdict
 from typing import Any
 
 from ..module_utils.common.text import spellings
+from ..module_utils.inventory.service.nfs_exports import primitives
 from ..module_utils.node.config import EXPORTER_PORTS
 from ..module_utils.pacemaker.safety_constraints import for_drbd, for_streaming
 from ..module_utils.stacks.registry import stack_named
+from ..module_utils.vrrp import plan
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def capabilities(stack: str) -> dict[str, bool | str]:
@@ -41,6 +44,20 @@ def safety_constraints(replication: str, mode: str = "sync", vips: Collection[st
     return "\n".join(map(str, for_drbd() if replication == "drbd" else for_streaming(vips)))
 
 
+def vrrp_instances(
+    name: str, servers: Sequence[str], addresses: Mapping[str, str], virtual: Mapping[str, Any], first: int
+) -> list[dict[str, Any]]:
+    """Return the VRRP instances that a node runs."""
+    with filter_errors():
+        return plan.instances(name, servers, addresses, virtual, int(first))
+
+
+def interface_of(facts: Mapping[str, Any], address: str) -> str:
+    """Return the interface of a host that has an address."""
+    with filter_errors():
+        return plan.interface_of(facts, address)
+
+
 class FilterModule:
     """The filters of this file."""
 
@@ -51,4 +68,7 @@ class FilterModule:
             "exporter_port": exporter_port,
             "health_sources": health_sources,
             "safety_constraints": safety_constraints,
+            "export_primitives": primitives,
+            "vrrp_instances": vrrp_instances,
+            "interface_of": interface_of,
         }

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.query import status_query
+from ansible_collections.pgha.cluster.plugins.filter.inventory import status_query
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text.status_query import query
 
 REPORT = {"primary": "n1", "redundant": True, "problems": [], "servers": [{"name": "n1"}, {"name": "n2"}], "lag": None}

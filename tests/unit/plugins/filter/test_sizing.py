@@ -2,7 +2,7 @@
 """The sized settings."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.sizing import sized_settings
+from ansible_collections.pgha.cluster.plugins.filter.config_files import sized_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.conf_file import render_settings
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config.sizing import GB, parse
 

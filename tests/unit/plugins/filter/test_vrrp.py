@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.pgha.cluster.plugins.filter.vrrp import FilterModule
+from ansible_collections.pgha.cluster.plugins.filter.stacks import FilterModule
 
 FILTERS = FilterModule().filters()
 VIRTUAL = {kind: {"address": f"10.0.0.10{number}", "prefix": 24} for number, kind in enumerate(("write", "read"))}

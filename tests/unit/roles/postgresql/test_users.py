@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.pgha.cluster.plugins.filter.postgres_session import session_options
+from ansible_collections.pgha.cluster.plugins.filter.config_files import session_options
 from ansible_collections.pgha.cluster.tests.meta import house
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 

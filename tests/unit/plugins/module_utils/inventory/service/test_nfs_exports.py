@@ -2,7 +2,7 @@
 """The exports of an NFS server, from the inventory's spelling to the resources."""
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.filter.nfs import FilterModule
+from ansible_collections.pgha.cluster.plugins.filter.stacks import FilterModule
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.nfs_exports import primitives
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.service.rules import service
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables import canonical
