@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from ..module_utils.common.files import file_lock
+
 DOCUMENTATION = r"""
 module: pg_upgrade
 short_description: Run one step of a major upgrade on a node
@@ -78,7 +80,6 @@ lines:
   elements: str
 """
 
-import fcntl
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -158,8 +159,7 @@ def step(node: steps.Node, params: dict[str, Any], paused: Callable[[], bool] = 
 
 def work(params: dict[str, Any], warn: Callable[[str], None], *, check_mode: bool) -> dict[str, Any]:
     """Run one step. That of an interrupted run may still be in progress, and ends first."""
-    with LOCK.open("a", encoding="utf-8") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with file_lock(LOCK):
         if params["state"] == "inspected":
             return {"changed": False, "node": inspect(params["new"])}
         if check_mode:

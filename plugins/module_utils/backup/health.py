@@ -9,19 +9,17 @@ Readers never contact the repository, which may hang. This module util is privat
 from __future__ import annotations
 
 import contextlib
-import fcntl
-import json
 import shutil
 import time
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
-from ..common.files import write_atomically
+from ..common.files import file_lock, write_atomically
 from ..model.backups import BackupState
 from ..postgres import pgdata
 from ..postgres.local.processes import Processes
-from ..postgres.rebuild.clone import write_json
+from ..runtime.records import stored, write_json
 from . import job_state
 from .archive_repair import repair
 from .config import BackupConfig
@@ -34,14 +32,6 @@ QUEUE_STEP, FIRST_QUEUE_BYTES = 64 * 2**20, 4 * 2**30
 RESTORE_JOURNAL = "restore.json"
 RECOVERED = "recovered"
 """The phase of a restore that has not touched the live cluster yet."""
-
-
-def stored(path: Path) -> dict[str, Any]:
-    """Return the content of a state file; empty if there is none."""
-    try:
-        return dict(json.loads(path.read_text(encoding="utf-8")))
-    except (FileNotFoundError, NotADirectoryError, ValueError):
-        return {}
 
 
 def is_primary(data: Path) -> bool:
@@ -88,8 +78,7 @@ def check(config: BackupConfig, tool: PgBackRest) -> list[str]:
     """Query the repository, on a primary fill gaps in the archive, and record the result."""
     path = config.state_file(REPOSITORY)
     limit_queue(config)
-    with config.state_file("check.lock").open("a", encoding="utf-8") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with file_lock(config.state_file("check.lock")):
         try:
             found = _query(config, tool) | {"error": ""}
         except PghaError as error:

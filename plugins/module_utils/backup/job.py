@@ -17,10 +17,9 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Runner
 from ..common.wait import wait_until
-from ..postgres.rebuild.clone import write_json
 from ..runtime.detached import FRESH_SECONDS
+from ..runtime.records import stored, write_json
 from .config import BackupConfig
-from .health import stored
 
 PROGRAM = "/usr/local/sbin/pgha-backup"
 REPORT = "job.json"

@@ -17,8 +17,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..common.errors import PghaError
-from ..postgres.rebuild.clone import write_json
+from ..common.errors import PghaError, one_line
+from ..runtime.records import write_json
 from .config import BackupConfig
 from .pgbackrest import LOCKED, PgBackRest, Progress, brief
 
@@ -52,10 +52,8 @@ def recording(config: BackupConfig, progress: Progress) -> Iterator[Progress]:
         yield advance
     except (PghaError, OSError) as error:
         # A scheduled backup that finds a long one still running is no failure.
-        if getattr(error, "code", 0) != LOCKED or "Resource temporarily unavailable" not in (
-            getattr(error, "said", "") or ""
-        ):
-            write(error=brief(error) if isinstance(error, PghaError) else str(error))
+        if getattr(error, "code", 0) != LOCKED or "Resource temporarily unavailable" not in one_line(error):
+            write(error=brief(error))
         raise
     write()
 

@@ -18,7 +18,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-from ..common.errors import PghaError
+from ..common.errors import PghaError, one_line
 from ..common.runner import Runner, run
 from ..postgres import parse
 from ..postgres.disk_space import spare_bytes
@@ -56,9 +56,9 @@ def _failure(argv: list[str], code: int, said: str) -> PgBackRestError:
     return error
 
 
-def brief(error: PghaError) -> str:
+def brief(error: BaseException) -> str:
     """Return an error as one short line, for the status and alerts."""
-    return " ".join(f"{error.message} {error.said or ''}".split())[:400]
+    return one_line(error, 400)
 
 
 @contextlib.contextmanager

@@ -28,12 +28,13 @@ from ..postgres import pgdata
 from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import SUPERUSER, Session
-from ..postgres.rebuild.clone import locked, seal, utc_stamp, write_json
+from ..postgres.rebuild.clone import locked, seal, utc_stamp
 from ..postgres.rebuild.pgdata_swap import put_in_place
+from ..runtime.records import stored, write_json
 from . import restore_points
 from .catalog import BackupSet
 from .config import BackupConfig
-from .health import RECOVERED, RESTORE_JOURNAL, check, is_primary, stored
+from .health import RECOVERED, RESTORE_JOURNAL, check, is_primary
 from .pgbackrest import Archive, PgBackRest, Progress, brief
 from .restore_plan import RestorePlan, new_history, plan
 from .scratch import NotReachedError, Scratch

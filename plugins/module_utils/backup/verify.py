@@ -9,7 +9,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import re
 import shutil
 import time
@@ -17,12 +16,13 @@ from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
+from ..common.files import file_lock
 from ..common.runner import run
 from ..postgres import pgdata
 from ..postgres.config import private_instance
 from ..postgres.contents import verification
 from ..postgres.gateway import SUPERUSER, Session
-from ..postgres.rebuild.clone import write_json
+from ..runtime.records import stored, write_json
 from . import health
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress, brief
@@ -89,15 +89,14 @@ def verify(config: BackupConfig, tool: PgBackRest, progress: Progress) -> list[s
     """Verify, record the result, and remove the copy."""
     began, path = time.time(), config.state_file(health.VERIFIED)
     place = Path(config.verify_directory or config.data.parent, pgdata.beside(config.data, "verify").name)
-    with config.state_file("verify.lock").open("a", encoding="utf-8") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with file_lock(config.state_file("verify.lock")):
         try:
             with contextlib.suppress(FileNotFoundError):
                 shutil.rmtree(place)
             label = _verify(config, tool, place, progress)
         except (PghaError, OSError) as error:
             said = brief(error) if isinstance(error, PghaError) else str(error)
-            write_json(path, health.stored(path) | {"attempted": time.time(), "error": said})
+            write_json(path, stored(path) | {"attempted": time.time(), "error": said})
             raise
         finally:
             shutil.rmtree(place, ignore_errors=True)

@@ -63,6 +63,11 @@ class PghaError(Exception):
         }
 
 
+def one_line(error: BaseException, limit: int | None = None) -> str:
+    """Return any error, with the output of its command, for a log, the status or an alert."""
+    return " ".join(f"{error} {getattr(error, 'said', None) or ''}".split())[:limit]
+
+
 class ParseError(PghaError):
     """A tool's output or an operator's input could not be parsed.
 

@@ -11,13 +11,15 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import grp
 import os
 import pwd
 import re
 import stat
 import tempfile
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -174,6 +176,17 @@ def edit(path: Path, change: Callable[[str], str]) -> None:
     if (changed := change(text)) != text:
         owner = (seen.st_uid, seen.st_gid) if os.geteuid() == 0 else None
         write_atomically(path, changed, stat.S_IMODE(seen.st_mode), owner)
+
+
+@contextlib.contextmanager
+def file_lock(path: Path, *, wait: bool = True) -> Iterator[None]:
+    """Hold an exclusive lock. A new file has mode 0600, because any process that can open it can lock it.
+
+    :raises BlockingIOError: another process has the lock, and ``wait`` is false.
+    """
+    with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
+        fcntl.flock(file, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
+        yield
 
 
 def sync(path: Path) -> None:

@@ -9,7 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import fields
 from pathlib import Path
 from typing import Any, TypeVar
@@ -24,9 +24,14 @@ def known_fields(kind: Any, data: Mapping[str, Any]) -> dict[str, Any]:
     return {field.name: data[field.name] for field in fields(kind) if field.name in data}
 
 
-def load_settings(kind: type[T], path: Path) -> T:
+def read_settings(path: Path, build: Callable[[Any], T], next_step: str = "run the deploy playbook") -> T:
     """Read a file of settings."""
     try:
-        return kind(**known_fields(kind, json.loads(path.read_text(encoding="utf-8"))))
-    except (OSError, ValueError, TypeError) as error:
-        raise PghaError(f"{path} cannot be read: {error}.", next_step="run the deploy playbook") from error
+        return build(json.loads(path.read_text(encoding="utf-8")))
+    except (OSError, ValueError, TypeError, KeyError) as error:
+        raise PghaError(f"{path} cannot be read: {error}.", next_step=next_step) from error
+
+
+def load_settings(kind: type[T], path: Path) -> T:
+    """Read one into a flat dataclass."""
+    return read_settings(path, lambda data: kind(**known_fields(kind, data)))

@@ -13,7 +13,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import base64
-import fcntl
 import os
 import shutil
 import tempfile
@@ -21,6 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..common.files import file_lock
 from ..common.runner import Completed, Runner, output_of
 
 # The names that corosync-qnetd and corosync-qdevice look for.
@@ -137,9 +137,7 @@ class NssDatabase:
 
     def sign(self, request: str, cluster: str) -> str:
         """Sign a request on the witness. Serialized, because the tool keeps its serial number in a file."""
-        lock_file = self._directory / ".pgha-lock"
-        with lock_file.open("w", encoding="ascii") as lock, tempfile.NamedTemporaryFile() as file:
-            fcntl.flock(lock, fcntl.LOCK_EX)
+        with file_lock(self._directory / ".pgha-lock"), tempfile.NamedTemporaryFile() as file:
             file.write(base64.b64decode(request))
             file.flush()
             argv = ["corosync-qnetd-certutil", "-s", "-c", file.name, "-n", cluster]

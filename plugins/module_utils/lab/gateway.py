@@ -9,17 +9,16 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import ipaddress
 import json
 import os
 import shutil
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from ..common.errors import ParseError
-from ..common.files import write_atomically
+from ..common.files import file_lock, write_atomically
 from ..common.runner import Runner, output_of
 from . import parse
 from .model import Lab, lab_of
@@ -39,12 +38,9 @@ class Claims:
     def __init__(self, root: Path) -> None:
         self.root = root
 
-    @contextlib.contextmanager
-    def lock(self) -> Iterator[None]:
+    def lock(self) -> contextlib.AbstractContextManager[None]:
         """Serialise claims, so that two labs created concurrently cannot take the same subnet."""
-        with (LOCKS / "pgha-lab-claims.lock").open("a", encoding="utf-8") as file:
-            fcntl.flock(file, fcntl.LOCK_EX)
-            yield
+        return file_lock(LOCKS / "pgha-lab-claims.lock")
 
     def all(self) -> list[Lab]:
         """Return every lab that has claimed a name and subnets."""

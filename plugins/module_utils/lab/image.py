@@ -9,13 +9,13 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import hashlib
 import tempfile
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..common.files import file_lock
 from ..common.runner import Runner
 from .gateway import LOCKS
 
@@ -68,12 +68,9 @@ def build_argv(release: str, packages: Sequence[str], files: Path, target: Path)
     ]
 
 
-@contextlib.contextmanager
-def build_lock() -> Iterator[None]:
+def build_lock() -> contextlib.AbstractContextManager[None]:
     """Serialise builds, so that a second run finds the image already built."""
-    with (LOCKS / "pgha-lab-image.lock").open("a", encoding="utf-8") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
-        yield
+    return file_lock(LOCKS / "pgha-lab-image.lock")
 
 
 class Images:

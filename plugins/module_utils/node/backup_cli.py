@@ -21,7 +21,7 @@ from ..backup.pgbackrest import SETTLE_SECONDS, PgBackRest, Progress
 from ..backup.target import Target
 from ..common.errors import PghaError
 from ..common.system import users
-from ..postgres.rebuild.clone import write_json
+from ..runtime.records import write_json
 from .state import snapshot
 
 REPORT_SECONDS = 1.0

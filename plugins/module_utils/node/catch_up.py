@@ -153,6 +153,6 @@ def main(_arguments: Sequence[str]) -> int:
         if archive and primary not in ("", config.name) and (count := of_node(config, primary, archive).run()):
             LOG.warning("fetched %d WAL segments", count)
     except (PghaError, OSError) as error:
-        LOG.error("%s", brief(error) if isinstance(error, PghaError) else error)
+        LOG.error("%s", brief(error))
         return 1
     return 0

@@ -15,7 +15,6 @@ import errno
 import functools
 import ipaddress
 import logging
-import selectors
 import socket
 import time
 from collections import Counter
@@ -24,6 +23,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path
 
+from ..runtime.loop import Loop
 from ..runtime.sd_notify import keep_alive
 from .config import load
 from .monitoring.endpoints import Response, refusal, respond
@@ -81,9 +81,9 @@ class HealthServer:
         # Each HAProxy repeats the same few requests ten times a second.
         self._response = functools.lru_cache(maxsize=16)(self._render)
         self._admits = functools.lru_cache(maxsize=256)(self._is_allowed)
-        self._selector = selectors.DefaultSelector()
+        self._loop = Loop()
         listener.setblocking(False)
-        self._selector.register(listener, selectors.EVENT_READ, listener)
+        self._loop.watch(listener.fileno(), self._accept)
 
     def _is_allowed(self, text: str) -> bool:
         address = ipaddress.ip_address(text.partition("%")[0])
@@ -104,11 +104,11 @@ class HealthServer:
             self._drop(next(one for one, client in self._clients.items() if client.address == worst))
         opened.setblocking(False)
         self._clients[opened] = Client(address, self._clock() + REQUEST_SECONDS)
-        self._selector.register(opened, selectors.EVENT_READ, opened)
+        self._loop.watch(opened.fileno(), lambda: self._receive(opened))
 
     def _drop(self, opened: socket.socket) -> None:
         del self._clients[opened]
-        self._selector.unregister(opened)
+        self._loop.forget(opened.fileno())
         opened.close()
 
     def _answer(self, request: bytes) -> bytes:
@@ -141,12 +141,7 @@ class HealthServer:
     def step(self) -> None:
         """Wait for the next event or deadline, and handle it."""
         oldest = next(iter(self._clients.values()), None)
-        wait = IDLE_SECONDS if oldest is None else max(oldest.deadline - self._clock(), 0)
-        for key, _events in self._selector.select(wait):
-            if key.data is self._listener:
-                self._accept()
-            elif key.data in self._clients:
-                self._receive(key.data)
+        self._loop.sleep(IDLE_SECONDS if oldest is None else oldest.deadline - self._clock())
         now = self._clock()
         for late in [one for one, client in self._clients.items() if client.deadline <= now]:
             self._drop(late)

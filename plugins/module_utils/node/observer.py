@@ -17,12 +17,11 @@ import logging
 import math
 import time
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Protocol
 
-from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from ..common.settings_file import known_fields
 from ..common.unknown import Unknown
@@ -31,7 +30,7 @@ from ..model.site import SiteView
 from ..postgres.gateway import Session
 from ..runtime import records
 from ..runtime.inotify import DirectoryWatch
-from ..runtime.loop import Loop, Worker
+from ..runtime.loop import ErrorLog, Loop, Worker
 from ..runtime.sd_notify import keep_alive
 from . import alerts, failover_slots, promotion_slots
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
@@ -130,7 +129,7 @@ class Observer:
         self._view, self._situation, self._seen = ManagerView(), plan.Situation(), ServiceView()
         self._changed_at = self._reshaped_at = self._stepped_at = self._resumed_at = clock()
         self._launched_at = -math.inf
-        self._errors: dict[str, str] = {}
+        self._logged = ErrorLog(LOG)
         self._was_primary = False
         self._state: Snapshot | None = None
         self._backup: BackupState | None = None
@@ -153,17 +152,6 @@ class Observer:
             "alerts": Worker("alerts", self._send),
             "records": Worker("records", self._store),
         }
-
-    @contextlib.contextmanager
-    def _logged(self, what: str) -> Iterator[None]:
-        """Go on after an error, and log it once, until it changes or ends."""
-        text = ""
-        try:
-            yield
-        except (PghaError, OSError) as error:
-            if (text := f"{error} {getattr(error, 'said', None) or ''}".strip()) != self._errors.get(what):
-                LOG.warning("%s: %s", what, text)
-        self._errors[what] = text
 
     @property
     def _unsettled(self) -> bool:

@@ -9,13 +9,13 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import json
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import asdict
 from pathlib import Path
 
+from ..common.files import file_lock
 from ..common.unknown import Unknown
 from ..postgres.shutdown import text_of
 from ..runtime import records
@@ -50,13 +50,10 @@ class Store:
         for directory in (self._run, self._record.parent):
             directory.mkdir(mode=0o700, exist_ok=True)
 
-    @contextlib.contextmanager
-    def locked(self) -> Iterator[None]:
+    def locked(self) -> contextlib.AbstractContextManager[None]:
         """Exclude the other writers of the record, the token and PostgreSQL's files."""
         self.prepare()
-        with (self._run / "lock").open("a", encoding="ascii") as file:
-            fcntl.flock(file, fcntl.LOCK_EX)
-            yield
+        return file_lock(self._run / "lock")
 
     def read(self) -> Record | Unknown:
         """Read the record."""

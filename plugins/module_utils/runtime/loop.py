@@ -17,10 +17,11 @@ import select
 import threading
 import time
 import weakref
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn, TypeVar
 
+from ..common.errors import PghaError, one_line
 from .sd_notify import keep_alive
 
 T = TypeVar("T")
@@ -92,6 +93,27 @@ def run_workers(workers: Iterable[Worker]) -> NoReturn:
     while True:
         keep_alive()
         time.sleep(ALIVE_SECONDS)
+
+
+class ErrorLog:
+    """Lets a service go on after an error, and logs that once, until it changes or ends.
+
+    :ivar current: the last error of each job; empty after a success.
+    """
+
+    def __init__(self, log: logging.Logger) -> None:
+        self._log, self.current = log, dict[str, str]()
+
+    @contextlib.contextmanager
+    def __call__(self, job: str) -> Iterator[None]:
+        """Run a job."""
+        text = ""
+        try:
+            yield
+        except (PghaError, OSError) as error:
+            if (text := one_line(error)) != self.current.get(job):
+                self._log.warning("%s: %s", job, text)
+        self.current[job] = text
 
 
 class _Source(NamedTuple):

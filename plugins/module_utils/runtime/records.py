@@ -15,7 +15,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any, TypeVar
 
-from ..common.files import sync
+from ..common.files import sync, write_atomically
 from ..common.unknown import Unknown
 
 T = TypeVar("T")
@@ -63,6 +63,19 @@ def write(path: Path, text: str, mode: int = 0o640, copy: Path | None = None) ->
     sync(path.parent)
     if copy:
         write_copy(copy, text, mode)
+
+
+def write_json(path: Path, content: Mapping[str, Any]) -> None:
+    """Store the journal or the result of a job. Several processes may write it."""
+    write_atomically(path, json.dumps(content, indent=2, sort_keys=True) + "\n", 0o644)
+
+
+def stored(path: Path) -> dict[str, Any]:
+    """Return what :func:`write_json` has stored; empty if there is nothing."""
+    try:
+        return dict(json.loads(path.read_text(encoding="utf-8")))
+    except (FileNotFoundError, NotADirectoryError, ValueError):
+        return {}
 
 
 def write_copy(copy: Path, text: str, mode: int) -> None:

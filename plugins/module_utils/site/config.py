@@ -9,15 +9,13 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import fcntl
-import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..common.errors import PghaError
-from ..common.settings_file import known_fields
+from ..common.files import file_lock
+from ..common.settings_file import known_fields, read_settings
 from ..model.site import site_slot
 from ..node.config import NodeConfig
 from ..postgres.gateway import SUPERUSER
@@ -129,12 +127,9 @@ class SiteConfig:
         """Write the state file, under :meth:`locked`."""
         site_state.write(state, Path(self.state_directory))
 
-    @contextlib.contextmanager
-    def exclusive(self) -> Iterator[None]:
+    def exclusive(self) -> contextlib.AbstractContextManager[None]:
         """Meanwhile no other process changes the state, or starts or stops the standby."""
-        with self.file("lock").open("a", encoding="utf-8") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
-            yield
+        return file_lock(self.file("lock"))
 
     @contextlib.contextmanager
     def locked(self) -> Iterator[SiteState]:
@@ -145,10 +140,8 @@ class SiteConfig:
 
 def load(path: Path = PATH) -> SiteConfig:
     """Read the settings. Unknown keys are ignored, because a newer release may have written them."""
-    try:
-        data = json.loads(path.read_text(encoding="utf-8"))
+
+    def build(data: dict[str, Any]) -> SiteConfig:
         return SiteConfig(**{**known_fields(SiteConfig, data), "peer": Peer(**known_fields(Peer, data["peer"]))})
-    except (OSError, ValueError, TypeError, KeyError) as error:
-        raise PghaError(
-            f"{path} cannot be read: {error}.", next_step="set pgha_standby_of, and run the deploy playbook"
-        ) from error
+
+    return read_settings(path, build, "set pgha_standby_of, and run the deploy playbook")

@@ -31,8 +31,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ...common.errors import PghaError
+from ...common.errors import PghaError, one_line
 from ...common.runner import Runner, run
+from ...common.settings_file import read_settings
 from ...common.system.users import OWNER, become
 from ...fencing import gateway as fencing
 from ...fencing.check import addressed
@@ -247,18 +248,11 @@ def _power(device: FenceDevice, runner: Runner, seconds: float) -> str:
     return ""
 
 
-def _read(path: Path) -> Any:
-    try:
-        return json.loads(path.read_text(encoding="utf-8"))
-    except (OSError, ValueError) as error:
-        raise PghaError(f"{path} cannot be read: {error}.", next_step="run the deploy playbook") from error
-
-
 def run_verb(arguments: Sequence[str]) -> str:
     """Run a verb, and return its output."""
-    config = _read(CONFIG)
+    config: dict[str, Any] = read_settings(CONFIG, dict)
     if len(arguments) == 2 and arguments[0] == "fence" and arguments[1] in ("off", "on", "status", "ask"):
-        levels = levels_of(_read(DEVICES), str(config["peer"]))
+        levels = levels_of(read_settings(DEVICES, list), str(config["peer"]))
         if arguments[1] == "status":
             verify_off(levels)
         elif arguments[1] == "ask":
@@ -287,7 +281,6 @@ def main() -> int:
     try:
         sys.stdout.write(run_verb(sys.argv[1:]) + "\n")
     except (PghaError, OSError) as failed:
-        message = getattr(failed, "said", None)
-        sys.stderr.write(f"{failed} {message or ''}".strip() + "\n")
+        sys.stderr.write(one_line(failed) + "\n")
         return 1
     return 0

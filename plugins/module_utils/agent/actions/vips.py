@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
+from ...common.errors import one_line
 from ...common.system.vips import InterfaceVips
 from ...runtime import records
 from ...runtime.loop import Worker
@@ -126,7 +127,7 @@ class VipManager:
                 addresses.announce_again()
         except Exception as failed:
             # Any error, such as a failed fork, may be temporary, and the next attempt may succeed.
-            message = f"{failed} {getattr(failed, 'said', None) or ''}".strip()
+            message = one_line(failed)
         if message and message != self._last_logged:
             self._log(message)
         self._last_logged = message

@@ -20,7 +20,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ...common.errors import PghaError
+from ...common.errors import PghaError, one_line
 from ...etcd.gateway import Gateway, Value
 from ...runtime.loop import Worker
 from ...runtime.records import read_object, typed_like, write
@@ -122,7 +122,7 @@ class EtcdClient:
                     return Reply(request, Outcome.UNKNOWN)
                 self._wrote_at = now
         except (PghaError, KeyError, ValueError) as error:
-            self._problem = f"{error} {getattr(error, 'said', None) or ''}".strip()
+            self._problem = one_line(error)
             return Reply(request, Outcome.UNKNOWN)
         self._seen = arbitration.after_reply(reply, revision, self._seen)
         distrusted = reply.outcome is Outcome.DISTRUSTED

@@ -9,14 +9,12 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import json
-import os
 import time
-from collections.abc import Iterator
 from dataclasses import asdict
 from pathlib import Path
 
+from ...common.files import file_lock
 from ...common.unknown import Unknown
 from ...runtime import records
 from ..config import STATE_DIRECTORY
@@ -40,19 +38,9 @@ class LedgerFile:
         """Replace the ledger durably."""
         records.write(self._path, json.dumps(asdict(Ledger(attempts, outcome, message, time.time()))), 0o644)
 
-    @contextlib.contextmanager
-    def locked(self, *, wait: bool = True) -> Iterator[None]:
-        """Hold the lock.
-
-        :raises BlockingIOError: another process has it, and ``wait`` is false.
-        """
-        # Mode 0600, because any process that can open the file can lock it.
-        descriptor = os.open(self._lock, os.O_RDWR | os.O_CREAT, 0o600)
-        try:
-            fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
-            yield
-        finally:
-            os.close(descriptor)
+    def locked(self, *, wait: bool = True) -> contextlib.AbstractContextManager[None]:
+        """Hold the lock."""
+        return file_lock(self._lock, wait=wait)
 
     def is_locked(self) -> bool:
         """Return whether a run is in progress."""

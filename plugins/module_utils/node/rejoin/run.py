@@ -14,7 +14,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
 from typing import Any
 
-from ...common.errors import PghaError
+from ...common.errors import PghaError, one_line
 from ...common.system.users import as_owner
 from ...common.unknown import Unknown
 from ..config import NodeConfig, load
@@ -55,7 +55,7 @@ def attempt(
         except data.NeedsOperatorError as error:
             ledger.write(attempts, plan.WAITING, error.message)
         except (PghaError, OSError, BrokenExecutor) as error:
-            message = " ".join(f"{error} {getattr(error, 'said', None) or ''}".split())
+            message = one_line(error)
             LOG.error("%s", message)
             ledger.write(attempts, plan.FAILED, message)
             return False

@@ -15,8 +15,8 @@ import json
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
+from ...runtime.records import write_json
 from ..pgdata import beside
-from ..rebuild.clone import write_json
 
 
 @dataclass(frozen=True)

@@ -20,7 +20,6 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-import json
 import os
 import re
 import shutil
@@ -32,8 +31,9 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ...common.errors import PghaError
-from ...common.files import sync, write_atomically
+from ...common.files import sync
 from ...common.runner import Runner, output_of, run
+from ...runtime.records import write_json
 from .. import parse
 from ..pgdata import backup, beside, record
 from ..session import copy_options
@@ -259,11 +259,6 @@ def remove_leftovers(data_directory: Path, tablespaces: Mapping[str, str], stamp
     for directory in left - {*links(data_directory).values(), (data_directory / "pg_wal").resolve()}:
         if directory.exists():
             shutil.rmtree(directory)
-
-
-def write_json(path: Path, content: Mapping[str, Any]) -> None:
-    """Replace a journal file atomically."""
-    write_atomically(path, json.dumps(content, indent=2, sort_keys=True) + "\n", 0o644)
 
 
 def utc_stamp() -> str:

@@ -21,9 +21,10 @@ from typing import Any
 
 from ...common.errors import PghaError
 from ...common.files import sync
+from ...runtime.records import write_json
 from ..pgdata import beside, in_service, in_use, is_placeholder, record
 from ..wal import wal_directory
-from .clone import TABLESPACE_COPY, links, write_json
+from .clone import TABLESPACE_COPY, links
 
 KEPT = "pgsql_tmp.pgha-kept"
 """Holds the files of a moved-aside tablespace. This prefix is the only way to keep pg_rewind from copying them."""

@@ -31,6 +31,7 @@ from typing import Any, TextIO
 from ...common.errors import PghaError
 from ...common.files import sync
 from ...common.runner import Completed, Runner, run
+from ...runtime.records import write_json
 from .. import gateway, parse, pgdata
 from ..config.start_guard import permitted
 from ..model import Control, History, Lsn, Position, State
@@ -39,7 +40,7 @@ from ..wal import wal_supply
 from ..wal.wal_files import is_written, position_in, segment_name, segment_on, segments_between, start_of, waldump
 from ..wal.wal_supply import WalArchive
 from . import file_access, tablespace_isolation
-from .clone import conninfo, report_of, run_copy, write_json
+from .clone import conninfo, report_of, run_copy
 from .pgdata_swap import mark_standby
 from .plan import Source
 

@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, TextIO
 
-from ...common.errors import PghaError
+from ...common.errors import PghaError, one_line
 from ...runtime import detached
 from ...runtime.progress import last_line
 from .. import gateway, pgdata
@@ -255,7 +255,7 @@ class Job:
         except (PghaError, OSError) as failed:
             if not pgdata.half_rewound(self.data):
                 raise
-            said = f"{failed} {getattr(failed, 'said', None) or ''}".strip()
+            said = one_line(failed)
             self.log(f"rewinding failed, cloning instead: {said}")
             return {"rewind_failed": said}
         self.log(f"rewound {self.data}; the diverged WAL is in {done['diverged_wal']}")

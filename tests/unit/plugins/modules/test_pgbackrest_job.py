@@ -6,7 +6,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup import job
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.clone import write_json
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import write_json
 from ansible_collections.pgha.cluster.plugins.modules.pgbackrest_job import work
 
 

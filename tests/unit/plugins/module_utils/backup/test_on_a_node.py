@@ -22,7 +22,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.config import private_instance
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.clone import write_json
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import write_json
 from ansible_collections.pgha.cluster.tests.support.fakes.backup_repository import (
     NOON,
     Repository,

@@ -7,7 +7,8 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users import as_owner
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pgdata import beside
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild import pgdata_swap, tablespace_isolation
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.clone import links, write_json
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.rebuild.clone import links
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.records import write_json
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
 
 TOTAL = "SELECT sum(n) FROM far"
