@@ -15,6 +15,7 @@ import contextlib
 import json
 import logging
 import os
+import signal
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
@@ -26,23 +27,25 @@ from ..model.site import SITE_PREFIX, SiteView
 from ..node.managers.base import Manager, manager_of, shut_down
 from ..node.state import site_view, snapshot
 from ..postgres import gateway, pgdata
+from ..postgres.local.processes import ExitWatcher, Processes
 from ..postgres.model import Lsn
 from ..postgres.wal import wal_extent
 from ..runtime import detached, records
+from ..runtime.loop import ErrorLog, Loop, Worker
 from ..runtime.sd_notify import SystemdNotifier
 from ..runtime.site_state import Phase, SiteState
 from . import divergence, protocol
 from .config import CLUSTER, SiteConfig, load
 from .copy import copy
 from .divergence import Divergence
-from .follower import LOG, Follower, Schedule
+from .follower import LOG, Follower
 from .protocol import Answer
 from .release import release
 from .standby import LONG_SECONDS, Local, Standby
 from .state_repair import repair
 from .survey import PATIENCE_SECONDS, Survey
 
-TICK_SECONDS = 0.5
+TICK_SECONDS, SURVEY_SECONDS, LATE_SECONDS = 0.5, 1.0, 5.0
 MANAGED = """
 SELECT set_config('application_name', %s, false),
        ARRAY(SELECT application_name FROM pg_stat_activity WHERE usename = %s),
@@ -58,7 +61,7 @@ def is_ready() -> bool:
 
 
 class Site:
-    """The main loop."""
+    """The main loop. One worker queries the peer, and another acts on this node, so neither delays the other."""
 
     def __init__(
         self,
@@ -70,10 +73,13 @@ class Site:
         published: Path = site_view.PATH,
     ) -> None:
         self._config, self._manager, self._ready, self._published = config, manager, ready, published
-        self._standby, self._survey, self._schedule = Standby(config, runner), Survey(config.peer), Schedule()
+        self._standby, self._survey = Standby(config, runner), Survey(config.peer)
         self._follower = Follower(config, self._standby, self._survey, runner)
         self._answers: list[Answer] = []
-        self._surveyed_at, self._error = 0.0, ""
+        self._surveyed_at, self._logged = 0.0, ErrorLog(LOG)
+        self._surveyed: tuple[float, list[Answer]] | None = None
+        self._managed_as: tuple[str, int] | None = None
+        self.loop, self._postmaster = Loop(), ExitWatcher()
         self._phase, self._identifier = Phase.MANAGED, ""
 
     def _own_identifier(self, local: Local | None) -> str:
@@ -101,7 +107,8 @@ class Site:
 
     def _managed(self, state: SiteState, local: Local | None) -> SiteView:
         config, peer, identifier = self._config, self._config.peer, self._own_identifier(local)
-        view = SiteView(state.phase, peer.name)
+        view, self._managed_as = SiteView(state.phase, peer.name), (identifier, state.term)
+        self._postmaster.postmaster(Processes(config.data))
         if peer.kind == CLUSTER and protocol.supersedes(self._answers, identifier, state.term):
             LOG.error("%s was promoted after this cluster: stopping PostgreSQL", peer.name)
             config.store(SiteState(Phase.RELEASING, state.term, superseded=True))
@@ -118,6 +125,7 @@ class Site:
         if protocol.request(config.cluster) in sessions:
             LOG.warning("handing over to %s", peer.name)
             config.store(SiteState(Phase.RELEASING, state.term))
+            self._managed_as = None
         if not local.primary:
             return view
         told = max(filter(None, map(Divergence.parse, sessions)), key=lambda found: found.size, default=None)
@@ -125,7 +133,7 @@ class Site:
 
     def _enter(self, state: SiteState) -> None:
         if state.phase is not self._phase:
-            self._phase, self._identifier = state.phase, ""
+            self._phase, self._identifier, self._managed_as = state.phase, "", None
             self._follower.reset()
 
     def _act(self, state: SiteState) -> SiteView:
@@ -154,21 +162,37 @@ class Site:
             return self._follower.follow(state, local, self._answers, self._surveyed_at, self._own_identifier(local))
         return SiteView(state.phase, config.peer.name)
 
-    def step(self) -> None:
-        """Query the peer if that is due, act, and publish the result."""
-        if self._schedule.due("survey"):
-            self._surveyed_at, self._answers = time.monotonic(), self._survey.answers()
+    def _ask_peer(self) -> float:
+        self._surveyed = time.monotonic(), self._survey.answers()
+        return SURVEY_SECONDS
+
+    def _round(self) -> None:
+        if self._surveyed is None:
+            self._ask_peer()
+            Worker("survey", self._ask_peer).start()
         if repaired := repair(self._config, self._standby):
             LOG.error("%s", repaired)
-        with self._config.locked() as state:
-            try:
-                view, self._error = self._act(state), ""
-            except (PghaError, OSError) as failed:
-                error = f"{failed} {getattr(failed, 'said', None) or ''}".strip()
-                if error != self._error:
-                    LOG.error("%s", error)
-                view, self._error = SiteView(state.phase, self._config.peer.name, problem=error), error
+        with self._config.locked() as state, self._logged("site"):
+            self._surveyed_at, self._answers = self._surveyed or (0.0, [])
+            view = self._act(state)
+        if error := self._logged.current["site"]:
+            view = SiteView(state.phase, self._config.peer.name, problem=error)
         records.publish(self._published, json.dumps({**asdict(view), "at": time.monotonic()}))
+
+    def _stop_if_superseded(self, waited: float = LATE_SECONDS) -> None:
+        """For when the release hangs or fails, as on a full disk. This needs neither a disk nor SQL."""
+        known, surveyed = self._managed_as, self._surveyed
+        due = waited >= LATE_SECONDS and self._config.peer.kind == CLUSTER
+        if due and known and surveyed and protocol.supersedes(surveyed[1], *known):
+            for handle in self._postmaster.handles():
+                with contextlib.suppress(OSError):
+                    signal.pidfd_send_signal(handle, signal.SIGINT)
+
+    def step(self) -> None:
+        """Act, and publish the result."""
+        self.loop.wait_for(self._round, self._stop_if_superseded)
+        if self._logged.current["site"]:
+            self._stop_if_superseded()
 
 
 def _rewind(config: SiteConfig) -> int:
@@ -195,4 +219,4 @@ def main(arguments: Sequence[str]) -> int:
     while True:
         site.step()
         systemd.ready()
-        time.sleep(TICK_SECONDS)
+        site.loop.sleep(TICK_SECONDS)

@@ -38,7 +38,6 @@ from .survey import Survey, brief, link_to
 LOG = logging.getLogger("pgha-site")
 PROGRAM = "/usr/local/sbin/pgha-site"
 INTERVALS = {
-    "survey": 1,
     "start": 3,
     "compare": 3,
     "measure": 5,

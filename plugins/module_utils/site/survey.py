@@ -8,6 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -61,10 +62,12 @@ class Survey:
 
     def __init__(self, peer: Peer) -> None:
         self.links = {host: link_to(peer.login(host)) for host in peer.hosts}
+        self._in_use = {host: threading.Lock() for host in peer.hosts}
 
     def _answer(self, host: str) -> Answer:
         try:
-            (row,) = self.links[host].ask(STATE, (APPLICATION,), seconds=PATIENCE_SECONDS)
+            with self._in_use[host]:
+                (row,) = self.links[host].ask(STATE, (APPLICATION,), seconds=PATIENCE_SECONDS)
         except PghaError as error:
             return Answer(host, brief(error))
         primary, position, identifier, names, bounded, comment, announced, logical, receives, next_xid = row
@@ -79,10 +82,11 @@ class Survey:
     def keep_slot(self, answer: Answer, slot: str, received: int) -> None:
         """Keep a slot on a host, unless nothing limits it. On a standby it is advanced, and is ready for a failover."""
         link = self.links[answer.host]
-        link.ask(DROP_UNUSABLE, (slot, answer.bounded))
-        if answer.bounded:
-            slots.create(link, [slot])
-            link.ask(ADVANCE, (str(Lsn(received)), slot))
+        with self._in_use[answer.host]:
+            link.ask(DROP_UNUSABLE, (slot, answer.bounded))
+            if answer.bounded:
+                slots.create(link, [slot])
+                link.ask(ADVANCE, (str(Lsn(received)), slot))
 
     def close(self) -> None:
         """Close all connections."""

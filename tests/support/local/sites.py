@@ -97,7 +97,8 @@ class LocalSite:
         ended = fork.Event()
 
         def loop() -> None:
-            while not ended.wait(0.1):
+            while not ended.is_set():
+                site.loop.sleep(0.1)
                 site.step()
 
         process = fork.Process(target=loop)

@@ -86,6 +86,28 @@ def test_the_old_site_can_be_kept(commits):
         assert rows_moved_aside(b) == 10
 
 
+@pytest.mark.parametrize("fault", ["hangs", "fails"])
+def test_a_superseded_primary_stops_although_its_state_cannot_be_stored(fault):
+    with local_sites() as (a, b):
+        with a.service(), b.service():
+            b.must_follow(a)
+        a.server.stop()
+        b.cut_off()
+        b.promotion().run(DISASTER)
+        b.server.stop()
+        a.server.start()
+        a.config.file("view.json").unlink()
+        with a.service(), contextlib.ExitStack() as stack:
+            a.must_publish("at")
+            if fault == "hangs":
+                stack.enter_context(a.config.exclusive())
+            else:
+                a.config.file(".state.json.new").mkdir()
+            b.server.start()
+            wait_until(lambda: not a.standby.runs(), 30, "the old primary is stopped")
+            assert a.phase is Phase.MANAGED
+
+
 def test_a_peer_that_is_off_is_superseded_when_it_returns():
     with diverged(3) as (a, b):
         with pytest.raises(PghaError, match="not down"):
