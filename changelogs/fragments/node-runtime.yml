@@ -9,3 +9,5 @@ minor_changes:
 bugfixes:
   - pacemaker - the resource agent started a data directory whose rewind had been interrupted.
   - pacemaker - a checkpointer that was stopped counted as proof that commits wait for the standby.
+  - keepalived, vote - on a standby cluster ``pgha-agent`` used a quarter of a core or more.
+  - standby cluster - a primary that could not write the state of ``pgha-site`` was not stopped after the other site had been promoted.

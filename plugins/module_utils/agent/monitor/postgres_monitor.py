@@ -35,7 +35,8 @@ from .sessions import DATABASE, HELPER, HELPER_SECONDS, ROLE, socket_of
 WAITING_HELPER = [*HELPER, "control", "wait"]
 PERIOD_SECONDS = 0.4
 ENDING_SECONDS = 0.01
-"""The poll interval while the last processes exit, because the peer is waiting to take over."""
+"""The poll interval while the last processes exit, because the peer is waiting to take over. It grows, because
+they may hang, and a standby cluster's PostgreSQL looks the same for as long as it runs."""
 RETRY_SECONDS = 1.0
 """The poll interval after the privileged helper gave no clear result."""
 STALE_SECONDS = 5.0
@@ -103,7 +104,7 @@ class PostgresMonitor:
         )
         self._progress, self._exit_watcher = Progress(), ExitWatcher()
         self._helper: subprocess.Popen[str] | None = None
-        self.peer_is_standby = False
+        self.peer_is_standby, self._ending_polls = False, 0
         self._stopped: tuple[float, LocalState] | None = None
         self._latest: tuple[float, LocalState] = (clock(), NOT_POLLED)
         self._worker = Worker("watch", self.run_once, self._exit_watcher.handles)
@@ -186,7 +187,8 @@ class PostgresMonitor:
             left = LocalState(
                 Postgres.UNKNOWN, healthy=False, problem="the postmaster has exited, its children have not"
             )
-            return left, ENDING_SECONDS
+            self._ending_polls = self._ending_polls + 1 if self._latest[1] == left else 0
+            return left, min(ENDING_SECONDS * (1 + self._ending_polls // 10), PERIOD_SECONDS)
         if self._stopped is not None and self._clock() - self._stopped[0] < CONTROL_DATA_SECONDS:
             return self._stopped[1], PERIOD_SECONDS
         local = of_control(self._control_data())

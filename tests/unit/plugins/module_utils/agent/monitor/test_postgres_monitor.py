@@ -161,10 +161,11 @@ def test_a_server_that_hangs_is_not_queried_twice(monkeypatch: pytest.MonkeyPatc
 
 
 def test_a_server_is_stopped_only_when_every_process_has_exited() -> None:
-    processes = FakeProcesses(POSTMASTER, None, left=[[101], []])
+    processes = FakeProcesses(POSTMASTER, None, left=[*[[101]] * 401, []])
     harness = Harness(processes, PRIMARY)
     assert harness.monitor.run_once() == PERIOD_SECONDS
     assert harness.monitor.run_once() == ENDING_SECONDS
+    assert sum(harness.monitor.run_once() for _poll in range(400)) > 60, "processes that stay cost a core"
     assert harness.monitor.local.postgres is Postgres.UNKNOWN
     assert harness.runner.ran == []
     assert harness.monitor.run_once() == PERIOD_SECONDS
