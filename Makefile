@@ -206,7 +206,7 @@ bench-resource-agent: venv ## Measure the write outages and the idle cost of the
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.resource_agent $(NODES)
 
 .PHONY: bench-playbooks
-bench-playbooks: venv ## Measure deploys, a restore and the start of a switchover, beside release 0.3.0 (STACK= RELEASE=)
+bench-playbooks: venv ## Measure deploys and a restore, beside release 0.3.0 (STACK= RELEASE=)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.playbooks
 
 .PHONY: bench-busy

@@ -4,6 +4,7 @@
 """The time of four playbook runs, beside release 0.3.0, on an idle example inventory with backups.
 
 PGHA_STACK selects the stack, PGHA_RELEASE the Debian release, and PGHA_BENCH_RUNS the number of runs (3).
+PGHA_BENCH_MATCH=First measures only the first deploy.
 """
 
 import os
@@ -20,7 +21,6 @@ from ansible_collections.pgha.cluster.tests.bench.figures import shown
 from ansible_collections.pgha.cluster.tests.support.operations import releases
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
-from ansible_collections.pgha.cluster.tests.support.operations.steps import switch_over_on
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, Example, ExampleCluster, on_a_lab
 
 PACKAGE_TASK = re.compile(r"Install packages|Refresh the package lists")
@@ -30,7 +30,6 @@ ROWS = {
     "user": ("Deploy of one new user", 1),
     "hba": ("Deploy of one new hba entry", 1),
     "restore": ("`restore.yml` of an empty database", 1),
-    "switchover": ("`switchover.yml`, until the primary begins to shut down", 1),
 }
 Times = Mapping[str, Sequence[float]]
 
@@ -50,16 +49,6 @@ def first_deploy(cluster: ExampleCluster, calls: RemoteCalls) -> float:
     return seconds
 
 
-def until_the_pause(cluster: ExampleCluster) -> float:
-    """Return the seconds from the start of a switchover to the shutdown request in the primary's log."""
-    primary, began = cluster.primary(), time.time()
-    cluster.playbooks.must("switchover")
-    requests = primary.must(
-        "grep -h 'received fast shutdown' /var/log/postgresql/*.log | cut -c1-27 | date -f - +%s.%N"
-    )
-    return min(at - began for at in map(float, requests.split()) if at > began)
-
-
 def measure(example: Example, times: dict[str, list[float]]) -> None:
     """Measure each row once, on a new lab."""
     with on_a_lab(example) as cluster:
@@ -70,14 +59,13 @@ def measure(example: Example, times: dict[str, list[float]]) -> None:
         calls = RemoteCalls(cluster.work)
         times["first"].append(first_deploy(cluster, calls))
         times["calls"].append(calls.by_task().total())
+        if os.environ.get("PGHA_BENCH_MATCH") == "First":
+            return
         cluster.declare("users_2", {"pgha_users": [*users, {"name": "reports", "password": cluster.password}]})
         times["user"].append(cluster.playbooks.must("deploy").seconds)
         rule = {"type": "hostssl", "database": "all", "user": "all", "address": "192.0.3.0/24", "method": "reject"}
         cluster.declare("hba", {"postgresql_hba": [rule]})
         times["hba"].append(cluster.playbooks.must("deploy").seconds)
-        times["switchover"].append(until_the_pause(cluster))
-        if example.tree == PROJECT:
-            times["command"].append(switch_over_on(cluster.other(cluster.primary())))
         restored = cluster.playbooks.must("restore", pgha_restore_to="latest", pgha_confirm=cluster.cluster_name)
         times["restore"].append(restored.seconds)
 
@@ -85,11 +73,9 @@ def measure(example: Example, times: dict[str, list[float]]) -> None:
 def table(ours: Times, release: Times) -> str:
     """Return the medians and their ratio, in Markdown."""
     rows = [["", "This tree", "0.3.0", "Ratio", "Target"], ["---"] * 5]
-    for key, (title, target) in ROWS.items():
+    for key, (title, target) in ((key, row) for key, row in ROWS.items() if key in ours):
         ratio = statistics.median(ours[key]) / statistics.median(release[key])
         rows.append([title, shown(ours[key]), shown(release[key]), f"{ratio:.2f}", str(target)])
-    if command := ours.get("command"):
-        rows.append(["`pgha switchover`, from Enter to its start", shown(command), "", "", "1.5 s"])
     return "\n".join(f"| {' | '.join(cells)} |" for cells in rows)
 
 

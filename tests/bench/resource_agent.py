@@ -14,6 +14,7 @@ import contextlib
 import os
 import sys
 import tempfile
+import time
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -27,6 +28,7 @@ from ansible_collections.pgha.cluster.tests.bench.recovery import DEADLINE_SECON
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.operations import releases
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import Playbooks
+from ansible_collections.pgha.cluster.tests.support.operations.steps import switch_over_on
 from ansible_collections.pgha.cluster.tests.support.servers.examples import (
     SHOP,
     THIRD_NODE,
@@ -39,6 +41,7 @@ from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 Figures = Mapping[str, Sequence[float]]
 Fault = Callable[[ExampleCluster], contextlib.AbstractContextManager[None]]
 OURS = ("pgha-guard", "pgha-watch", "pgha-recall", "pgha-agent", "pgha-observer", "pgha-health")
+UNTIL = "until the primary shuts down [s]"
 STACK = ("pacemaker", "corosync", "corosync-qdevice", *OURS)
 
 
@@ -65,14 +68,40 @@ def outage(cluster: ExampleCluster, fault: Fault) -> float:
     return found.outage
 
 
+def until_the_shutdown(primary: Server, began: float) -> float:
+    """Return the seconds from a Unix time to the next shutdown request in the server log."""
+    requests = primary.must(
+        "grep -h 'received fast shutdown' /var/log/postgresql/*.log | cut -c1-27 | date -f - +%s.%N"
+    )
+    return min(at - began for at in map(float, requests.split()) if at > began)
+
+
+def measure_command(cluster: ExampleCluster, runs: int) -> Figures:
+    """Measure ``pgha switchover``, which the release lacks."""
+    figures = defaultdict(list)
+
+    def switch_over() -> None:
+        primary, began = cluster.primary(), time.time()
+        figures["`pgha switchover`, until its checks have passed [s]"].append(switch_over_on(primary))
+        figures[f"`pgha switchover`, {UNTIL}"].append(until_the_shutdown(primary, began))
+
+    for _run in range(runs):
+        figures["`pgha switchover` [s]"].append(outage(cluster, lambda _cluster: after(switch_over)))
+    return figures
+
+
 def measure(cluster: ExampleCluster, runs: int) -> Figures:
     """Measure each fault repeatedly, and the idle cost of each node."""
     figures = defaultdict(list)
     for name, (fault, counts) in list(FAULTS.items()) * runs:
         if len(cluster.database) in counts and os.environ.get("PGHA_BENCH_MATCH", "") in name:
+            primary, began = cluster.primary(), time.time()
             figures[f"{name} [s]"].append(seconds := outage(cluster, fault))
             print(f"{name}: {seconds:.2f} s", flush=True)
+            if name == "Switchover":
+                figures[f"`switchover.yml`, {UNTIL}"].append(until_the_shutdown(primary, began))
     for costs in unit_costs(cluster.servers(), STACK):
+        print(costs, flush=True)
         figures["Idle stack [% of a core]"].append(sum(cost.percent for cost in costs.values()))
         figures["Our services [% of a core]"].append(sum(costs[unit].percent for unit in OURS if unit in costs))
         figures["Memory of our services [MB]"].append(sum(costs[unit].megabytes for unit in OURS if unit in costs))
@@ -100,9 +129,10 @@ def compare(stack: str, nodes: int, tree: Path, runs: int) -> str:
         cluster.must_sql(cluster.primary(), f"SET ROLE {SHOP}; {WRITTEN}; {OBSERVED};", SHOP)
         release = measure(cluster, runs)
         migration = migrate(cluster)
-        ours = measure(cluster, runs)
+        ours, command = measure(cluster, runs), measure_command(cluster, runs)
     rows = [[f"{stack}, {nodes} nodes, {debian}, median (min to max) of {runs}", "This tree", "0.3.0"], ["---"] * 3]
     rows += [[name, shown(ours[name], 2), shown(release[name], 2)] for name in ours]
+    rows += [[name, shown(values, 2), ""] for name, values in command.items()]
     rows.append(["The migration [s]", f"{migration:.2f}", ""])
     return "\n".join(f"| {' | '.join(cells)} |" for cells in rows)
 
