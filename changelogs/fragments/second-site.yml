@@ -14,3 +14,4 @@ bugfixes:
   - standby cluster - with ``apply_delay``, WAL keeps arriving after a broken stream or a restart, and the node with the most WAL is promoted.
   - standby cluster - a node keeps following after the source has raised ``max_connections`` or a related limit.
   - standby cluster - ``pgha-site`` rebuilds a lost or damaged state file.
+  - promote_cluster - a planned move failed halfway if a node of the source stopped before it had answered the request to hand over.

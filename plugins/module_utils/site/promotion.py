@@ -120,16 +120,22 @@ class Promotion:
 
     def _release(self, hosts: Sequence[str]) -> None:
         peer = self.config.peer
+        links = {host: link_to({**peer.login(host), "application_name": protocol.request(peer.name)}) for host in hosts}
+
+        def kept() -> str:
+            hint = "see `journalctl -u pgha-site` there"
+            for link in (link for link in links.values() if link.session is None):
+                try:
+                    link.ask("SELECT")
+                except PghaError as error:
+                    # The session is the request, so the shutdown may end it before it has answered.
+                    hint = brief(error)
+            left = [one.host for one in self.survey.answers() if one.host in hosts and not one.released]
+            return f"{left[0]} has not been released; {hint}" if left else ""
+
         with contextlib.ExitStack() as requests:
-            for host in hosts:
-                link = link_to({**peer.login(host), "application_name": protocol.request(peer.name)})
+            for link in links.values():
                 requests.callback(link.close)
-                link.ask("SELECT")
-
-            def kept() -> str:
-                left = [one.host for one in self.survey.answers() if one.host in hosts and not one.released]
-                return f"{left[0]} has not been released; see `journalctl -u pgha-site` there" if left else ""
-
             self._wait(kept, RELEASE_SECONDS, begun=True)
 
     def _take_over(self, obstacle: Callable[[Sequence[Answer], str], str]) -> Sequence[Answer]:

@@ -80,6 +80,22 @@ def test_wal_that_has_not_arrived_blocks_the_promotion(ours, monkeypatch):
         assert b.phase is Phase.FOLLOWING
 
 
+def test_the_source_may_stop_before_it_has_answered_the_request(ours, monkeypatch):
+    def slow(login):
+        link = survey.link_to(login)
+        ask, statements = link.ask, iter(["SELECT pg_sleep(60)"])
+        link.ask = lambda statement: ask(next(statements, statement))
+        return link
+
+    a, b = ours
+    with a.service(), b.service():
+        b.must_follow(a)
+        a.server.sql(INSERT)
+        monkeypatch.setattr(promotion, "link_to", slow)
+        b.promotion().run([])
+    assert b.server.sql("SELECT count(*), pg_is_in_recovery() FROM t") == "10|f"
+
+
 def test_a_released_source_can_be_promoted_again(ours, monkeypatch):
     a, b = ours
     with a.service(), b.service():
