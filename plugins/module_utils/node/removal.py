@@ -27,7 +27,6 @@ from ..common.wait import wait_until
 from ..postgres import pgdata
 from ..postgres.config import plain
 from ..postgres.gateway import SUPERUSER, Session
-from ..postgres.local.slots import DROP
 from ..postgres.model import State
 from ..runtime import site_state
 
@@ -140,7 +139,8 @@ class Removal:
         self._run("systemctl", "start", instance.unit)
         wait_until(lambda: self._accepts_writes(instance), time.monotonic() + STOP_SECONDS, "PostgreSQL accepts writes")
         JOURNAL.unlink(missing_ok=True)
-        dropped = self._ask(instance, DROP, list(slots), None)
+        drop = "SELECT slot_name, pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+        dropped = self._ask(instance, f"{drop} WHERE slot_type = 'physical' AND slot_name = ANY(%s)", list(slots))
         self.done += [f"dropped the replication slot {name}" for name, _void in dropped]
 
     def _ask(self, instance: Instance, statement: str, *values: object) -> list[tuple[object, ...]]:
