@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Filters that serialise values for the configuration files of PostgreSQL and Corosync."""
+"""Filters for the settings of PostgreSQL, of our sessions and of Corosync."""
 
 from __future__ import annotations
 

@@ -95,7 +95,7 @@ def verify(config: BackupConfig, tool: PgBackRest, progress: Progress) -> list[s
                 shutil.rmtree(place)
             label = _verify(config, tool, place, progress)
         except (PghaError, OSError) as error:
-            said = brief(error) if isinstance(error, PghaError) else str(error)
+            said = brief(error)
             write_json(path, stored(path) | {"attempted": time.time(), "error": said})
             raise
         finally:
