@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-from ..module_utils.common.files import file_lock
-
 DOCUMENTATION = r"""
 module: pg_upgrade
 short_description: Run one step of a major upgrade on a node
@@ -88,6 +86,7 @@ from typing import Any
 from ..module_utils.backup.config import is_configured
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
+from ..module_utils.common.files import file_lock
 from ..module_utils.common.system.users import as_owner
 from ..module_utils.node import config
 from ..module_utils.node.managers.base import manager_of
