@@ -37,15 +37,19 @@ def rows_moved_aside(site):
     return int(server.sql("SELECT count(*) FROM t"))
 
 
+def promote_behind_a_cut_link(a, b):
+    with a.service(), b.service():
+        b.must_follow(a)
+    a.server.stop()
+    b.cut_off()
+    b.promotion().run(DISASTER)
+
+
 @contextlib.contextmanager
 def diverged(commits):
     """Promote ``b`` behind a cut link and commit once there, and this often on ``a``. Then restore the link."""
     with local_sites() as (a, b):
-        with a.service(), b.service():
-            b.must_follow(a)
-        a.server.stop()
-        b.cut_off()
-        b.promotion().run(DISASTER)
+        promote_behind_a_cut_link(a, b)
         copy.manage(b.config, b.standby)
         b.server.sql(INSERT)
         if commits:
@@ -89,11 +93,7 @@ def test_the_old_site_can_be_kept(commits):
 @pytest.mark.parametrize("fault", ["hangs", "fails"])
 def test_a_superseded_primary_stops_although_its_state_cannot_be_stored(fault):
     with local_sites() as (a, b):
-        with a.service(), b.service():
-            b.must_follow(a)
-        a.server.stop()
-        b.cut_off()
-        b.promotion().run(DISASTER)
+        promote_behind_a_cut_link(a, b)
         b.server.stop()
         a.server.start()
         a.config.file("view.json").unlink()
