@@ -52,7 +52,6 @@ def awaited_standby(cluster: ExampleCluster) -> Server:
 
 
 FAULTS: Mapping[str, tuple[Fault, tuple[int, ...]]] = {
-    "Switchover": (lambda cluster: after(lambda: cluster.playbooks.must("switchover")), (2, 3)),
     "`kill -9`": (lambda cluster: faults.killed(cluster.primary(), "postgres"), (2, 3)),
     "Shutdown of the primary's host": (lambda cluster: faults.shut_down(cluster.primary()), (2,)),
     "Power cut": (lambda cluster: faults.power_cut(cluster.primary()), (2, 3)),
@@ -93,13 +92,17 @@ def measure_command(cluster: ExampleCluster, runs: int) -> Figures:
 def measure(cluster: ExampleCluster, runs: int) -> Figures:
     """Measure each fault repeatedly, and the idle cost of each node."""
     figures = defaultdict(list)
-    for name, (fault, counts) in list(FAULTS.items()) * runs:
+
+    def switch_over() -> None:
+        primary, began = cluster.primary(), time.time()
+        cluster.playbooks.must("switchover")
+        figures[f"`switchover.yml`, {UNTIL}"].append(until_the_shutdown(primary, began))
+
+    measured = {"Switchover": (lambda _cluster: after(switch_over), (2, 3)), **FAULTS}
+    for name, (fault, counts) in list(measured.items()) * runs:
         if len(cluster.database) in counts and os.environ.get("PGHA_BENCH_MATCH", "") in name:
-            primary, began = cluster.primary(), time.time()
             figures[f"{name} [s]"].append(seconds := outage(cluster, fault))
             print(f"{name}: {seconds:.2f} s", flush=True)
-            if name == "Switchover":
-                figures[f"`switchover.yml`, {UNTIL}"].append(until_the_shutdown(primary, began))
     for costs in unit_costs(cluster.servers(), STACK):
         print(costs, flush=True)
         figures["Idle stack [% of a core]"].append(sum(cost.percent for cost in costs.values()))
