@@ -267,9 +267,15 @@ def present_plan(lab: Lab, seen: Observed, template: ServerTemplate) -> list[Ste
     return steps
 
 
+def _healing(lab: Lab, seen: Observed, names: Iterable[str]) -> list[Step]:
+    """podman cannot remove a container whose processes wait for a hung disk."""
+    sick = (name for name in names if "sick" in seen.power.get(name, ()))
+    return [Step(f"heal {name}", (f"{lab.directory}/server", name, "heal")) for name in sick]
+
+
 def drop_plan(lab: Lab, seen: Observed, names: Sequence[str]) -> list[Step]:
     """Return the steps that remove some servers from a lab."""
-    steps = []
+    steps = _healing(lab, seen, names)
     for server in (server for server in lab.servers if server.name in names):
         if seen.bmc.get(server.name, "off") != "off":
             steps.append(Step(f"stop the BMC of {server.name}", (f"{lab.directory}/bmc", server.name, "stop")))
@@ -289,6 +295,7 @@ def absent_plan(lab: Lab, seen: Observed) -> list[Step]:
         for name, state in seen.bmc.items()
         if state != "off"
     ]
+    steps += _healing(lab, seen, seen.power)
     steps += [
         Step(f"remove {name}", ("podman", "rm", "--force", "--volumes", "--time", "0", name))
         for name in seen.containers

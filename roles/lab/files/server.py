@@ -1,13 +1,19 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controls the power and the network cables of one lab server.
+"""Controls the power, the network cables and the health of one lab server.
 
 ``server NAME on | off | reset | status``          power control; ``off`` is a power cut, not a shutdown
 ``server NAME unplug | plug-in``                   a power cut that takes the BMC with it, and its end
 ``server NAME freeze | thaw``                      suspend or resume every process of the server
 ``server NAME stall SECONDS``                      suspend them for this long, and print how long it really was
 ``server NAME cut NETWORK | plug NETWORK``         disconnect or reconnect a network cable
+``server NAME add-disk MOUNT MEGABYTES``           give a container that is off a file system for the next command
+``server NAME disk full|hung|failing|slow MOUNT``  make that disk sick
+``server NAME signal STOP|TERM|KILL PATTERN``      signal the oldest process whose command line matches
+``server NAME lose PERCENT|large NETWORK``         drop packets from and to the other servers
+``server NAME oom PATTERN | clock +|-SECONDS``     on a machine: have the OOM killer take a process, or step the clock
+``server NAME heal``                               end the faults of the last four
 ``server NAME get power``, ``set power 0|1``, ``set reset 1``, ``set shutdown 1``: how ipmi_sim calls this program
 
 It is installed in the lab's directory and finds the servers there. Fence agents wait for it, so it must start within
@@ -28,6 +34,7 @@ import time
 from collections.abc import Iterator, Sequence
 
 from machine import RefusedError, Running, host_index, read, run
+from sickness import Sickness
 
 LAB = os.path.dirname(os.path.realpath(__file__))
 LAB_NAME = os.path.basename(LAB)
@@ -78,6 +85,18 @@ class Server:
             return None
         return Running(pid, pidfd, container_id)
 
+    @property
+    def sickness(self) -> Sickness:
+        """Its faults other than those of power and cables."""
+        return Sickness(self.directory, self.container, self.running())
+
+    def heal(self) -> None:
+        """End those."""
+        stuck_in_boot = self.sickness.prevents_boot and self.is_frozen()
+        if self.sickness.heal() or stuck_in_boot:
+            self.off()
+            self.start()
+
     def starting(self) -> bool:
         """Return whether a start is in progress. The starting process holds this lock until it exits."""
         with open(os.path.join(self.directory, "starting.lock"), "a", encoding="utf-8") as file:
@@ -110,7 +129,8 @@ class Server:
         downs = "".join(f"link set dev {name} down\n" for name in reversed(machine.interfaces()))
         machine.inside("ip", "-batch", "-", stdin=downs)
         freezer, _frozen, thawed = machine.freezer()
-        signal.pidfd_send_signal(machine.pidfd, signal.SIGKILL)
+        with self.sickness.thawing():
+            signal.pidfd_send_signal(machine.pidfd, signal.SIGKILL)
         # A frozen process exits only once it is thawed.
         with contextlib.suppress(FileNotFoundError):
             write(freezer, thawed)
@@ -118,7 +138,7 @@ class Server:
             raise RefusedError(f"{self.name} did not stop within {EXIT_SECONDS:g} seconds")
 
     def start(self) -> None:
-        """Start the container and wait for it. A cut cable stays cut.
+        """Start the container and wait for it. A cut cable stays cut, and with a hung or failing disk the boot hangs.
 
         podman gives every interface a default route; all but the one on the first are removed.
         """
@@ -126,6 +146,8 @@ class Server:
             return
         self.clean_up()
         run("podman", "start", self.container)
+        if self.sickness.prevents_boot:
+            self.freeze(True)
         for network in self.cut_networks():
             self.cut(network)
         self.pin_bridges()
@@ -285,8 +307,21 @@ def describe(server: Server) -> str:
     words = ["on" if server.is_on() else "off"]
     if server.is_frozen():
         words.append("frozen")
+    if read(server.directory, "sick"):
+        words.append("sick")
     words += [f"cut:{network}" for network in server.cut_networks()]
     return " ".join(words)
+
+
+def change_health(server: Server, words: Sequence[str]) -> None:
+    """Run one of the other commands."""
+    match list(words):
+        case ["add-disk", mount, megabytes] if megabytes.isdigit():
+            server.sickness.add_disk(mount, int(megabytes))
+        case ["heal"]:
+            server.heal()
+        case _ if not server.sickness.inject(words):
+            raise RefusedError(f"unknown command: {' '.join(words)}\n\n{__doc__}")
 
 
 def dispatch(server: Server, words: Sequence[str]) -> None:
@@ -317,7 +352,8 @@ def dispatch(server: Server, words: Sequence[str]) -> None:
             with server.lock():
                 (server.cut if wanted == "cut" else server.plug)(network)
         case _:
-            raise RefusedError(f"unknown command: {' '.join(words)}\n\n{__doc__}")
+            with server.lock():
+                change_health(server, words)
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -64,6 +64,15 @@ def frozen(server: Server) -> Iterator[None]:
 
 
 @contextlib.contextmanager
+def sick(server: Server, *words: str) -> Iterator[None]:
+    """Keep one of the faults of the lab's command ``server`` up."""
+    with contextlib.ExitStack() as undo:
+        undo.callback(server.heal)
+        server.sicken(*words)
+        yield
+
+
+@contextlib.contextmanager
 def cables_cut(server: Server, *networks: str) -> Iterator[None]:
     """Cut a node's cables; all of them if no network is named.
 

@@ -81,6 +81,8 @@ class Example:
     :ivar additions: further inventory files, in which ``{prefix}`` stands for the prefix.
     :ivar renamed: other names for its hosts.
     :ivar tree: the source tree that has the example.
+    :ivar disks: the directories of the nodes that get a file system of their own, for disk faults.
+    :ivar own_kernels: the nodes are machines, as they always are with DRBD.
     """
 
     inventory: str
@@ -90,6 +92,8 @@ class Example:
     additions: tuple[str, ...] = ()
     renamed: Mapping[str, str] = field(default_factory=dict)
     tree: Path = field(default=PROJECT)
+    disks: tuple[str, ...] = ()
+    own_kernels: bool = False
 
 
 def readdressed(texts: Mapping[Path, str], prefix: str) -> dict[Path, str]:
@@ -123,6 +127,7 @@ class ExampleCluster(Cluster):
 
     def __init__(self, example: Example, work: Path) -> None:
         self.inventory = work / "inventory"
+        self._own_kernels = example.own_kernels
         self._original = {name: original for original, name in example.renamed.items()}
         source = example.tree / "inventories" / f"example_{example.inventory}"
         shutil.copytree(source, self.inventory)
@@ -178,7 +183,7 @@ class ExampleCluster(Cluster):
         for number, host in enumerate(hosts, 201):
             if host not in self.database or not self.fenced:
                 hosts[host]["lab_bmc_address"] = f"{self._bmc_subnet}.{number}"
-            elif self.stack.name == "drbd":
+            if host in self.database and (self._own_kernels or self.stack.name == "drbd"):
                 hosts[host] |= MACHINE
         hardware = self.work / "lab.yml"
         hardware.write_text(yaml.safe_dump({"all": {"hosts": hosts}}), encoding="utf-8")
@@ -238,6 +243,8 @@ def on_a_lab(example: Example) -> Iterator[ExampleCluster]:
             cleanup.callback(cluster.run_lab, "absent")
         cluster.run_lab("present")
         cleanup.callback(_keep_logs, cluster)
+        for server in cluster.servers() if example.disks else ():
+            server.add_disks(*example.disks)
         if example.inventory == "cloud":
             for server in cluster.lab:
                 add_sudo_user(server)

@@ -184,6 +184,24 @@ class Server:
         """Return whether the node is frozen."""
         return "frozen" in self.status()
 
+    # Sickness
+
+    def add_disks(self, *mounts: str, megabytes: int = 8000) -> None:
+        """Give these directories file systems of their own, which takes a boot."""
+        self.power_cut()
+        for mount in mounts:
+            self._do("server", "add-disk", mount, str(megabytes))
+        self.power_on()
+        self.wait_booted()
+
+    def sicken(self, *words: str) -> None:
+        """Begin a fault, such as ``disk hung /var``."""
+        self._do("server", *words)
+
+    def heal(self) -> None:
+        """End those faults."""
+        self._do("server", "heal")
+
     # Cables
 
     def cut(self, network: str) -> None:
