@@ -28,7 +28,7 @@
 - name: Kill or stall PostgreSQL
   pgha.cluster.drill_fault:
     fault: "{{ __pgha_drill_fault }}"
-  when: __pgha_drill_fault in ['kill', 'stall'] and inventory_hostname == __pgha_drill_victim
+  when: __pgha_drill_fault in ['kill', 'hang', 'stall'] and inventory_hostname == __pgha_drill_victim
 
 - name: Isolate a node
   pgha.cluster.drill_fault:

@@ -14,7 +14,7 @@ author:
   - pgha.cluster contributors (@pgha)
 description:
   - Run it as root on the primary, or for V(isolate) on either node. No fault needs the controller to end. The cluster
-    manager recovers from a kill, a transient systemd unit ends a stall, and the kernel ends an isolation.
+    manager recovers from a kill, a transient systemd unit ends a hang or a stall, and the kernel ends an isolation.
 extends_documentation_fragment:
   - pgha.cluster.attributes.drill
   - pgha.cluster.attributes.internal
@@ -22,10 +22,11 @@ options:
   fault:
     description:
       - V(kill) sends SIGKILL to the postmaster.
+      - V(hang) stops PostgreSQL until the cluster manager has killed it, or has had ample time for that.
       - V(stall) stops PostgreSQL and Corosync, pgha-agent or Patroni for 40 percent of the failure tolerance.
       - V(isolate) drops all packets from and to O(addresses), for ten seconds more than the failure tolerance.
     type: str
-    choices: [kill, stall, isolate]
+    choices: [kill, hang, stall, isolate]
     required: true
   addresses:
     description: The addresses of the other node and the witness.
@@ -58,6 +59,7 @@ from ..module_utils.common.boundary import finish
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, output_of, run
 from ..module_utils.common.system.systemd import show
+from ..module_utils.common.timeouts import hang_seconds
 from ..module_utils.common.wait import wait_until
 from ..module_utils.drill.faults import ISOLATION_SECONDS, STALL_SHARE
 from ..module_utils.node import config
@@ -66,7 +68,7 @@ from ..module_utils.postgres import pgdata
 from ..module_utils.postgres.local.processes import Processes
 
 NOTICE_SECONDS = 30.0
-TABLE = "inet pgha_drill"
+TABLE, UNIT = "inet pgha_drill", "pgha-drill-stall"
 
 
 def stall_command(pids: list[int], seconds: float) -> list[str]:
@@ -74,7 +76,7 @@ def stall_command(pids: list[int], seconds: float) -> list[str]:
     numbers = " ".join(map(str, pids))
     # A process may have exited since it was listed, which makes kill report an error.
     resume = f"--property=ExecStopPost=-/bin/sh -c 'kill -CONT {numbers}'"
-    options = ["--unit=pgha-drill-stall", "--collect", "--wait", "--quiet", "--property=Nice=-15", resume]
+    options = [f"--unit={UNIT}", "--collect", "--wait", "--quiet", "--property=Nice=-15", resume]
     return ["systemd-run", *options, "/bin/sh", "-c", f"kill -STOP {numbers}; sleep {seconds:g}"]
 
 
@@ -84,6 +86,17 @@ def _stall(node: config.NodeConfig, runner: Runner) -> None:
     pids = [pid for pid in (int(shown.partition("=")[2]), *Processes(Path(node.data_directory)).all()) if pid]
     argv = stall_command(pids, STALL_SHARE * node.tolerance)
     output_of(argv, "The stall could not be injected.", timeout=node.tolerance + NOTICE_SECONDS, runner=runner)
+
+
+def _hang(node: config.NodeConfig, postmaster: int, runner: Runner) -> None:
+    processes, seconds = Processes(Path(node.data_directory)), hang_seconds(node.tolerance) + NOTICE_SECONDS
+    argv = [word for word in stall_command(processes.all(), seconds) if word != "--wait"]
+    output_of(argv, "The hang could not be injected.", timeout=NOTICE_SECONDS, runner=runner)
+    try:
+        ends = time.monotonic() + seconds
+        wait_until(lambda: not processes.includes(postmaster), ends, "the hung PostgreSQL is replaced", 0.2)
+    finally:
+        runner(["systemctl", "stop", UNIT], timeout=NOTICE_SECONDS)
 
 
 def isolation_rules(addresses: list[str], seconds: int) -> str:
@@ -121,7 +134,10 @@ def work(fault: str, node: config.NodeConfig, runner: Runner, published: Path = 
     if fault == "stall":
         _stall(node, runner)
         return {"changed": True}
-    os.kill(pid, signal.SIGKILL)
+    if fault == "hang":
+        _hang(node, pid, runner)
+    else:
+        os.kill(pid, signal.SIGKILL)
 
     def noticed() -> bool:
         now = snapshot.read(time.monotonic(), published)
@@ -136,7 +152,7 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
-            "fault": {"type": "str", "choices": ["kill", "stall", "isolate"], "required": True},
+            "fault": {"type": "str", "choices": ["kill", "hang", "stall", "isolate"], "required": True},
             "addresses": {"type": "list", "elements": "str", "default": []},
         }
     )

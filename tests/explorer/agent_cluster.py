@@ -256,6 +256,7 @@ class Cluster:
         primary = node.postgres is PRIMARY
         streaming = streams(node, peer) if primary else streams(peer, node)
         sync = OFF if node.action is Action.DISABLE_SYNC else node.sync
+        hangs = peer.postgres is PRIMARY and {"agent", "data"} <= peer.broken and linked(node, peer, "replication")
         tick: Tick = agent.tick(
             "state" not in node.broken,
             postgres=Postgres.STARTING if node.action is Action.START_PRIMARY else node.postgres,
@@ -270,6 +271,7 @@ class Cluster:
             ran_as_primary=node.promoted and node.postgres is STOPPED,
             answers=peer.postgres is not STOPPED
             and (linked(node, peer, "heartbeat") or linked(node, peer, "replication")),
+            peer_hangs_for=60.0 if hangs or "probe" in node.broken else 0.0,
             witness=self._witness(node, peer),
             fenced=node.fenced,
             requested=node.requested,

@@ -43,6 +43,7 @@ LASTING = {
     "failing state writes": "state",
     "failing data disk": "data",
     "hung disk": "agent data",
+    "probe that wrongly finds a hang": "probe",
     "isolation": "heartbeat replication vrrp witness clients",
     "partition": "heartbeat replication vrrp",
     "partition with a blind witness": "heartbeat replication vrrp relay",

@@ -67,6 +67,7 @@ def test_the_drill_loses_each_node_without_a_fence_device(cluster, tmp_path):
     assert moved == {
         "switchover": True,
         "kill": True,
+        "hang": True,
         "stall": False,
         "isolate_standby": False,
         "isolate_primary": True,

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""example_keepalived with a busy application: a switchover, a crash and a power cut."""
+"""example_keepalived with a busy application: a switchover, a crash, a hung disk and a power cut."""
 
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures import sickness
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
 
-EXAMPLE = Example("keepalived", "jkeepalived", "10.152")
+EXAMPLE = Example("keepalived", "jkeepalived", "10.152", disks=("/var",))
 
 
 def test_deploy(application):
@@ -24,6 +25,10 @@ def test_switchover_from_a_node(application):
 
 def test_crash(application):
     steps.must_survive_crash(application)
+
+
+def test_hung_disk(application):
+    sickness.must_survive(application, "disk hung")
 
 
 def test_power_cut(application):

@@ -114,7 +114,7 @@ def test_drill(cluster, application, home):
     with application.step("drill"):
         output = typed(cluster, home, 5)
     [report] = home.glob("drill-*.json")
-    assert [fault["rpo_commits"] for fault in json.loads(report.read_text())["faults"]] == [0] * 5
+    assert [fault["rpo_commits"] for fault in json.loads(report.read_text())["faults"]] == [0] * 6
     # The drill would rebuild a former primary that does not rejoin by itself.
     assert "Copy the primary's data" not in output
 

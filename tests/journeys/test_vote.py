@@ -10,13 +10,14 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Outcome
 from ansible_collections.pgha.cluster.tests.support.clients import drivers
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
+from ansible_collections.pgha.cluster.tests.support.failures import sickness
 from ansible_collections.pgha.cluster.tests.support.operations import steps
 from ansible_collections.pgha.cluster.tests.support.operations.calls import RemoteCalls
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers.examples import BACKUPS, PROXIES, Example
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
-EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS))
+EXAMPLE = Example("vote", "jvote", "10.151", additions=(PROXIES, BACKUPS), disks=("/var",))
 MAX_REMOTE_CALLS = 120
 
 
@@ -40,6 +41,10 @@ def test_a_driver_gets_its_own_results(application, driver, entry):
 
 def test_switchover_from_a_node(cluster, application):
     steps.must_switch_over_from_a_node(application, cluster.lab["proxy1"])
+
+
+def test_hung_disk(application):
+    sickness.must_survive(application, "disk hung")
 
 
 def test_power_cut(application):

@@ -118,12 +118,12 @@ def test_a_full_disk_on_the_standby_causes_no_failover(disks: Cluster, fault_log
             run.traffic.wait_writes(time.monotonic(), 30, "clients commit")
 
 
-def test_a_disk_stall_of_twenty_seconds_causes_no_failover(disks: Cluster, fault_log: FaultLog) -> None:
+def test_a_disk_stall_of_eight_seconds_causes_no_failover(disks: Cluster, fault_log: FaultLog) -> None:
     with fault_log.run(disks, "tablespace stalls") as run, contextlib.ExitStack() as undo:
         run.mark_fault()
         undo.callback(run.primary.ssh, f"fsfreeze --unfreeze {DISK}")
         run.primary.must(f"fsfreeze --freeze {DISK}")
-        run.watch(20)
+        run.watch(8)
         assert '"healthy": false' in run.primary.must("pgha-agent status --json"), "the stall went unnoticed"
         undo.close()
         # Observe beyond the timeout for a slow disk: the end of the stall must be detected, too.

@@ -33,9 +33,15 @@ def test_a_drill_with_every_fault_passes_and_restores_the_cluster(clients: Clust
     report = report_in(tmp_path)
     assert (report["passed"], report["lost"], report["acknowledged"] > 1000) == (True, 0, True)
     by_name = {one["fault"]: one for one in report["faults"]}
-    assert list(by_name) == ["switchover", "kill", "stall", "fence_standby", "fence_primary"]
+    assert [name for name in by_name if name != "hang"] == [
+        "switchover",
+        "kill",
+        "stall",
+        "fence_standby",
+        "fence_primary",
+    ]
     moved = {name for name, one in by_name.items() if one["primary_before"] != one["primary_after"]}
-    assert {"switchover", "fence_primary"} <= moved <= {"switchover", "kill", "fence_primary"}
+    assert {"switchover", "fence_primary"} <= moved <= {"switchover", "kill", "hang", "fence_primary"}
     assert by_name["stall"]["rto_seconds"] >= 1.9, "the stall had no effect"
     assert {"fencing", "promotion", "rejoin"} <= by_name["fence_primary"]["marks"].keys()
     page = browser.shown(next(tmp_path.glob("drill-*.html")))

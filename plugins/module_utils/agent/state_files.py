@@ -20,6 +20,7 @@ from ..common.errors import PghaError
 from ..common.unknown import Unknown
 from ..common.wait import wait_until
 from ..runtime.records import read_object, typed_like, write
+from ..runtime.reserve import keep_spare
 from .core.model import Role, StateRecord
 from .core.serialization import json_key, to_json_fields
 
@@ -76,6 +77,7 @@ class RecordFile:
 
     def recover(self) -> StateRecord | Unknown:
         """Return the record to start with, and repair the files."""
+        keep_spare(self.path)
         if not self.path.exists():
             # A restore and the demotion of a site remove the file in order to end the term.
             self._copy.unlink(missing_ok=True)

@@ -189,6 +189,15 @@ def file_lock(path: Path, *, wait: bool = True) -> Iterator[None]:
         yield
 
 
+def exchange(one: Path, other: Path) -> None:
+    """Swap two files or directories atomically (renameat2(2), RENAME_EXCHANGE)."""
+    import ctypes  # noqa: PLC0415  # too slow for the actions of a failover
+
+    here, flag = -100, 2
+    if ctypes.CDLL(None, use_errno=True).renameat2(here, bytes(one), here, bytes(other), flag) != 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+
+
 def sync(path: Path) -> None:
     """Flush a file or a directory to disk."""
     handle = os.open(path, os.O_RDONLY)

@@ -128,6 +128,11 @@ def tolerance_of(written: Any) -> float:
     return found / 1000
 
 
+def hang_seconds(tolerance: float) -> float:
+    """Return for how long a primary may make no progress at all before it is replaced (S11)."""
+    return max(tolerance, DEFAULT) + 10
+
+
 def _seconds(ms: float) -> str:
     return f"{round(ms / 1000, 2):g} s"
 
@@ -231,7 +236,7 @@ def _drbd(tolerance: float) -> tuple[dict[str, int], list[str]]:
     return options, [capped] * (tolerance > DRBD_LONGEST_PING_TIMEOUT)
 
 
-def _agent(tolerance: float, extra: int, explicit: Mapping[str, float]) -> tuple[dict[str, float], list[str]]:
+def _agent(tolerance: float, explicit: Mapping[str, float]) -> tuple[dict[str, float], list[str]]:
     """Return pgha-agent's timing under its stored keys. The windows that protect commits are not derived."""
     lonely = max(tolerance + 1, explicit.get("fresh", 0))
     if "silent" in explicit and lonely > explicit["silent"] - AGENT_GAP:
@@ -243,8 +248,7 @@ def _agent(tolerance: float, extra: int, explicit: Mapping[str, float]) -> tuple
         "standby_drop": tolerance + 0.5,
         "unreachable": tolerance + 2,
         # An explicit `ailing` is the limit for every kind of unhealthy PostgreSQL.
-        "slow": explicit.get("ailing", 30.0 + extra),
-        "stuck": 15.0 + extra,
+        "slow": explicit.get("ailing", hang_seconds(tolerance)),
         **explicit,
     }
     short = [
@@ -273,7 +277,7 @@ def derive(
     postgresql, of_postgresql = _postgresql(tolerance, explicit)
     extra = max(0, math.ceil(tolerance - DEFAULT))
     drbd, of_drbd = _drbd(tolerance)
-    agent, of_agent = _agent(tolerance, extra, explicit.agent)
+    agent, of_agent = _agent(tolerance, explicit.agent)
     shortfalls = [*(of_agent if profile.agent else of_token), *(of_drbd if profile.drbd else of_postgresql)]
     return Timeouts(
         tolerance=tolerance,

@@ -17,12 +17,13 @@ import contextlib
 import functools
 import logging
 import math
+import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import run
-from ..postgres.local.disk_probe import DiskProbe
+from ..postgres.local.disk_probe import HANG_SECONDS, DiskWatch
 from ..postgres.local.processes import ExitWatcher, Processes
 from ..runtime.loop import Worker, run_workers
 
@@ -30,7 +31,6 @@ LOG = logging.getLogger("pgha-watch")
 """Logs to standard error, which systemd sends to the journal."""
 POLL_SECONDS = 0.5
 REPORT_SECONDS = 30
-PROBE_SECONDS = 10.0
 USAGE = "usage: pgha-watch DATA_DIRECTORY RESOURCE SERVER [HUNG_DISK_MARKER]"
 
 
@@ -44,7 +44,9 @@ class Watch:
 
     def __init__(self, directory: Callable[[], Path | None], report: Callable[[str], None], mark: str = "") -> None:
         self._directory, self._report, self._mark, self._exits = directory, report, mark, ExitWatcher()
-        self.workers = [Worker("postmaster", self.step, self._exits.handles), Worker("disk", self._probe)]
+        self._disks = DiskWatch(directory)
+        self.workers = [Worker("postmaster", self.step, self._exits.handles)]
+        self.workers += [self._disks.worker, Worker("disk", self._probe)] if mark else []
 
     def step(self) -> float:
         """Report the last postmaster if it has crashed, and look for the next."""
@@ -56,10 +58,13 @@ class Watch:
         return math.inf if self._exits.handles() else POLL_SECONDS
 
     def _probe(self) -> float:
-        if self._mark and (directory := self._directory()):
-            hangs = f"the disk of {directory} is not responding"
-            DiskProbe(directory / "PG_VERSION", Path(self._mark), lambda: self._report(hangs)).once()
-        return PROBE_SECONDS
+        hung = [disk for disk in self._disks.read() if disk.stalled_for(time.monotonic()) > HANG_SECONDS]
+        if not hung:
+            Path(self._mark).unlink(missing_ok=True)
+        elif not Path(self._mark).exists():
+            Path(self._mark).touch()
+            self._report(f"the disk of {hung[0].mount} is not responding")
+        return POLL_SECONDS
 
 
 def fail_command(resource: str, server: str) -> list[str]:

@@ -40,6 +40,7 @@ class Fault(enum.Enum):
 
     SWITCHOVER = ("Switchover", False, True, False)
     KILL = ("Kill PostgreSQL", True, True, False)
+    HANG = ("Hung PostgreSQL", True, True, False)
     STALL = ("Short stall", False, False, False)
     FENCE_STANDBY = ("Fence the standby", False, False, True)
     FENCE_PRIMARY = ("Fence the primary", True, True, True)

@@ -955,6 +955,7 @@ _RUN = {
         choices={
             "switchover": "A planned switchover.",
             "kill": "SIGKILL for the primary's postmaster.",
+            "hang": "SIGSTOP for all of the primary's PostgreSQL, until it is replaced. Not on `drbd` or `patroni`.",
             "stall": "PostgreSQL and the cluster manager stop on the primary for 40 % of the failure tolerance.",
             "fence_standby": "The primary fences a standby.",
             "fence_primary": "A standby fences the primary.",

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What can go wrong on a node without any failover: certificates, space, damage, replay and the proxies.
+"""What can go wrong on a node that is up: its disks and processes, certificates, space, damage, replay and the proxies.
 
 Pure. The status, the metrics and the node's alerts share these rules.
 
@@ -20,6 +20,7 @@ from .codes import Code
 from .findings import Finding
 from .site import SiteView
 
+AILMENTS = (Code.DISK_HUNG, Code.DISK_FAILING, Code.PROCESS_STOPPED, Code.NODE_SICK, Code.COMMITS_SLOW)
 EXPIRY_SECONDS = 30 * 86400
 REPLAY_SECONDS = 300
 LOW_SHARE, LOW_BYTES = 0.05, 10 * 2**30
@@ -29,6 +30,13 @@ LOW_SHARE, LOW_BYTES = 0.05, 10 * 2**30
 def is_nearly_full(total_bytes: int, free_bytes: int) -> bool:
     """Return whether a file system is."""
     return free_bytes < min(total_bytes * LOW_SHARE, LOW_BYTES)
+
+
+def _nearly_full(space: Mapping[str, Mapping[str, int]], node: str) -> Iterator[Finding]:
+    for name, usage in space.items():
+        if is_nearly_full(usage["bytes"], usage["free_bytes"]):
+            message = f"the file system of {name} on {node} has only {usage['free_bytes'] // 2**20} MB left"
+            yield Finding(Code.DISK_NEARLY_FULL, message)
 
 
 @dataclass(frozen=True)
@@ -45,6 +53,10 @@ class Vitals:
     :ivar observer_stale: pgha-observer is installed, and publishes no state.
     :ivar packages: the versions of the packages of PostgreSQL and its extensions.
     :ivar site: a :class:`.site.SiteView` as plain data; empty if the cluster has no peer.
+    :ivar other_space: as ``space``, by mount point, for the further file systems with state or logs.
+    :ivar kept_bytes: the size of each directory with moved-aside data or diverged WAL.
+    :ivar ailments: what pgha-observer has noticed over time, by the code of the finding.
+    :ivar commit_seconds: on a primary, how long commits have lately waited for a standby.
     """
 
     certificates: dict[str, int] = field(default_factory=dict)
@@ -58,6 +70,10 @@ class Vitals:
     observer_stale: bool = False
     packages: dict[str, str] = field(default_factory=dict)
     site: dict[str, Any] = field(default_factory=dict)
+    other_space: dict[str, dict[str, int]] = field(default_factory=dict)
+    kept_bytes: dict[str, int] = field(default_factory=dict)
+    ailments: dict[str, str] = field(default_factory=dict)
+    commit_seconds: float | None = None
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:
@@ -76,6 +92,11 @@ class Vitals:
 
     def problems(self, node: str) -> Iterator[Finding]:
         """Yield what is wrong on the node of that name."""
+        yield from (Finding(code, self.ailments[code.code]) for code in AILMENTS if code.code in self.ailments)
+        yield from _nearly_full(self.other_space, node)
+        if (kept := sum(self.kept_bytes.values())) > self.space.get("data", {}).get("free_bytes", 0) / 10:
+            largest = max(self.kept_bytes, key=self.kept_bytes.__getitem__)
+            yield Finding(Code.KEPT_DATA, f"{node} keeps {kept // 2**20} MB of former data, the most in {largest}")
         if self.damaged:
             more = f"; and {len(self.damage) - 3} more" * (len(self.damage) > 3)
             what = (
@@ -105,8 +126,5 @@ class Vitals:
         yield from self.site_view.problems(node)
 
     def space_problems(self, node: str) -> Iterator[Finding]:
-        """Yield each file system that is nearly full."""
-        for name, usage in self.space.items():
-            if is_nearly_full(usage["bytes"], usage["free_bytes"]):
-                message = f"the file system of {name} on {node} has only {usage['free_bytes'] // 2**20} MB left"
-                yield Finding(Code.DISK_NEARLY_FULL, message)
+        """Yield each file system of PostgreSQL that is nearly full."""
+        return _nearly_full(self.space, node)

@@ -69,6 +69,19 @@ class NodeConfig:
         """The service whose silence makes the other nodes take this one for lost."""
         return "pgha-agent.service" if self.agent else "patroni.service" if self.patroni else "corosync.service"
 
+    @property
+    def manager_directory(self) -> Path:
+        """Where the record is that a promotion writes first. It exists only with pgha-agent or pgha-guard."""
+        return Path("/var/lib/pgha-agent" if self.agent else "/var/lib/pgha-guard")
+
+    @property
+    def service_directories(self) -> list[Path]:
+        """Where we and the cluster manager write, apart from the data. Not all of them exist."""
+        names = ("pgha", "pgha-node", "pgha-site", "pgha-backup", f"pgha-etcd-{self.cluster}", "pgha-zookeeper")
+        state = [Path("/var/lib", name) for name in (*names, "pacemaker", "corosync")]
+        logs = [Path("/var/log", name) for name in ("postgresql", "pacemaker")]
+        return [self.manager_directory, *state, *logs]
+
     def login(self, user: str) -> dict[str, Any]:
         """Return libpq's parameters for the local PostgreSQL."""
         return {"host": self.socket_directory, "port": self.port, "user": user}

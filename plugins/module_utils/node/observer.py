@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service pgha-observer: publishes the state of the node, reports events, and starts the automatic rejoin.
 
-It takes no part in a failover. Workers do all I/O: they poll rarely, wake on a change, and poll more often for a while
+It makes no failover decision. Workers do all I/O: they poll rarely, wake on a change, and poll more often for a while
 after one. The loop only combines their results and writes to ``/run``, so a hanging source or disk stops no alert.
 
 This module util is private to the collection.
@@ -13,11 +13,10 @@ from __future__ import annotations
 
 import contextlib
 import json
-import logging
 import math
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Protocol
@@ -27,19 +26,22 @@ from ..common.settings_file import known_fields
 from ..common.unknown import Unknown
 from ..model.backups import BackupState
 from ..model.site import SiteView
+from ..model.vitals import Vitals
 from ..postgres.gateway import Session
-from ..runtime import records
+from ..runtime import records, reserve
 from ..runtime.inotify import DirectoryWatch
+from ..runtime.journal import configure_logging
 from ..runtime.loop import ErrorLog, Loop, Worker
 from ..runtime.sd_notify import keep_alive
-from . import alerts, failover_slots, promotion_slots
+from . import alerts, failover_slots, promotion_slots, slot_space
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
-from .managers.base import Manager, manager_of
+from .managers.base import Manager, manager_of, shut_down
 from .monitoring import backup_watch, events
 from .monitoring.detector import Detector, Memory
 from .rejoin import plan
 from .rejoin.ledger import LedgerFile
 from .state import site_view, vitals
+from .state.ailments import Ailments
 from .state.service import UNITS, PostgresProbe, UnitProbe
 from .state.snapshot import (
     PRIMARY,
@@ -130,11 +132,14 @@ class Observer:
         self._changed_at = self._reshaped_at = self._stepped_at = self._resumed_at = clock()
         self._launched_at = -math.inf
         self._logged = ErrorLog(LOG)
-        self._was_primary = False
+        self._was_primary = self._stopping = False
         self._state: Snapshot | None = None
         self._backup: BackupState | None = None
         self._stalled_since: float | None = None
         self._watch = vitals.Watch(config, clock)
+        self.ailments = Ailments(config, lambda: self._seen.state in (PRIMARY, STANDBY), run_directory)
+        self._ailment_events = vitals.ProblemEvents(config.name)
+        self._remedies: deque[events.Event] = deque()
         self._site: dict[str, Any] = {}
         self._idle = False
         # Queues, because each of these values may be an event.
@@ -189,8 +194,25 @@ class Observer:
                 failover_slots.maintain(ask, self._seen, self._view.members, self._state_directory)
             if ask and self._config.patroni:
                 promotion_slots.release(ask, self._seen, self._view.members)
+        probe = self._service if answers and isinstance(self._service, PostgresProbe) else None
+        self.ailments.note_poll(probe.row if probe else None)
+        with self._logged("remedies"):
+            self._remedies.extend(self._remedy(probe) if probe else ())
         with self._logged("vitals"):
             self._watch.poll(ask, primary=self._seen.state == self._view.role == PRIMARY)
+
+    def _remedy(self, probe: PostgresProbe) -> Iterator[events.Event]:
+        """End two states that lead to an outage, and that no cluster manager would."""
+        name, stopping = self._config.name, probe.processes.status() == "stopping"
+        # Only a smart shutdown lets a session answer twice. It admits no client, and our own sessions never end.
+        if stopping and self._stopping and not self._view.paused:
+            shut_down(Path(self._config.data_directory))
+            text = f"PostgreSQL on {name} has had a SIGTERM, and refused new connections: completing its shutdown"
+            yield events.Event(events.Kind.SHUTDOWN_COMPLETED, name, text)
+        self._stopping = stopping
+        if probe.row and not probe.row.recovering:
+            for text in slot_space.make_room(probe.link, probe.row, self._config):
+                yield events.Event(events.Kind.SLOT_DROPPED, name, text)
 
     def _poll_manager(self) -> float:
         poll, before, began = self._of_manager, (self._view, self._situation), self._clock()
@@ -234,6 +256,8 @@ class Observer:
             self._poll_backups(primary=state.role == PRIMARY)
         with self._logged("catch-up"):
             self._catch_up(state)
+        if state.role and self._config.manager_directory.is_dir():
+            reserve.keep(self._config.manager_directory)
         self._of_chores.asked = self._clock()
         busy = self._unsettled or self._rejoins[-1] != RejoinView() or self._stalled_since is not None
         return POLL_SECONDS if busy else CHORE_SECONDS
@@ -310,6 +334,10 @@ class Observer:
             others = [name for name, one in self._view.members.items() if one == "online" and name != node]
             reported = self._detector.fencing_result(node, result, detail)
             found += reported if min(others, default=state.name) == state.name else []
+        found += [self._remedies.popleft() for _event in range(len(self._remedies))]
+        found += self._ailment_events.of(
+            [*Vitals(ailments=state.vitals.ailments).problems(state.name)], memory.ailments
+        )
         for event in (*found, *self._detector.events(state, self._clock()), *self._watch.events(memory.vitals)):
             memory.counts[event.kind.code] = memory.counts.get(event.kind.code, 0) + 1
             data = event.as_data(config.cluster, config.name, sum(memory.counts.values()), time.time(), self._clock())
@@ -326,6 +354,7 @@ class Observer:
         if now - self._stepped_at > 3 * POLL_SECONDS:
             self._resumed_at = now
         self._stepped_at, resuming = now, now - self._resumed_at < config.tolerance
+        ailments = self.ailments.read(self._view.sick)
         # S7: a load balancer must not drop the primary for a short stall.
         limits = ((self._of_service, POLL_SECONDS), (self._of_manager, self._manager.idle_seconds))
         late = [poll for poll, interval in limits if now - poll.answered > interval + config.tolerance]
@@ -349,7 +378,9 @@ class Observer:
             redundant=is_redundant(view, seen, streaming=config.streaming),
             events=memory.counts,
             backup=self._backup,
-            vitals=replace(self._watch.vitals, site=self._site),
+            vitals=replace(
+                self._watch.vitals, site=self._site, ailments=ailments, commit_seconds=self.ailments.commit_seconds
+            ),
             unmanaged=memory.paused and not view.quorum and seen.state in (PRIMARY, STANDBY),
             valid_until=now + POLL_SECONDS + config.tolerance,
         )
@@ -378,13 +409,13 @@ def _modified(path: Path) -> int:
 
 def main(_arguments: Sequence[str]) -> int:
     """Run until killed."""
-    logging.basicConfig(format="%(message)s")
+    configure_logging()
     config = load()
     dispatcher = alerts.Dispatcher(json.loads(alerts.HOOKS.read_text(encoding="utf-8")), config.hook_user)
     observer = Observer(
         config, manager_of(config), UnitProbe(config) if config.unit else PostgresProbe(config), dispatcher
     )
-    for worker in observer.workers.values():
+    for worker in (observer.workers | observer.ailments.workers).values():
         worker.start()
     while True:
         keep_alive()

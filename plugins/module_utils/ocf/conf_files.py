@@ -18,6 +18,7 @@ from ..common.system.identity import acting_as
 from ..model.replication import slot_name
 from ..postgres.config import auto_conf
 from ..postgres.local.upstream import read, remove_overrides, set_upstream, write
+from ..runtime.reserve import keep_spare
 from .core.decide import Upstream
 from .settings import Instance, Settings
 
@@ -37,6 +38,12 @@ class ConfFiles:
         """Set ``synchronous_standby_names``."""
         with acting_as(self._settings.owner):
             return write(self.synchronous, auto_conf.assigned("", {"synchronous_standby_names": names}))
+
+    def keep_spares(self) -> None:
+        """Make sure that both can be changed on a full disk."""
+        with acting_as(self._settings.owner):
+            keep_spare(self.recovery)
+            keep_spare(self.synchronous)
 
     def has_synchronous(self) -> bool:
         """Return whether the file names a standby."""

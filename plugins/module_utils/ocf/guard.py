@@ -14,7 +14,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import json
-import logging
 import math
 import socket
 import sys
@@ -29,7 +28,8 @@ from ..daemons import attrd_resync
 from ..daemons.corosync_group import Group
 from ..daemons.postmaster_watch import Watch, report_failure
 from ..postgres.local.processes import ExitWatcher
-from ..runtime.loop import Loop, Worker
+from ..runtime.journal import configure_logging
+from ..runtime.loop import LATE_POLL_SECONDS, Loop, Worker
 from ..runtime.sd_notify import keep_alive
 from . import requests
 from .cib_worker import CibWorker
@@ -40,6 +40,7 @@ from .lease import Absence, Lease, uptime
 from .node import LOG, Node
 from .reports import Reports
 from .settings import PATH, Settings
+from .sickness_watch import SicknessWatch
 from .store import Store
 
 USAGE = "usage: pgha-guard serve|show [SETTINGS_FILE]"
@@ -49,6 +50,8 @@ QUIET_SECONDS = 3.0
 UNSETTLED_VIEW_SECONDS, IDLE_VIEW_SECONDS = 3.0, 30.0
 SHORTEST_VIEW_SECONDS, LONGEST_VIEW_SECONDS = 0.4, 2.0
 LATE_SECONDS = 10.0
+LONGEST_POLL_SECONDS = 300.0
+"""Longer than all commands of one poll may take, one of which reads WAL. systemd then restarts the service."""
 VOTE_SECONDS, VIP_SECONDS = 2.0, 1.0
 """How long an election, and then the start of the VIPs, usually take at most."""
 MEMBERSHIP_SECONDS = 15.0
@@ -63,14 +66,14 @@ class Promotion:
     """A request to promote.
 
     :ivar term: the term that must still be the newest; infinite for any.
-    :ivar end: the end of the local WAL when it last grew, at ``advanced_at``.
+    :ivar end: how far the local WAL was received and replayed when that last changed, at ``advanced_at``.
     """
 
     client: socket.socket
     term: float
     began: float
     advanced_at: float
-    end: int | None = None
+    end: object = None
 
 
 def _reply(client: socket.socket, text: str) -> None:
@@ -101,6 +104,7 @@ class Guard:
         self._reports = Reports(self._cluster, self._group, settings.peers, clock)
         self._cib = CibWorker(self._cluster, Absence(settings.policy.lease_seconds), clock, self._loop.wake)
         self.workers = [self._reports.worker, self._cib.worker]
+        self.sickness = SicknessWatch(settings, runner, clock)
         self._node: Node | None = None
         self._promotion: Promotion | None = None
         self._refreshing: list[socket.socket] = []
@@ -139,6 +143,8 @@ class Guard:
     def _note_lateness(self, seconds: float) -> None:
         """The resource agent must not wait for a poll that hangs."""
         text = f"the disk, PostgreSQL or a tool has not answered for {seconds:.0f} s"
+        if LATE_POLL_SECONDS <= seconds < LONGEST_POLL_SECONDS:
+            keep_alive()
         before, self._late = self._late, seconds > LATE_SECONDS
         if self._late and not before:
             LOG.error("%s", text)
@@ -164,8 +170,9 @@ class Guard:
     def _refusal(self, o: Observation, promotion: Promotion) -> str:
         if o.own.postgres is not Postgres.STANDBY:
             return f"PostgreSQL is {o.own.postgres}"
-        if o.own.end != promotion.end:
-            promotion.end, promotion.advanced_at = o.own.end, self._clock()
+        row = self._node and self._node.row
+        if (end := (o.own.end, row and row.position)) != promotion.end:
+            promotion.end, promotion.advanced_at = end, self._clock()
         waited = self._clock() - promotion.advanced_at
         if election.may_promote(o) or waited < ELECTION_SECONDS + self._settings.tolerance:
             return ""
@@ -222,6 +229,7 @@ class Guard:
             return
         o = wait_for(functools.partial(node.act, o, decide.advance(o)), self._note_lateness)
         self._reports.send(o.own)
+        self.sickness.note(node, o)
         if promotion and promotion is self._promotion:
             self._answer_promotion(o, promotion)
         before, self._last = self._last or o, o
@@ -313,7 +321,7 @@ class Guard:
         """Run until the settings change; systemd then starts the service again."""
         settings, written, self._serving = self._settings, settings_file.stat().st_mtime_ns, True
         report = functools.partial(report_failure, "postgresql", settings.name)
-        watch = Watch(lambda: self._node.instance.data if self._node else None, report, settings.disk_hang_file)
+        watch = Watch(lambda: self._node.instance.data if self._node else None, report)
 
         def is_outdated() -> bool:
             return settings_file.stat().st_mtime_ns != written
@@ -324,7 +332,7 @@ class Guard:
             listener.listen()
             self._loop.watch(listener.fileno(), lambda: self._accept(listener), always=True)
             keep_alive()
-            for worker in (*self.workers, *watch.workers, self._recall, self._group.worker):
+            for worker in (*self.workers, *watch.workers, *self.sickness.workers, self._recall, self._group.worker):
                 worker.start()
             self._loop.wake()
             while self._promotion or not self._loop.wait_for(is_outdated, self._note_lateness):
@@ -335,7 +343,7 @@ class Guard:
 
 def main(arguments: Sequence[str]) -> int:
     """Run the service, or show the local record and all reports; the exit status is 2 for invalid arguments."""
-    logging.basicConfig(format="%(message)s")
+    configure_logging()
     if len(arguments) not in (1, 2) or arguments[0] not in ("serve", "show"):
         LOG.error(USAGE)
         return 2

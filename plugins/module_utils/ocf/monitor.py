@@ -53,11 +53,11 @@ class Monitor:
         self.close = self.link.close
         self._scanned: tuple[object, float, wal_extent.Extent | None] = (None, 0.0, None)
 
-    def connect(self, options: str = "") -> SqlSession:
+    def connect(self, options: str = "", patience: float = QUERY_SECONDS) -> SqlSession:
         """Open a session."""
         owner, one = self._settings.owner, self._instance
         login = {"host": one.socketdir, "port": one.pgport, "user": owner, "application_name": "pgha-guard"}
-        return open_session({**login, "owner": owner, "patience": QUERY_SECONDS, "options": options})
+        return open_session({**login, "owner": owner, "patience": patience, "options": options})
 
     def row(self) -> Row | None:
         """Return the state; None while PostgreSQL starts, stops or hangs."""

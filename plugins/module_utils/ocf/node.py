@@ -12,6 +12,7 @@ import contextlib
 import logging
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
@@ -19,11 +20,12 @@ from ..common.unknown import Unknown
 from ..model.replication import slot_name
 from ..postgres.config import start_guard
 from ..postgres.local import slots
-from ..postgres.local.disk_probe import HANG_SECONDS
 from ..postgres.local.poll import Row
-from ..postgres.local.promotion import PROMOTE_RETRY_SECONDS
+from ..postgres.local.promotion import PROMOTE_RETRY_SECONDS, TERMINATE_BLOCKERS
 from ..postgres.local.sync_proof import SettingProof
 from ..postgres.local.write_probe import PLAIN_QUERY, WriteProbe
+from ..runtime import reserve
+from ..runtime.loop import ErrorLog
 from . import overtaken
 from .conf_files import ConfFiles
 from .core import decide, election
@@ -65,16 +67,16 @@ class Node:
         self.row: Row | None = None
         self.postmaster: int | None = None
         self._state, self._changed_at, self._streamed_at, self._asked_at = Postgres.STOPPED, clock(), -1e9, -1e9
-        self._proof, self._standbys = SettingProof(), Standbys(clock())
+        self._proof, self._standbys = SettingProof(), Standbys(clock(), settings.tolerance)
         self._advanced_at = -1e9
         self._served: set[str] = set()
-        self._write_seconds = max(settings.hang_seconds, HANG_SECONDS)
+        self._logged = ErrorLog(LOG)
         self.write_probe = WriteProbe(
             (PLAIN_QUERY, ()),
             self.monitor.connect,
-            lambda: self._state is Postgres.PRIMARY and self.row is not None,
+            lambda: self._state is Postgres.PRIMARY,
             lambda: None,
-            slow_seconds=self._write_seconds,
+            slow_seconds=settings.hang_seconds,
             interval=PROBE_SECONDS,
         )
 
@@ -83,6 +85,7 @@ class Node:
         postmaster = processes.postmaster()
         if postmaster != self.postmaster:
             self.monitor.close()
+            self._files.keep_spares()
             # A file that is older than the postmaster has been in effect since its start.
             file = self._files.synchronous
             unchanged = file.exists() and file.stat().st_mtime < processes.started_at() + 1
@@ -97,7 +100,11 @@ class Node:
                 Postgres.STANDBY if (self.row.recovering if self.row else processes.is_standby()) else Postgres.PRIMARY
             )
         if state is not self._state:
-            self._state, self._changed_at, self._standbys = state, self._clock(), Standbys(self._clock())
+            self._state, self._changed_at, self._standbys = (
+                state,
+                self._clock(),
+                Standbys(self._clock(), self._settings.tolerance),
+            )
             self._proof = SettingProof(waits=self._proof.waits)
         return state
 
@@ -164,6 +171,7 @@ class Node:
             self._proof.observe(row, quorum, self.monitor.checkpointer_has_reloaded)
         if row is None or state is not Postgres.PRIMARY:
             return self._with_wal(o)
+        self.write_probe.note_flushed(row.position)
         tokens = {name: others[name].token if name in others else "" for name in self._settings.peers}
         self._store.set_sender_pids([row.senders[name.lower()].pid for name in tokens if row.confirmed(name)])
         needs_start = not record.config.start or record.data is Data.NEW
@@ -225,14 +233,6 @@ class Node:
         self._files.mark(self.instance.lock)
         self.monitor.processes.kill()
 
-    def _watch_for_hang(self) -> None:
-        since, probe = self.monitor.link.silent_since, self.write_probe
-        stuck = self._state is Postgres.PRIMARY and not probe.last.works and probe.silent_for > self._write_seconds
-        if stuck or (since is not None and self._clock() - since > self._settings.hang_seconds):
-            self._store.hangs.touch()
-        else:
-            self._store.hangs.unlink(missing_ok=True)
-
     def _watch_for_successor(self, o: Observation, record: Record) -> None:
         """With watchdog fencing, a standby that stops streaming may have been promoted while this node was frozen."""
         before, self._served = self._served, {name for name, one in o.senders.items() if one.flushed is not None}
@@ -240,19 +240,31 @@ class Node:
         if self._settings.watchdog and o.own.postgres is Postgres.PRIMARY and suspect:
             overtaken.reset_if_overtaken(self._settings, self.instance, self._run)
 
+    def _stores(self, record: Record, before: Record) -> bool:
+        """Return whether the record is durable. If not, this node must still report that PostgreSQL has stopped."""
+        with self._logged(job := "the record cannot be stored"):
+            if record != before:
+                self._store.write(record)
+                if _describe(record) != _describe(before):
+                    LOG.warning("%s", _describe(record))
+        return not self._logged.current[job]
+
+    def _unblock_replay(self, o: Observation, row: Row) -> None:
+        """An election waits for the startup process, which alone changes the upstream."""
+        if (o.own.candidate or decide.is_bound_by_vote(o)) and row.position < row.flushed:
+            with contextlib.suppress(PghaError):
+                self.monitor.link.ask(TERMINATE_BLOCKERS)
+
     def act(self, o: Observation, record: Record) -> Observation:
         """Store and apply a decision; return the observation with the new record."""
-        self._watch_for_hang()
         self._watch_for_successor(o, record)
+        if o.own.candidate:
+            reserve.release(Path(self._settings.record_directory))
         with self._store.locked():
             token = self._store.token() if o.own.postgres is not Postgres.STOPPED else ""
-            if (self._store.record(), token) != (o.record, o.own.token):
-                # An action of the resource agent came in between.
+            # An action of the resource agent may have come in between.
+            if (self._store.record(), token) != (o.record, o.own.token) or not self._stores(record, o.record):
                 return replace(o, own=replace(o.own, candidate=False, end=None, detached=False))
-            if record != o.record:
-                self._store.write(record)
-                if _describe(record) != _describe(o.record):
-                    LOG.warning("%s", _describe(record))
             o = replace(o, own=replace(o.own, record=record))
             if not record.config.term or o.own.postgres not in (Postgres.STANDBY, Postgres.PRIMARY):
                 return o
@@ -266,6 +278,7 @@ class Node:
                 self._reload()
             if self.row:
                 self._keep_slots(o, self.row)
+                self._unblock_replay(o, self.row)
             if election.may_promote(o) and o.own.postgres is Postgres.STANDBY:
                 self._promote(o)
         # It may have been connected just now.

@@ -23,11 +23,15 @@ from .settings import Instance, Settings
 ANSWER_SECONDS = 3.0
 
 
+def login(settings: Settings, instance: Instance, name: str) -> dict[str, str]:
+    """Return libpq's parameters for another node."""
+    return {**conninfo.parameters(settings.conninfo), "host": settings.addresses[name], "port": instance.pgport}
+
+
 def source(settings: Settings, instance: Instance, name: str) -> Source | None:
     """Identify another node's PostgreSQL; None if it does not answer."""
-    login = {**conninfo.parameters(settings.conninfo), "host": settings.addresses[name], "port": instance.pgport}
     with contextlib.suppress(PghaError):
-        return gateway.source(login, seconds=ANSWER_SECONDS)
+        return gateway.source(login(settings, instance, name), seconds=ANSWER_SECONDS)
     return None
 
 

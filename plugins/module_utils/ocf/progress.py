@@ -8,8 +8,11 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping
 
+from ..common.timeouts import DEFAULT, hang_seconds
+from ..postgres.local.backlog import Backlog
 from ..postgres.local.poll import Row
 from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES
 from .core.model import Sender
@@ -22,7 +25,8 @@ would wait too long for it."""
 class Standbys:
     """The standbys of one primary."""
 
-    def __init__(self, now: float) -> None:
+    def __init__(self, now: float, tolerance: float = DEFAULT) -> None:
+        self._backlogs = defaultdict[str, Backlog](lambda: Backlog(hang_seconds(tolerance)))
         self._began = now
         self._kept_up: dict[str, float] = {}
         self._flushed: dict[str, int] = {}
@@ -38,6 +42,7 @@ class Standbys:
         best, found = max(flushed.values(), default=0), {}
         for name, token in tokens.items():
             position = flushed.get(name)
+            self._backlogs[name].observe(row.position, position, now)
             if position is None:
                 self._since.pop(name, None)
                 found[name] = Sender(stalled_for=now - self._kept_up.get(name, self._began))
@@ -48,7 +53,7 @@ class Standbys:
                 self._far.add(name)
             elif row.position - position <= MAX_FLUSH_LAG_BYTES:
                 self._far.discard(name)
-            if moves and name not in self._far:
+            if moves and name not in self._far and not self._backlogs[name].blocks:
                 self._kept_up[name] = now
             self._flushed[name] = position
             if self._since.get(name, (None,))[0] != token:

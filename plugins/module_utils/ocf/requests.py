@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import socket
 
-RUN_DIRECTORY, DEMOTED = "/run/pgha-guard", "demoted"
+RUN_DIRECTORY, DEMOTED, FENCED = "/run/pgha-guard", "demoted", "fenced.json"
 OK = "ok"
 PROMOTE = "promote"
 """Win an election and promote PostgreSQL. With a term as argument, only while no later one has begun."""

@@ -23,6 +23,7 @@ from ..common.runner import Runner, run
 from ..common.system.identity import acting_as
 from ..postgres.local.ping import forks
 from ..postgres.local.processes import Processes
+from ..postgres.shutdown import text_of
 from ..runtime import site_state
 from . import metadata, requests
 from .conf_files import ConfFiles
@@ -147,12 +148,14 @@ class Resource:
             reset_if_overtaken(self._settings, self._instance, self._run)
         elected = primary and decide.may_be_primary(store.record(), self._settings.name)
         spared = store.sender_pids() if primary else []
+        # pgha-guard removes the mark when the token is gone.
+        sick = store.hangs.exists()
         with store.locked():
             store.drop_token()
-        if cleanly and not store.hangs.exists():
+        if cleanly and not sick:
             unsent = primary and spared and self._settings.mode == "async"
             processes.shut_down(min(ASYNC_SHUTDOWN_SECONDS if unsent else SHUTDOWN_SECONDS, self._left() / 1.2), spared)
-        if not processes.kill():
+        if not processes.kill(hung=sick):
             raise PghaError(f"PostgreSQL still runs (processes {processes.all()})")
         if elected and processes.was_shut_down():
             self._instance.lock.unlink(missing_ok=True)
@@ -201,9 +204,7 @@ class Resource:
     def _must_answer(self) -> None:
         """Wait for the postmaster to fork a backend, which needs no connection slot."""
         if self._store.hangs.exists() and requests.ask(self._store.socket, requests.REFRESH, REFRESH_SECONDS):
-            raise PghaError(
-                f"PostgreSQL has completed no query or no commit for {self._settings.hang_seconds:g} seconds"
-            )
+            raise PghaError(text_of(self._store.hangs) or "PostgreSQL has completed no query or no commit")
         place = f"{self._instance.socketdir}/.s.PGSQL.{self._instance.pgport}"
         while self._processes.postmaster() and self._processes.status() == "ready" and not forks(place, self._left()):
             if time.monotonic() > self._ends:
@@ -229,6 +230,8 @@ class Resource:
         if not (token := self._store.token()) or not token.startswith(self._pacemaker):
             self._store.renew_token(self._pacemaker)
             self._refreshed()
+        if not probe and self._processes.status() == "stopping" and not self._processes.was_shut_down():
+            raise PghaError("PostgreSQL is shutting down, which Pacemaker has not ordered")
         self._must_answer()
         return Exit.PROMOTED if primary else Exit.SUCCESS
 

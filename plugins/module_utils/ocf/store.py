@@ -19,9 +19,10 @@ from ..common.files import file_lock
 from ..common.unknown import Unknown
 from ..postgres.shutdown import text_of
 from ..runtime import records
+from ..runtime.reserve import keep_spare
 from .core.model import Record
 from .core.serialization import CHECKSUM, read_record, record_text
-from .requests import DEMOTED
+from .requests import DEMOTED, FENCED
 from .settings import Instance, Settings
 
 
@@ -32,7 +33,8 @@ class Store:
     damaged or replaced.
 
     :ivar socket: where pgha-guard takes requests.
-    :ivar hangs: exists while PostgreSQL has not answered pgha-guard for too long.
+    :ivar hangs: exists while pgha-guard finds PostgreSQL sick, and holds the cause.
+    :ivar fenced: the last node that pgha-guard has had fenced for being sick, and the cause.
     :ivar demoted: exists from a demotion until PostgreSQL is started as a standby or stopped.
     :ivar senders: the WAL senders of the cluster's standbys.
     :ivar heartbeat: when Corosync last confirmed this node's quorum.
@@ -43,6 +45,7 @@ class Store:
         self._token, self._instance = self._run / "token", self._run / "instance.json"
         self.socket, self.hangs, self.demoted = self._run / "socket", self._run / "hangs", self._run / DEMOTED
         self.senders, self.heartbeat = self._run / "senders", self._run / "heartbeat"
+        self.fenced = self._run / FENCED
         self._copy, self._node = self._run / "record.json", f"{settings.name} {settings.addresses.get(settings.name)}"
 
     def prepare(self) -> None:
@@ -87,6 +90,7 @@ class Store:
                 return False
             if read_record(text_of(self._copy)) != record:
                 records.write_copy(self._copy, record_text(record), 0o600)
+            keep_spare(self._record)
             if wrong := read_record(text, self._node) != record:
                 self.write(record)
         return wrong

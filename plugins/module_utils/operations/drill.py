@@ -39,11 +39,16 @@ def _arbitrates(cluster: ClusterState) -> bool:
     return cluster.config.etcd and cluster.capabilities.agent
 
 
+def _replaces_sick_primary(cluster: ClusterState) -> bool:
+    return cluster.capabilities.streaming and not cluster.capabilities.lease
+
+
 def _default_faults(cluster: ClusterState) -> list[Fault]:
     """Lose a host by its fence device if there is one, and otherwise by isolating it."""
     fences = bool(cluster.config.fenced)
     isolates = _arbitrates(cluster) and not fences
-    return [one for one in Fault if (fences or not one.fences) and (isolates or not one.isolates)]
+    faults = [one for one in Fault if one is not Fault.HANG or _replaces_sick_primary(cluster)]
+    return [one for one in faults if (fences or not one.fences) and (isolates or not one.isolates)]
 
 
 def _fault_reasons(cluster: ClusterState, faults: Sequence[Fault], accepted: Collection[str]) -> Iterator[Reason]:
@@ -51,6 +56,8 @@ def _fault_reasons(cluster: ClusterState, faults: Sequence[Fault], accepted: Col
         yield unsafe("no_fencing", f"{' and '.join(fencing)} needs fence devices, and this cluster has none.")
     if not _arbitrates(cluster) and (isolating := [one.code for one in faults if one.isolates]):
         yield unsafe("no_etcd", f"{' and '.join(isolating)} needs pgha_etcd on the stack vote.")
+    if Fault.HANG in faults and not _replaces_sick_primary(cluster):
+        yield unsafe("no_hang_detection", f"hang is not available: the stack {cluster.stack} has no write probe.")
     crashes = " and ".join(dict.fromkeys(one.code for one in faults if one.crashes))
     if crashes and cluster.config.mode is Mode.ASYNC:
         if len(cluster.nodes) > 2:

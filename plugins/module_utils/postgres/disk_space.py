@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import os
 import shutil
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -24,16 +25,31 @@ def spare_bytes(directory: Path) -> int:
     return usage.free - min(RESERVE_BYTES, int(usage.total * RESERVE_SHARE))
 
 
+def data_places(data_directory: Path) -> list[Path]:
+    """Return the directories of the data, the WAL and each tablespace."""
+    places = [data_directory, data_directory / "pg_wal"]
+    with contextlib.suppress(OSError):
+        places += sorted((data_directory / "pg_tblspc").iterdir())
+    return places
+
+
+def mounts_of(directories: Iterable[Path]) -> dict[Path, Path]:
+    """Return the first of these directories on each file system, by its mount point. Missing ones are skipped."""
+    found: dict[int, tuple[Path, Path]] = {}
+    for directory in directories:
+        with contextlib.suppress(OSError):
+            if (device := directory.stat().st_dev) not in found:
+                mount = directory.resolve()
+                while mount != mount.parent and mount.parent.stat().st_dev == device:
+                    mount = mount.parent
+                found[device] = mount, directory
+    return dict(found.values())
+
+
 def file_systems(data_directory: Path) -> list[dict[str, Any]]:
     """Return each file system that holds data, WAL or a tablespace, once. Missing directories are skipped."""
-    tablespaces = data_directory / "pg_tblspc"
-    paths = [
-        data_directory,
-        data_directory / "pg_wal",
-        *(sorted(tablespaces.iterdir()) if tablespaces.is_dir() else ()),
-    ]
     found: dict[int, dict[str, Any]] = {}
-    for path in paths:
+    for path in data_places(data_directory):
         # An empty data directory has no pg_wal yet. PostgreSQL itself reports a tablespace whose disk is missing.
         with contextlib.suppress(OSError):
             device, usage = path.stat().st_dev, os.statvfs(path)

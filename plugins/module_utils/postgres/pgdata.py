@@ -191,6 +191,13 @@ def is_placeholder(directory: Path) -> bool:
     return names <= {"PG_VERSION", *(["pg_wal"] if empty else [])}
 
 
+def _is_remains(directory: Path) -> bool:
+    """Return whether it has only what a running server creates again during an ``rm -r``. A clone moves that aside."""
+    return all(
+        re.fullmatch(r"base|global|log|PG_VERSION|pg_\w+|postmaster\..*", one.name) for one in directory.iterdir()
+    )
+
+
 def record(data_directory: Path) -> dict[str, Any]:
     """Return the journal of the last clone, or an empty dictionary."""
     path = beside(data_directory, "clone.json")
@@ -223,7 +230,7 @@ def target(data_directory: Path, bin_directory: Path, runner: Runner = run) -> T
     if in_service(data_directory) and not record(data_directory).get("in_place", True):
         # Its WAL or some of its files may not be in place yet, so nothing can be read.
         return Target(exists=exists, running=in_use(data_directory), unfinished=True)
-    if not exists and not is_placeholder(data_directory):
+    if not (exists or is_placeholder(data_directory) or _is_remains(data_directory)):
         raise PghaError(
             f"{data_directory} is not empty and holds no PostgreSQL data.",
             next_step="check its contents and move them away",

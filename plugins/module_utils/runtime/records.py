@@ -17,6 +17,7 @@ from typing import Any, TypeVar
 
 from ..common.files import sync, write_atomically
 from ..common.unknown import Unknown
+from .reserve import even_if_full
 
 T = TypeVar("T")
 
@@ -59,8 +60,9 @@ def write(path: Path, text: str, mode: int = 0o640, copy: Path | None = None) ->
     :param copy: a place in ``/run`` for a second one, which no backup or disk snapshot takes back. A service that dies
         between the two has not acted on the new record, so the old one is still true.
     """
-    _replace(path, text, mode)
-    sync(path.parent)
+    with even_if_full(path, text, mode):
+        _replace(path, text, mode)
+        sync(path.parent)
     if copy:
         write_copy(copy, text, mode)
 

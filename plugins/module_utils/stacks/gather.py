@@ -22,11 +22,13 @@ from ..common.runner import Runner, output_of
 from ..common.system.systemd import show
 from ..fencing import watchdog
 from ..migrations.resource_agent import last_synchronous_standby
+from ..model.codes import Code
 from ..node import config
 from ..node.monitoring.backup_watch import local_state
-from ..node.state import snapshot
-from ..node.state.inspection import inspect
+from ..node.state import inspection, snapshot
+from ..pacemaker.state import STOPPED
 from ..postgres import info as postgres
+from ..postgres.local import disk_probe
 from ..postgres.rebuild import pgdata_layout
 from ..storage.drbd import state as drbd
 from ..storage.shared_disk.gateway import SharedDisk
@@ -89,11 +91,32 @@ def vitals(service: dict[str, Any], expected: dict[str, Any] | None) -> dict[str
     node = config.load()
     # 0.2.0 has not written it.
     node = replace(node, config_directory=node.config_directory or (expected or {}).get("config_directory") or "")
-    return {"vitals": asdict(inspect(node, str(service.get("role")), thorough=bool(expected)))}
+    return {"vitals": asdict(inspection.inspect(node, str(service.get("role")), thorough=bool(expected)))}
+
+
+def _of_hung_node(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
+    """Return the facts of a node whose disk hangs, or none for any other. A read of that disk might never return."""
+    known = inspection.observed()
+    # DRBD suspends its writes until a lost peer is fenced, and status must tell how to end that.
+    if (
+        not params["postgres"]
+        or params["drbd"]
+        or params["shared_disk"]
+        or not (cause := known.ailments.get(Code.DISK_HUNG.code))
+    ):
+        return {}
+    if not any(disk.has_data and disk.stalled_since for disk in disk_probe.published()):
+        return {}
+    service = postgres.stopped(None, None, exists=True) | {"running": True, "role": "not answering", "problem": cause}
+    return {"postgres": service, "addresses": addresses(runner), "crm": dict(STOPPED), "vitals": asdict(known)}
 
 
 def gather(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Return the facts that the options of server_info ask for."""
+    return _of_hung_node(params, runner) or _read(params, runner)
+
+
+def _read(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     name = params["name"]
     found: dict[str, Any] = {
         "postgres": postgres.observe_params(params["postgres"]) if params["postgres"] else {},

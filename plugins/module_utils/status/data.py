@@ -16,6 +16,8 @@ from ..model.findings import Finding
 from ..model.vitals import is_nearly_full
 from .units import size
 
+FREE_SPACE = 'docs/runbooks/status.md, "A disk is full", lists what can be deleted'
+
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report foreign data, a failing archive and file systems that are nearly full."""
@@ -42,5 +44,5 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
                     Code.DISK_NEARLY_FULL,
                     f"the file system of {usage.directory} on {node.name} is nearly full: {size(usage.free_bytes)} of "
                     f"{size(usage.total_bytes)} are left, and PostgreSQL stops when it runs out of space",
-                    'docs/runbooks/status.md, "A disk is full", lists what can be deleted',
+                    FREE_SPACE,
                 )

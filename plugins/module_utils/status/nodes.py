@@ -14,6 +14,7 @@ from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code
 from ..model.findings import Finding
 from ..model.manager import Membership
+from ..model.service import Role
 from . import replication, stopped_nodes
 
 
@@ -53,6 +54,9 @@ def _manager(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
 def findings(cluster: ClusterState) -> Iterator[Finding]:
     """Report what is wrong with each node."""
     for node in cluster.nodes:
+        if node.role is Role.NOT_ANSWERING and Code.DISK_HUNG.code in node.vitals.ailments:
+            # Nothing else was read there, and no other advice would work.
+            continue
         if change := _membership_change(cluster, node):
             yield change
         elif not node.reached:

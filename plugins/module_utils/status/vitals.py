@@ -15,6 +15,7 @@ from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code, Topic
 from ..model.findings import Finding
 from . import site
+from .data import FREE_SPACE
 
 
 def repair(cluster: ClusterState, name: str) -> str:
@@ -42,6 +43,11 @@ def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
         Code.REPLAY_LAGGING: "on the standby: SELECT pg_wal_replay_resume(), or cancel the queries that delay it",
         Code.FILE_INACCESSIBLE: f"on {node.name}: move it out of the data directory, or give it to postgres",
         Code.OBSERVER_STALE: f"on {node.name}: systemctl restart pgha-observer",
+        **dict.fromkeys((Code.DISK_HUNG, Code.DISK_FAILING, Code.NODE_SICK), "repair it: docs/runbooks/sick_node.md"),
+        Code.PROCESS_STOPPED: f"on {node.name}: kill -CONT <pid>",
+        Code.COMMITS_SLOW: "check the standby's disk, and the replication link for packet loss",
+        Code.DISK_NEARLY_FULL: FREE_SPACE,
+        Code.KEPT_DATA: FREE_SPACE,
     }[code]
 
 

@@ -11,9 +11,11 @@
           # Managed by pgha.cluster. Only pgha-agent starts PostgreSQL.
           [Unit]
           # If a tablespace is not mounted yet, recovery would recreate its files, with holes, under the mount point.
-          RequiresMountsFor={{ ([postgresql_data_directory] + postgresql_tablespace_directories) | join(' ') }}
+          RequiresMountsFor={{ ([postgresql_data_directory, postgresql_wal_directory] | select | list + postgresql_tablespace_directories) | join(' ') }}
           [Service]
           Restart=no
+          # By default systemd stops the whole unit when the OOM killer takes one backend.
+          OOMPolicy=continue
           # After a power loss postmaster.pid is stale, and another process may have its PID.
           ExecStartPre=-/bin/sh -c '[ ! -s "$$1" ] || { read -r pid <"$$1" && [ "/proc/$$pid/cwd" -ef "$$2" ]; } || rm "$$1"' sh \
             {{ postgresql_data_directory }}/postmaster.pid {{ postgresql_data_directory }}

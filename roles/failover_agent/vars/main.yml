@@ -16,8 +16,8 @@ __failover_agent_etcd:
 __failover_agent_unit: /etc/systemd/system/pgha-agent.service
 
 # On Debian 13 ping has no capability of its own, and ping_group_range may exclude the agent. Without keepalived, the agent
-# also moves the VIPs.
-__failover_agent_capabilities: "{{ ['CAP_NET_RAW'] + (['CAP_NET_ADMIN'] if failover_agent_stack == 'vote' else []) }}"
+# also moves the VIPs. It kills a hung PostgreSQL itself, because sudo may not start on that node.
+__failover_agent_capabilities: "{{ ['CAP_NET_RAW', 'CAP_KILL'] + (['CAP_NET_ADMIN'] if failover_agent_stack == 'vote' else []) }}"
 
 __failover_agent_config:
   name: "{{ failover_agent_name }}"

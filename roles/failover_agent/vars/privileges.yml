@@ -16,6 +16,7 @@ __failover_agent_sudo_commands:
   - /usr/lib/pgha/pgha-agent-hand follow
   - /usr/lib/pgha/pgha-agent-hand kill
   - /usr/lib/pgha/pgha-agent-hand way
+  - /usr/lib/pgha/pgha-agent-hand probe
   - /usr/lib/pgha/pgha-agent-hand expedite
   - /usr/lib/pgha/pgha-agent-hand sync on
   - /usr/lib/pgha/pgha-agent-hand sync off

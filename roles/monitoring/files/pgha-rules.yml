@@ -95,6 +95,12 @@ groups:
         annotations:
           summary: "A standby of {{ $labels.cluster }} is more than 256 MB behind."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/status.md
+      - alert: PghaNodeSick
+        expr: pgha_disk_hung + pgha_disk_failing + pgha_process_stopped > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has a hung or failing disk, or a suspended process."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/sick_node.md
       - alert: PghaDiskNearlyFull
         expr: node_filesystem_avail_bytes{job="pgha-node", fstype!="tmpfs"} < 0.05 * node_filesystem_size_bytes < 10 * 2^30
         for: 5m

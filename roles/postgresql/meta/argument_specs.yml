@@ -217,7 +217,7 @@ argument_specs:
       postgresql_replication_queries:
         type: bool
         default: false
-        description: Let the replication user also connect over the socket, and to the database C(postgres), as Patroni does.
+        description: Let the replication user also connect over the socket, as Patroni does.
       postgresql_failover_slots:
         type: bool
         default: false

@@ -138,13 +138,13 @@ class Application:
         wait_until(lambda: int(self.ask(LSN, primary)) >= target, 120, "the load writes WAL; see load.log")
 
     @contextlib.contextmanager
-    def step(self, name: str) -> Iterator[FaultRun]:
+    def step(self, name: str, **clients: object) -> Iterator[FaultRun]:
         """Provide a busy cluster for a fault or an operation, with the commit ledger and the observers.
 
         Afterwards the cluster must become redundant by itself, and every safety guarantee must have held.
         """
         with contextlib.ExitStack() as stack:
-            run = stack.enter_context(self.faults.run(self.cluster, name))
+            run = stack.enter_context(self.faults.run(self.cluster, name, **clients))
             self.wait_busy()
             run.mark_fault()
             yield run

@@ -84,6 +84,7 @@ class Traffic:
     :ivar interval: the seconds between two commits of the writer, and between two queries of the reader, if not their
         own defaults.
     :ivar eager: the writer retries a silent address ten times a second, and not once.
+    :ivar reconnects: it also needs new connections.
     """
 
     place: Endpoints
@@ -93,6 +94,7 @@ class Traffic:
     answer_seconds: float = 1.0
     interval: float | None = None
     eager: bool = False
+    reconnects: bool = False
     processes: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
@@ -124,7 +126,7 @@ class Traffic:
         address, entry = place.entry or (place.write or every_node, place.port)
         pace = ["--interval", str(self.interval)] if self.interval else []
         words = ["--address", address, "--port", str(entry), "--answer-seconds", str(self.answer_seconds)]
-        words += ["--eager"] if self.eager else []
+        words += ["--eager"] * self.eager + ["--reconnect"] * self.reconnects
         self._start("writer", "writer", [*words, *pace, "--name", self.name], "--ledger")
         if place.read:
             self._start("reader", "reader", ["--address", place.read, "--port", port, *pace])

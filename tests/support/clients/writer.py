@@ -12,6 +12,7 @@ import socket
 from pathlib import Path
 
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Client, NoAnswerError, Timeouts
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import Attempt
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.writer import Writer
 
 from .client import login
@@ -36,6 +37,16 @@ class EagerClient(Client):
         super().connect(address)
 
 
+class ReconnectingWriter(Writer):
+    """An open session keeps committing on a server that accepts no new one."""
+
+    def attempt(self) -> Attempt:
+        """Use a new connection for every twentieth row."""
+        if self.number % 20 == 0:
+            self.client.close()
+        return super().attempt()
+
+
 def main() -> None:
     """Run the writer as a program."""
     parser = argparse.ArgumentParser(description=__doc__)
@@ -47,12 +58,13 @@ def main() -> None:
     parser.add_argument("--seconds", type=float, default=600.0)
     parser.add_argument("--answer-seconds", type=float, default=Timeouts.answer)
     parser.add_argument("--eager", action="store_true")
+    parser.add_argument("--reconnect", action="store_true")
     arguments = parser.parse_args()
     timeouts = Timeouts(answer=arguments.answer_seconds)
     kind = EagerClient if arguments.eager else Client
     client = kind(arguments.address, login(arguments.port), timeouts, f"writer {arguments.name}")
     with arguments.ledger.open("x", encoding="utf-8") as ledger:
-        writer = Writer(client, arguments.name, ledger)
+        writer = (ReconnectingWriter if arguments.reconnect else Writer)(client, arguments.name, ledger)
         signal.signal(signal.SIGTERM, writer.stop)
         writer.run(arguments.interval, arguments.seconds)
 

@@ -128,13 +128,18 @@ class FaultLog:
         self.kept: dict[str, int] = {}
 
     @contextlib.contextmanager
-    def run(self, cluster: Cluster, fault: str) -> Iterator[FaultRun]:
-        """Provide client load for a fault; afterwards recover the cluster and check everything that was observed."""
+    def run(self, cluster: Cluster, fault: str, **clients: object) -> Iterator[FaultRun]:
+        """Provide client load for a fault; afterwards recover the cluster and check everything that was observed.
+
+        :param clients: attributes of the traffic.
+        """
         cluster.wait_healthy()
         primary = cluster.primary()
         measured = Measurement(fault, primary.name)
         # The name is used in SQL statements and in paths.
-        with cluster.traffic(re.sub(r"[^a-z0-9]+", "-", fault)) as traffic:
+        traffic = cluster.traffic(re.sub(r"[^a-z0-9]+", "-", fault))
+        vars(traffic).update(clients)
+        with traffic:
             shared = {str(getattr(cluster, kind)) for kind in cluster.stack.shared}
             run = FaultRun(cluster, traffic, primary, cluster.other(primary), measured, shared=shared)
             yield run

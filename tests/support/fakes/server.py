@@ -117,6 +117,7 @@ class Settings:
     fencing: bool = True
     unit: str = "postgresql@15-main.service"
     peer_slot: str = "pgha_n2"
+    state_directory: str = "/nonexistent"
     port: int = 5432
     data_directory: str = "/var/lib/postgresql/15/main"
     socket_directory: str = "/var/run/postgresql"

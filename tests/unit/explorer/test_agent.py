@@ -27,8 +27,6 @@ CONFIGURATIONS = {
     "strict-etcd": Configuration(strict=True, etcd=True),
 }
 OUTAGES = {
-    # The agent hangs in its own write, and the postmaster's reply vetoes the takeover.
-    "primary: hung disk": CONFIGURATIONS,
     # Its data is unverified, so it stops. Its agent responds, so the standby waits for failover.yml.
     "primary: lost record": CONFIGURATIONS,
     # It waits for rebuild_standby.yml. Writes go on, except in strict mode.
@@ -137,6 +135,10 @@ RULES = {
     "the witness vetoes a takeover": (
         (decide._against_takeover, "o.witness is Witness.ALIVE", "False"),
         ("strict-witness", 1, 0, "partition"),
+    ),
+    "a reply is not health": (
+        (decide._against_takeover, "o.answers and not o.peer_sickness", "o.answers"),
+        ("etcd", 1, 0, "hung disk"),
     ),
     "a strict primary never commits alone": (
         (decide._manage_standby, "if o.strict:", "if False:"),

@@ -47,6 +47,8 @@ class ActionExecutor:
             Action.PROMOTE: effect.promote,
         }
         try:
+            if decision.action in (Action.STOP, Action.OFFER) and observation.slow and observation.is_sick():
+                self._server.kill_hung()
             do[decision.action]()
         finally:
             self._server.changed()

@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import signal
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -23,6 +24,7 @@ from ...postgres.local.link import Connect, Link, SqlSession, code_of
 from ...postgres.local.processes import Processes
 from ...postgres.local.promotion import PROMOTE_RETRY_SECONDS
 from ...postgres.local.sync_proof import SyncProof, SyncProofHolder, force_reload
+from ...runtime import reserve
 from ..config import Config
 from ..core.model import Observation, Postgres
 from ..monitor.health_query import standby_names
@@ -84,6 +86,11 @@ class LocalPostgres:
     def systemctl(self, *arguments: str) -> Completed:
         """Run systemctl on PostgreSQL's unit."""
         return self._runner([*SYSTEMCTL, *arguments, self.settings.unit], timeout=COMMAND_SECONDS)
+
+    def kill_hung(self) -> None:
+        """Kill a PostgreSQL that acts on no signal. This starts no program, which a hung disk might not deliver."""
+        with contextlib.suppress(PermissionError):
+            self.processes.signal_all(signal.SIGKILL)
 
     def request_start(self, *, permitted: bool) -> None:
         """Permit the next start of the unit, or revoke the permission. The unit removes the file."""
@@ -256,6 +263,7 @@ class PostgresAction:
         """
         names = standby_names(self._settings.peer) if self._settings.strict else ""
         self._server.sync_proof.forget()
+        reserve.release(Path(self._settings.state_directory))
         if not self._runs():
             self.start_standby()
         with contextlib.closing(Link(self._server.connect, QUERY_SECONDS)) as session:

@@ -10,6 +10,7 @@ parameters come from root-owned files, never from the caller. Operations on Post
 - ``follow``: configure a stopped PostgreSQL to stream from the peer.
 - ``kill``: kill every process that works in the data directory.
 - ``way``: terminate the queries that block a promotion.
+- ``probe``: run the write probe on the peer, as the replication role.
 - ``expedite``: keep clients from delaying the imminent shutdown of a switchover.
 - ``sync on``, ``sync off``: set or reset ``synchronous_standby_names`` where ``ALTER SYSTEM`` is disabled.
 - ``fence off``, ``fence on``, ``fence status``: switch or query the peer's power. ``off`` succeeds only when every
@@ -38,7 +39,7 @@ from ...common.system.users import OWNER, become
 from ...fencing import gateway as fencing
 from ...fencing.check import addressed
 from ...fencing.race import OFF_FACTOR
-from ...postgres import pgdata, shutdown
+from ...postgres import conninfo, pgdata, shutdown
 from ...postgres.config import auto_conf
 from ...postgres.gateway import Session
 from ...postgres.local import slots
@@ -47,6 +48,7 @@ from ...postgres.local.promotion import TERMINATE_BLOCKERS
 from ...postgres.local.startup import prepare_standby
 from ...postgres.local.switchover import senders
 from ...postgres.local.upstream import set_upstream
+from ...postgres.local.upstream_probe import commit_on
 from ...postgres.model import State
 
 CONFIG, DEVICES = Path("/etc/pgha/agent.json"), Path("/etc/pgha/fence.json")
@@ -107,6 +109,11 @@ def terminate_blockers(config: Mapping[str, Any]) -> None:
     connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER}
     with contextlib.closing(Session(**connection, application_name="pgha-agent-hand")) as session:
         session.ask(TERMINATE_BLOCKERS)
+
+
+def probe(config: Mapping[str, Any]) -> None:
+    """Return when the peer has answered a write, or has failed to."""
+    commit_on(conninfo.parameters(str(config["conninfo"])))
 
 
 def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
@@ -267,12 +274,12 @@ def run_verb(arguments: Sequence[str]) -> str:
         become(OWNER)
         set_synchronous(config, on=arguments[1] == "on")
         return ""
-    if list(arguments) not in (["control"], ["control", "wait"], ["follow"], ["kill"], ["way"]):
+    if list(arguments) not in (["control"], ["control", "wait"], ["follow"], ["kill"], ["way"], ["probe"]):
         raise PghaError("Unknown verb for pgha-agent-hand.", said=" ".join(arguments))
     become(OWNER)
     if arguments[0] == "control":
         return "" if arguments[1:] and not sys.stdin.readline() else json.dumps(control(config))
-    {"follow": follow, "kill": kill, "way": terminate_blockers}[arguments[0]](config)
+    {"follow": follow, "kill": kill, "way": terminate_blockers, "probe": probe}[arguments[0]](config)
     return ""
 
 

@@ -117,7 +117,8 @@ def view_of(status: Mapping[str, Any], notes: Notes | None = None, hardware: str
     return ManagerReport(
         own,
         running=True,
-        quorum=votes * 2 > VOTES,
+        # One that cannot write its state file hears nothing of a later term, so the peer's view must win.
+        quorum=votes * 2 > VOTES and (fresh or not status.get("error")),
         votes=Votes(VOTES, votes),
         members=(own, replace(peer, has_record=True, fenced_before_promotion=fencing)),
         agent=AgentState(

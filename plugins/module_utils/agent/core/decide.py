@@ -93,7 +93,8 @@ def _primary(o: Observation) -> Decision:
         return _stopped_primary(o)
     if o.overtaken:
         return Decision(Action.STOP, "overtaken", OVERTAKEN)
-    if o.postgres is Postgres.STARTING:
+    # A recovery may take any time, unless its disk hangs.
+    if o.postgres is Postgres.STARTING and not (o.is_sick() and (o.record.offered or not handover_blocker(o))):
         return no_action("starting", "PostgreSQL is starting or stopping")
     if o.record.boot != o.boot:
         return Decision(Action.STOP, "started_by_itself", "PostgreSQL was started after boot, but not by pgha-agent")
@@ -111,8 +112,9 @@ def _primary(o: Observation) -> Decision:
             return Decision(Action.OFFER, *cause)
         if o.requested == SWITCHOVER:
             return no_action("cannot_hand", refusal)
-    if o.postgres is Postgres.UNKNOWN:
-        return no_action("hanging", "PostgreSQL is running but does not respond")
+    if o.postgres is Postgres.UNKNOWN or (o.slow and not o.healthy and o.record.sync_required):
+        # Its own hang may have stopped the stream, and it must not drop or fence its successor for that.
+        return no_action("hanging", o.problem or "PostgreSQL is running but does not respond")
     return _manage_standby(o)
 
 
@@ -128,8 +130,8 @@ def _isolated(o: Observation) -> bool:
 def _handover_cause(o: Observation) -> tuple[str, str] | None:
     if o.requested == SWITCHOVER:
         return "switchover", "the operator requested a switchover"
-    if not o.healthy and o.unhealthy_for > (o.timing.slow_write_timeout if o.slow else o.timing.unhealthy_timeout):
-        return "ailing", "PostgreSQL on this node is unhealthy"
+    if o.is_sick():
+        return "ailing", o.problem or "PostgreSQL on this node is unhealthy"
     if o.clients_reachable is False and o.unreachable_for > o.timing.client_network_timeout:
         return "unreachable", "clients cannot reach this node"
     return None
@@ -144,7 +146,7 @@ def _manage_standby(o: Observation) -> Decision:
     )
     if o.takeover_granted and known and not is_our_standby:
         return Decision(Action.REVOKE_TAKEOVER, "not_its_standby", "the peer is no longer a standby in this term")
-    if o.streaming and (is_our_standby or not known):
+    if o.streaming and not o.lagging and (is_our_standby or not known):
         return _standby_streaming(o, is_our_standby)
     if o.takeover_granted and known:
         # In strict mode too: a client that cancels a waiting commit sees it succeed, and the standby may lack it.
@@ -350,10 +352,14 @@ def _standby(o: Observation) -> Decision:
 def _against_takeover(o: Observation) -> Decision | None:
     """Return what blocks a takeover from a silent primary, apart from recently received WAL."""
     for applies, reason, text in (
-        (o.answers, "answers", "no heartbeat from the primary, but its PostgreSQL responds"),
+        (o.answers and not o.peer_sickness, "answers", "no heartbeat from the primary, but its PostgreSQL responds"),
         (o.clients_reachable is False, "unreachable", "clients could not reach this node"),
         (o.witness is Witness.SILENT, "no_arbiter", "the witness does not respond: this node may be isolated"),
-        (o.witness is Witness.ALIVE, "seen_by_arbiter", "the witness still reaches the primary"),
+        (
+            o.witness is Witness.ALIVE and not o.peer_sickness,
+            "seen_by_arbiter",
+            "the witness still reaches the primary",
+        ),
         (
             o.was_isolated and not o.record.store,
             "doubtful",
@@ -369,7 +375,8 @@ def _against_takeover(o: Observation) -> Decision | None:
 def _primary_silent(o: Observation) -> Decision:
     """This standby has every commit and gets no heartbeat. Take over only if all other evidence agrees."""
     against = _against_takeover(o)
-    if o.silent_for <= o.timing.primary_timeout:
+    lost = f"the primary is sick ({o.peer_sickness})" if o.peer_sickness else "the primary is lost"
+    if o.silent_for <= o.timing.primary_timeout and not o.peer_sickness:
         # S7: within the failure tolerance, only proof that the primary is off counts.
         # A status query is harmless, and need not wait until the connection attempt to the primary has timed out.
         blocker = against if o.fenced is FenceStatus.OFF else _against_takeover(replace(o, answers=False))
@@ -377,13 +384,13 @@ def _primary_silent(o: Observation) -> Decision:
             return no_action("patience", "no heartbeat from the primary, still within the failure tolerance")
         if o.fenced is not FenceStatus.OFF:
             return Decision(Action.CHECK_POWER, "primary_silent", "no heartbeat from the primary: checking its power")
-    if o.streaming:
+    if o.streaming and not o.peer_sickness:
         return no_action("receives", "no heartbeat from the primary, but its WAL still arrives")
     if against is not None:
         return against
     if o.record.store:
-        text = "the primary is lost, and etcd has recorded that it may not continue without this node"
-        return _arbitrate(o, "the primary is lost", Decision(Action.PROMOTE, "taken_in_etcd", text, Proof.TAKEN))
+        text = f"{lost}, and etcd has recorded that it may not continue without this node"
+        return _arbitrate(o, lost, Decision(Action.PROMOTE, "taken_in_etcd", text, Proof.TAKEN))
     if o.fencing and o.fenced is FenceStatus.OFF:
         return Decision(Action.PROMOTE, "primary_off", "the primary is confirmed to be powered off", Proof.OFF)
     if not o.fencing and o.strict:
@@ -391,11 +398,11 @@ def _primary_silent(o: Observation) -> Decision:
             return no_action(
                 "not_strict", "the primary was lost before it was in strict mode: this node may lack commits"
             )
-        text = "the primary is lost, and cannot acknowledge a commit without this node"
+        text = f"{lost}, and cannot acknowledge a commit without this node"
         return Decision(Action.PROMOTE, "primary_gone", text, Proof.CANNOT_ACKNOWLEDGE)
     if o.in_fence_delay and o.fenced is FenceStatus.ON:
         return no_action("gives_way", "the primary is lost but powered on: waiting for the fence delay")
-    return _fence(o, "primary_lost", "the primary is lost")
+    return _fence(o, "primary_lost", lost)
 
 
 def _out(o: Observation) -> Decision:

@@ -11,9 +11,10 @@ This module util is private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from typing import Protocol
 
+from ...common.durations import Durations
 from ...common.errors import PghaError
 from .claims import Claims
 from .decide import SWITCHOVER, decide, no_action
@@ -33,6 +34,11 @@ from .model import (
 from .protocol import PeerSession
 from .state import after_decision, after_heartbeat
 
+NOTICE_SECONDS = 1.0
+"""A primary announces its sickness this long before it acts, because its next write may never return."""
+CAUSE_LENGTH = 160
+"""What fits into a heartbeat."""
+
 
 class Settings(Protocol):
     """The part of the configuration that the engine needs."""
@@ -51,20 +57,6 @@ class Settings(Protocol):
     def uses_etcd(self) -> bool: ...
     @property
     def timing(self) -> Timing: ...
-
-
-@dataclass
-class Durations:
-    """Tracks how long conditions have held."""
-
-    began: dict[str, float] = field(default_factory=dict)
-
-    def track(self, what: str, holds: bool, now: float) -> float:
-        """Return for how many seconds the condition has held."""
-        if not holds:
-            self.began.pop(what, None)
-            return 0.0
-        return now - self.began.setdefault(what, now)
 
 
 class Engine:
@@ -99,6 +91,7 @@ class Engine:
         ) = False
         self._was_isolated, self._ticked_at, self._isolated_for = True, now, 0.0
         self._last_heartbeat_at = now
+        self._never_well, self._sickness = False, ""
         self.record = record
         self.switchover_term = 0
         self.peer_state: PeerState | None = None
@@ -165,8 +158,10 @@ class Engine:
         self.claims.decided(decision, self.record)
         if decision.action in (Action.FENCE, Action.CHECK_POWER):
             self._fence_requested = True
-        survives = decision.action in (Action.OFFER, Action.STOP) and o.postgres is Postgres.UNKNOWN
-        self.stuck = self._durations.track("stuck", survives, now) > o.timing.kill_timeout
+        survives = decision.action in (Action.OFFER, Action.STOP) and (o.postgres is Postgres.UNKNOWN or not o.healthy)
+        limit = o.timing.kill_timeout + o.timing.slow_write_timeout * (o.requested == SWITCHOVER)
+        self.stuck = self._durations.track("stuck", survives, now) > limit
+        self._never_well = decision.action is Action.PROMOTE or (self._never_well and not (o.healthy and o.streaming))
         self.decision = decision
         return decision
 
@@ -179,6 +174,11 @@ class Engine:
         if self.write_failed or replace(o, record=record).wants_takeover:
             self._write(record)
         o = replace(o, record=record)
+        sick = record.role is Role.PRIMARY and not o.paused and o.is_sick(NOTICE_SECONDS)
+        if sick and not self._sickness:
+            self._sickness = (o.problem or "PostgreSQL is unhealthy")[:CAUSE_LENGTH]
+        elif not (sick or (record.offered and not o.healthy)):
+            self._sickness = ""
         state = PeerState(
             term=record.term,
             role=record.role,
@@ -200,6 +200,8 @@ class Engine:
             etcd=o.etcd.configured,
             store=record.store,
             admission=record.admission,
+            disk_trouble=o.disk_trouble,
+            sickness=self._sickness,
         )
         return self._session.encode(state, now)
 
@@ -253,6 +255,7 @@ class Engine:
         if now - self._ticked_at > self._settings.timing.isolation_timeout:
             # This process was suspended, so the missing heartbeats prove nothing about the peer.
             self._last_heartbeat_at, self._was_isolated = now, True
+            self._durations.track("stalled", False, now)
         self._ticked_at = now
         isolated = self.silent_for(now) > self._settings.timing.message_max_age and snapshot.witness is Witness.SILENT
         self._isolated_for = self._durations.track("cut off", isolated, now)
@@ -311,6 +314,17 @@ class Engine:
             self.peer_state is None or self.peer_state.clients_reachable is not False
         )
 
+    def _unhealthy_for(self, snapshot: Snapshot, now: float) -> float:
+        """Count only the time in which the standby is well: a handover cures no stall that it has too (S11)."""
+        peer = self.peer_state
+        shared = peer is not None and (peer.disk_trouble or not peer.healthy)
+        own = not snapshot.healthy and not shared
+        stalled = own and snapshot.slow and snapshot.stalled_for != 0
+        return max(
+            self._durations.track("stalled", stalled, now, snapshot.stalled_for or 0.0),
+            self._durations.track("unhealthy", own and not snapshot.slow, now),
+        )
+
     def _observe(self, snapshot: Snapshot, now: float) -> Observation:
         durations = self._durations
         stopped = self.record.offered and snapshot.postgres is Postgres.STOPPED
@@ -327,12 +341,12 @@ class Engine:
             record=self.record,
             postgres=snapshot.postgres,
             healthy=snapshot.healthy,
-            unhealthy_for=durations.track("unhealthy", not snapshot.healthy, now),
+            unhealthy_for=self._unhealthy_for(snapshot, now),
             slow=snapshot.slow,
             clients_reachable=snapshot.clients_reachable,
             unreachable_for=durations.track("unreached", self._less_reachable_than_peer(snapshot), now),
             streaming=snapshot.streaming,
-            not_streaming_for=durations.track("unfollowed", not snapshot.streaming, now),
+            not_streaming_for=durations.track("unfollowed", snapshot.lagging or not snapshot.streaming, now),
             sync_active=snapshot.sync_active,
             caught_up=snapshot.caught_up,
             received=snapshot.received,
@@ -351,4 +365,9 @@ class Engine:
             etcd=etcd,
             won_for=durations.track("won", etcd.won, now),
             ran_as_primary=snapshot.ran_as_primary,
+            problem=snapshot.problem,
+            disk_trouble=snapshot.disk_trouble,
+            peer_hangs_for=snapshot.peer_hangs_for,
+            lagging=snapshot.lagging,
+            never_well=self._never_well,
         )

@@ -167,6 +167,8 @@ class PeerState:
     :ivar forced: the operator started its term.
     :ivar switchover: it is handing over at the operator's request.
     :ivar etcd: it is configured for etcd. ``store`` and ``admission`` are those of its state record.
+    :ivar disk_trouble: one of its disks is stalled, full or failing.
+    :ivar sickness: why this primary is giving up. If it then falls silent, it could not finish the handover.
     """
 
     term: int
@@ -190,6 +192,8 @@ class PeerState:
     etcd: bool = False
     store: str = ""
     admission: int = 0
+    disk_trouble: bool = False
+    sickness: str = ""
 
     @property
     def gave_up_admission(self) -> bool:
@@ -231,7 +235,7 @@ class Timing:
     :ivar sync_standby_timeout: after this long, commits stop waiting for such a standby.
     :ivar handover_timeout: an offer that the peer does not accept is cancelled after this long.
     :ivar unhealthy_timeout: a primary whose writes fail (a dead or full disk) hands over after this long.
-    :ivar slow_write_timeout: a primary whose writes or responses are only late hands over after this long.
+    :ivar slow_write_timeout: a primary that makes no progress is replaced after this long (S11).
     :ivar client_network_timeout: a primary that clients cannot reach hands over after this long.
     :ivar isolation_timeout: a node that has reached neither peer nor witness for this long no longer trusts a fence
         device alone.
@@ -248,11 +252,11 @@ class Timing:
     sync_standby_timeout: float = 5.5
     handover_timeout: float = 5.0
     unhealthy_timeout: float = 5.0
-    slow_write_timeout: float = 30.0
+    slow_write_timeout: float = 15.0
     client_network_timeout: float = 7.0
     isolation_timeout: float = 2.0
     fence_delay: float = 3.0
-    kill_timeout: float = 15.0
+    kill_timeout: float = 2.0
     final_wal_timeout: float = 1.0
 
     @classmethod
@@ -267,6 +271,7 @@ class Snapshot:
 
     :ivar polled: the first poll of PostgreSQL has finished.
     :ivar reply: the last reply of etcd.
+    :ivar stalled_for: the seconds without progress; 0 if PostgreSQL is only slow, and None if that is not known.
     """
 
     postgres: Postgres
@@ -286,6 +291,11 @@ class Snapshot:
     slow: bool = False
     reply: Reply | None = None
     ran_as_primary: bool = False
+    stalled_for: float | None = None
+    problem: str = ""
+    disk_trouble: bool = False
+    peer_hangs_for: float = 0.0
+    lagging: bool = False
 
 
 @dataclass(frozen=True)
@@ -297,7 +307,7 @@ class Observation:
     :ivar off_means_no_power: none of those devices reports a suspended machine as off.
     :ivar boot: the current boot.
     :ivar healthy: PostgreSQL works as its role requires; on a primary, test writes to every tablespace succeed.
-    :ivar unhealthy_for: for how long it has not.
+    :ivar unhealthy_for: for how long it has not, for a cause that the standby does not share.
     :ivar slow: it is unhealthy because of a timeout, not because of an error.
     :ivar clients_reachable: this node reaches the client network; None without ping targets.
     :ivar unreachable_for: for how long it has not, while the peer may have.
@@ -319,6 +329,11 @@ class Observation:
         report what it did meanwhile, because a fence device may misreport.
     :ivar won_for: for how long etcd has given the admission to this node.
     :ivar ran_as_primary: PostgreSQL is stopped, and its data directory is known to be a primary's.
+    :ivar problem: why PostgreSQL is unhealthy.
+    :ivar disk_trouble: a disk of this node is stalled, full or failing.
+    :ivar peer_hangs_for: on a standby with sound disks: for how long the primary has neither sent WAL nor committed.
+    :ivar lagging: on a primary: the peer streams so slowly that no commit completes. That counts as not streaming.
+    :ivar never_well: it has not been healthy with a standby since its promotion, so the cause would follow a handover.
     """
 
     strict: bool
@@ -352,7 +367,24 @@ class Observation:
     etcd: Arbitration = Arbitration()
     won_for: float = 0.0
     ran_as_primary: bool = False
+    problem: str = ""
+    disk_trouble: bool = False
+    peer_hangs_for: float = 0.0
+    lagging: bool = False
+    never_well: bool = False
     timing: Timing = field(default_factory=Timing)
+
+    def is_sick(self, within: float = 0.0) -> bool:
+        """Return whether PostgreSQL has been unhealthy for too long, or will have been within some seconds."""
+        limit = self.timing.slow_write_timeout if self.slow else self.timing.unhealthy_timeout
+        return not (self.healthy or self.never_well) and self.unhealthy_for > max(limit - within, 0)
+
+    @property
+    def peer_sickness(self) -> str:
+        """Why this standby need not wait for a silent primary, whatever still answers there (S11)."""
+        if self.peer_state is not None and self.peer_state.sickness and not self.disk_trouble:
+            return self.peer_state.sickness
+        return "PostgreSQL completes no commit" if self.peer_hangs_for > self.timing.slow_write_timeout else ""
 
     @property
     def fresh(self) -> bool:
@@ -391,7 +423,7 @@ class Observation:
     def in_fence_delay(self) -> bool:
         """Whether the primary may be about to fence this node. A primary in strict mode never does."""
         early = self.silent_for <= self.timing.primary_timeout + self.timing.fence_delay and self.timing.fence_delay > 0
-        return early and self.record.role is Role.STANDBY and not self.strict and not self.requested
+        return early and self.record.role is Role.STANDBY and not (self.strict or self.requested or self.peer_sickness)
 
     @property
     def wants_takeover(self) -> bool:

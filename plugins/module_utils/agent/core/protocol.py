@@ -29,6 +29,7 @@ _TYPES: dict[str, tuple[type, ...]] = {
     "received": (int,),
     "admission": (int,),
     "store": (str,),
+    "sickness": (str,),
     "role": (str,),
     "postgres": (str,),
     "reach": (bool, type(None)),

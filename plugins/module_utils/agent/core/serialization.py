@@ -33,7 +33,7 @@ _JSON_KEYS = {
     "witness": "arbiter",
 }
 """The fields whose JSON key differs from their name."""
-_NOT_REPORTED = ("timing", "boot")
+_NOT_REPORTED = ("timing", "boot", "never_well")
 
 
 def json_key(field_name: str) -> str:

@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from ...postgres.local.disk_probe import are_sound
 from ..core.model import Observation, Postgres, Snapshot
 from .postgres_monitor import NOT_POLLED, PostgresMonitor
 from .probes import Probes
@@ -65,11 +66,15 @@ class StateCollector:
             self.probes.missed_by_peer = last.peer_state is not None and last.peer_state.clients_reachable is False
             peer = last.peer_state if last.fresh and not last.paused else None
             self.monitor.peer_is_standby = peer is not None and peer.postgres is Postgres.STANDBY
+            if peer is not None and peer.eligible:
+                self.monitor.note_flushed(peer.received)
             if peer is not None and peer.offered:
                 # The handover waits until the last WAL is known to have arrived.
                 self.monitor.poll_now()
         self.probes.run_once()
-        local = self.monitor.local
+        local, sound = self.monitor.local, are_sound(self.monitor.disks)
+        able = last is not None and last.may_take_over and sound and local.postgres is Postgres.STANDBY
+        paused = last is not None and (last.paused or (last.peer_state is not None and last.peer_state.paused))
         return Snapshot(
             postgres=local.postgres,
             healthy=local.healthy,
@@ -84,6 +89,11 @@ class StateCollector:
             answers=self.probes.answers,
             witness=self.probes.witness,
             polled=local is not NOT_POLLED,
+            stalled_for=local.stalled_for,
+            problem="" if local.healthy else local.problem,
+            disk_trouble=not sound,
+            peer_hangs_for=self.monitor.upstream.observe(local.received if able and not paused else None),
+            lagging=local.lagging,
         )
 
     def facts(self) -> dict[str, Any]:

@@ -43,6 +43,8 @@ class LocalState:
     problem: str = ""
     slow: bool = False
     ran_as_primary: bool = False
+    stalled_for: float | None = None
+    lagging: bool = False
 
 
 class Progress:

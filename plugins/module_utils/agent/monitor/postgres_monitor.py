@@ -18,12 +18,14 @@ from dataclasses import replace
 
 from ...common.errors import PghaError
 from ...common.runner import Runner
-from ...postgres.local import slots
+from ...postgres.local import disk_probe, slots
+from ...postgres.local.backlog import Backlog
 from ...postgres.local.link import QUERY_SECONDS, Connect
 from ...postgres.local.ping import StartupResponse, ping_socket
 from ...postgres.local.poll import Poller
 from ...postgres.local.processes import ExitWatcher, Postmaster, Processes
 from ...postgres.local.sync_proof import SyncProofHolder
+from ...postgres.local.upstream_probe import PATIENCE_SECONDS, UpstreamWatch
 from ...postgres.local.write_probe import PROBE_QUERY, WriteProbe
 from ...runtime import site_state
 from ...runtime.loop import Worker
@@ -108,7 +110,12 @@ class PostgresMonitor:
         self._stopped: tuple[float, LocalState] | None = None
         self._latest: tuple[float, LocalState] = (clock(), NOT_POLLED)
         self._worker = Worker("watch", self.run_once, self._exit_watcher.handles)
-        self.workers = (self._worker, self._write_probe.worker)
+        self._name, self._runs_as_primary, self._backlog = names[0], False, Backlog(slow_seconds)
+        self.disks: list[disk_probe.Disk] = []
+        self.note_flushed = self._write_probe.note_flushed
+        ask = functools.partial(runner, [*HELPER, "probe"], timeout=3 * PATIENCE_SECONDS)
+        self.upstream = UpstreamWatch(ask, slow_seconds, clock)
+        self.workers = (self._worker, self._write_probe.worker, self.upstream.worker)
 
     def poll_now(self) -> None:
         """Poll immediately, because an action has changed PostgreSQL."""
@@ -136,14 +143,24 @@ class PostgresMonitor:
         """The current state."""
         at, local = self._latest
         if self._clock() - at > STALE_SECONDS:
-            return LocalState(Postgres.UNKNOWN, healthy=False, problem="the poll of PostgreSQL hangs", slow=True)
+            local = LocalState(Postgres.UNKNOWN, healthy=False, problem="the poll of PostgreSQL hangs", slow=True)
+        if self._runs_as_primary or (local.postgres is Postgres.STARTING and not disk_probe.are_sound(self.disks)):
+            local = self._with_health(local)
         if local.sync_active and self._sync_proof.proof is None:
             # The poll predates turning synchronous replication off.
             return replace(local, sync_active=None, caught_up=False)
         return local
 
     def _is_primary(self) -> bool:
-        return self._latest[1].postgres is Postgres.PRIMARY
+        return self._runs_as_primary
+
+    def _with_health(self, local: LocalState) -> LocalState:
+        """Only the probes make a primary sick. A poll also fails under overload, or for a refused login."""
+        disks = disk_probe.write_result(self.disks, self._name, self._clock())
+        result = self._write_probe.last if disks.works else disks
+        if result.works:
+            return replace(local, problem=local.problem or result.message, stalled_for=0.0)
+        return replace(local, healthy=False, problem=result.message, slow=result.slow, stalled_for=result.stalled_for)
 
     def run_once(self) -> float:
         """Poll once, and return the seconds until the next poll."""
@@ -153,6 +170,9 @@ class PostgresMonitor:
         except (PghaError, OSError, ValueError, KeyError, TypeError) as error:
             message = str(getattr(error, "said", None) or error).strip()
             local, pause = LocalState(Postgres.UNKNOWN, healthy=False, problem=message), RETRY_SECONDS
+        if local.postgres is not Postgres.UNKNOWN or not postmaster:
+            self._runs_as_primary = local.postgres is Postgres.PRIMARY
+        self.disks = disk_probe.published()
         before, self._latest = self._latest[1], (self._clock(), local)
         if _significant(before) != _significant(local):
             self._wake()
@@ -176,9 +196,10 @@ class PostgresMonitor:
         if self.peer_is_standby:
             with contextlib.suppress(PghaError):
                 slots.create(self._link, [self._instance.peer_slot], row.slots)
-        result = self._write_probe.last
+        self.note_flushed(row.position)
+        self._backlog.observe(row.position, row.confirmed(self._peer), now)
         local = of_primary(row, postmaster, self._sync_proof.proof, self._progress, now, peer=self._peer)
-        return replace(local, healthy=result.works, problem=result.message, slow=result.slow)
+        return replace(local, lagging=self._backlog.blocks)
 
     def _not_running(self) -> tuple[LocalState, float]:
         self._link.close()

@@ -34,8 +34,8 @@ def pid_file_of(instance: Config) -> Path:
 def connector(instance: Config) -> Connect:
     """Return a function that opens a session of the agent's role."""
 
-    def connect(database: str = "postgres", options: str = "") -> SqlSession:
+    def connect(database: str = "postgres", options: str = "", patience: float = QUERY_SECONDS) -> SqlSession:
         login = {"host": instance.socket_directory, "port": instance.port, "user": ROLE, "dbname": database}
-        return open_session({**login, "options": options, "application_name": "pgha-agent", "patience": QUERY_SECONDS})
+        return open_session({**login, "options": options, "application_name": "pgha-agent", "patience": patience})
 
     return connect

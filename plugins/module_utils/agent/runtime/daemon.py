@@ -19,6 +19,7 @@ from ...common.system.vips import InterfaceVips
 from ...common.unknown import Unknown
 from ...postgres.local.processes import Processes, require_visible_processes
 from ...postgres.local.sync_proof import SyncProofHolder
+from ...runtime.journal import ERROR, INFO, WARNING, JournalWriter
 from ...runtime.sd_notify import SystemdNotifier
 from .. import state_files
 from ..actions.executor import ActionExecutor
@@ -33,7 +34,7 @@ from ..monitor.collector import StateCollector
 from ..monitor.postgres_monitor import PostgresMonitor
 from ..monitor.probes import Probes
 from ..monitor.sessions import connector, pid_file_of
-from .events import ERROR, INFO, WARNING, EventLog, JournalWriter, format_line
+from .events import EventLog, format_line
 from .loop import Collector, Service, VipPlacement
 
 STACK_BYTES = 512 * 1024

@@ -12,7 +12,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import json
-import os
 import re
 import time
 from collections import deque
@@ -20,11 +19,11 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...runtime.journal import INFO, WARNING
 from ..core.model import Action, Decision, Observation, Proof
 from ..core.serialization import non_default_fields
 
 MAX_EVENTS = 200
-INFO, WARNING, ERROR = 6, 4, 3
 PLAIN = re.compile(r"[\w.:/+%-]+\Z")
 ALERT_ACTIONS = {
     Action.STOP,
@@ -84,28 +83,6 @@ def _flat(prefix: str, data: dict[str, Any]) -> list[tuple[str, Any]]:
         else:
             found.append((prefix + name, value))
     return found
-
-
-class JournalWriter:
-    """Writes lines to the journal. A line that would block is dropped, so that the main loop never waits."""
-
-    def __init__(self, descriptor: int = 1) -> None:
-        self._descriptor = descriptor
-        self._dropped = 0
-        # Only systemd's stream belongs to the agent; a terminal or an operator's file keeps its blocking mode.
-        if "JOURNAL_STREAM" in os.environ:
-            os.set_blocking(descriptor, False)
-
-    def __call__(self, level: int, line: str) -> None:
-        """Write one line, prefixed with its syslog level."""
-        text = f"<{level}>{line}\n"
-        if self._dropped:
-            text = f"<{WARNING}>dropped lines={self._dropped}\n{text}"
-        try:
-            os.write(self._descriptor, text.encode("utf-8", "replace"))
-            self._dropped = 0
-        except OSError:
-            self._dropped += 1
 
 
 class EventLog:

@@ -14,6 +14,7 @@ from typing import Any, Protocol
 
 from ...common.errors import PghaError
 from ...runtime import site_state
+from ...runtime.journal import ERROR
 from ...runtime.records import Flag
 from ..actions.scheduler import ActionResult, Scheduler
 from ..config import Config
@@ -23,7 +24,7 @@ from ..core.model import Action, FenceStatus, Role
 from ..core.state import holds_write_vip
 from ..peer.transport import Transport
 from . import report
-from .events import ERROR, EventLog
+from .events import EventLog
 
 REQUEST_SECONDS = 60.0
 COMMANDS = {"init": "init_primary", "join": "join", "leave": "leave"}

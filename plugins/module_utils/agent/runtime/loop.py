@@ -22,18 +22,19 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Protocol
 
+from ...runtime.journal import ERROR
 from ...runtime.loop import READ, Loop
 from ...runtime.records import Flag
 from ...runtime.sd_notify import SystemdNotifier
 from ..actions.scheduler import Executor, Scheduler
 from ..config import Config
 from ..core.engine import Engine
-from ..core.model import Action, Decision, Observation, PeerState, Snapshot
+from ..core.model import Action, Decision, Observation, PeerState, Role, Snapshot
 from ..monitor.vrrp_fifo import VrrpFifo
 from ..peer.etcd_client import EtcdClient
 from ..peer.transport import Transport
 from .control_socket import ControlSocket
-from .events import ERROR, EventLog
+from .events import EventLog
 from .handlers import Handlers
 
 TICK_SECONDS = 0.3
@@ -43,6 +44,8 @@ MIN_TICK_SECONDS = 0.005
 ALIVE_SECONDS = 0.5
 WRITE_SECONDS = 5.0
 """A write that takes longer than this, and than the failure tolerance, has failed."""
+SICK_WRITE_SECONDS = 0.4
+"""A sick primary must have stopped taking clients when the standby notices its silence."""
 STOP_DETECTION_SECONDS = 0.7
 HANDOVER_SECONDS = 3.0
 """Shorter than the unit's TimeoutStopSec."""
@@ -142,9 +145,12 @@ class Service:
         :raises OSError: the write has failed or is late.
         """
 
+        sick = (o := self._engine.observation) is not None and o.record.role is Role.PRIMARY and o.is_sick()
+        limit = SICK_WRITE_SECONDS if sick else max(WRITE_SECONDS, self._notifier.watchdog)
+
         def late(seconds: float) -> None:
             self._notifier.alive()
-            if seconds > (limit := max(WRITE_SECONDS, self._notifier.watchdog)):
+            if seconds > limit:
                 raise TimeoutError(f"the disk has not answered for {limit:g} seconds")
 
         self._loop.wait_for(write, late)

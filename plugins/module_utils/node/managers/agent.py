@@ -43,6 +43,7 @@ def view_of(status: Mapping[str, Any]) -> ManagerView:
     name, peer, heard = status["name"], status["peer"], _heard(status)
     peer_is_primary = heard.get("role") == heard.get("postgres") == PRIMARY and not heard.get("offered")
     standby = status["role"] == STANDBY
+    sickness = (status["peer_state"]["heard"] or {}).get("sickness")
     absent = "offline" if facts.cannot_commit(status) else "lost"
     return ManagerView(
         running=True,
@@ -57,6 +58,7 @@ def view_of(status: Mapping[str, Any]) -> ManagerView:
         members={name: "online", peer: "online" if heard else absent},
         fencing={peer: _FENCING[status["fenced"]]} if status["fenced"] in _FENCING else {},
         etcd=(status.get("etcd") or {}).get("members", {}),
+        sick={peer: sickness} if sickness and not heard else {},
     )
 
 

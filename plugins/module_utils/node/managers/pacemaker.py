@@ -11,12 +11,14 @@ from __future__ import annotations
 import contextlib
 import datetime
 import time
+from dataclasses import replace
 from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.runner import Runner, output_of
 from ...common.wait import wait_until
 from ...ocf import operator
+from ...ocf.requests import FENCED, RUN_DIRECTORY
 from ...ocf.settings import PATH
 from ...ocf.switchover import Options, run_candidate, run_old_primary
 from ...pacemaker import cib
@@ -25,6 +27,7 @@ from ...pacemaker.gateway import DISCONNECTED, UNAVAILABLE, Gateway
 from ...pacemaker.move import move
 from ...postgres.gateway import SUPERUSER
 from ...postgres.pooler import checkpoints
+from ...runtime import records
 from ..config import NodeConfig
 from ..rejoin.plan import Situation
 from ..state.snapshot import ManagerView
@@ -78,6 +81,8 @@ class PacemakerManager(Manager):
             raise PghaError("The CIB could not be read.", ran=argv, said=done.stderr)
         root = cib.read(done.stdout)
         view = view_of(root, self._config, datetime.datetime.now(datetime.UTC))
+        fenced = records.stored(Path(RUN_DIRECTORY, FENCED))
+        view = replace(view, sick={name: why for name, why in fenced.items() if view.members.get(name) == "offline"})
         locked = self._lock.exists()
         doubt = operator.doubt(operator.read(self._settings)) if locked or resuming else ""
         return view, situation_of(root, view, self._config, locked=locked, doubt=doubt, resuming=resuming)

@@ -31,7 +31,7 @@ class Memory:
     :ivar redundant: None until this node has been the primary of a redundant cluster, as during the first deploy.
     :ivar fencing: the last result of fencing each node that has not come back since.
     :ivar counts: the number of events of each kind.
-    :ivar backup: the codes of the current problems with the backups; ``vitals`` those of the others.
+    :ivar backup: the codes of the current problems with the backups; ``vitals`` and ``ailments`` those of the others.
     """
 
     primary: str = ""
@@ -41,6 +41,7 @@ class Memory:
     counts: dict[str, int] = field(default_factory=dict)
     backup: list[str] = field(default_factory=list)
     vitals: list[str] = field(default_factory=list)
+    ailments: list[str] = field(default_factory=list)
 
 
 class Detector:

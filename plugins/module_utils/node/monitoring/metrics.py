@@ -29,6 +29,10 @@ def _site(read: Callable[[SiteView], float | None]) -> Callable[[Snapshot], floa
     return lambda state: read(site) if (site := state.vitals.site_view).phase.unmanaged else None
 
 
+def _ails(code: Code) -> Callable[[Snapshot], float | None]:
+    return lambda state: code.code in state.vitals.ailments
+
+
 def _free(name: str) -> Callable[[Snapshot], float | None]:
     return lambda state: state.vitals.space.get(name, {}).get("free_bytes")
 
@@ -119,6 +123,13 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         "The nodes of the standby cluster that stream from this primary.",
         lambda state: state.vitals.site_view.followers,
     ),
+    "pgha_disk_hung": ("1 if a file system completes no write.", _ails(Code.DISK_HUNG)),
+    "pgha_disk_failing": ("1 if writes to a file system fail.", _ails(Code.DISK_FAILING)),
+    "pgha_process_stopped": ("1 if a process is suspended by a signal.", _ails(Code.PROCESS_STOPPED)),
+    "pgha_commit_wait_seconds": (
+        "How long the commits of this primary have waited for a standby, on average over 20 s.",
+        lambda state: state.vitals.commit_seconds,
+    ),
     "pgha_data_free_bytes": ("The free space for the data directory.", _free("data")),
     "pgha_wal_free_bytes": ("The free space for WAL.", _free("wal")),
 }
@@ -136,7 +147,7 @@ def _lines(state: Snapshot | None) -> Iterator[str]:
     for name, (meaning, read) in GAUGES.items():
         if (value := read(state)) is not None:
             yield _header(name, meaning)
-            yield f"{name} {int(value)}"
+            yield f"{name} {value if name == 'pgha_commit_wait_seconds' else int(value)}"
     yield _header(*EVENTS, "counter")
     # Every kind, even at 0: increase() misses the first event of a series that appears with it.
     yield from (f'{EVENTS[0]}{{kind="{kind.code}"}} {state.events.get(kind.code, 0)}' for kind in Kind)

@@ -17,6 +17,7 @@ from ...common.errors import PghaError
 from ...common.runner import run
 from ...model.vitals import Vitals
 from ...postgres.config import packages
+from ...postgres.disk_space import data_places
 from ...postgres.gateway import SUPERUSER, Session
 from ...postgres.rebuild import file_access
 from ..config import NodeConfig
@@ -33,6 +34,22 @@ def _of_server(config: NodeConfig, *, running: bool) -> Vitals:
     return vitals.of_server(config, None)
 
 
+def observed() -> Vitals:
+    """Return what only pgha-observer can know, without touching a disk."""
+    state = snapshot.read(time.monotonic())
+    known = state.vitals if state else Vitals()
+    return Vitals(ailments=known.ailments, commit_seconds=known.commit_seconds, site=known.site)
+
+
+def _kept_bytes(data: Path) -> dict[str, int]:
+    kept = [path for kind in ("old", "diverged") for path in data.parent.glob(f"{data.name}.pgha-{kind}-*")]
+    kept += [path for place in data_places(data)[1:] for path in place.resolve().glob("pgha-old-*")]
+    with contextlib.suppress(PghaError):
+        lines = run(["du", "-sB1", *map(str, kept)], timeout=5).stdout.splitlines() if kept else []
+        return {path: int(size) for size, path in (line.split("\t", 1) for line in lines)}
+    return {}
+
+
 def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     """Return them.
 
@@ -40,6 +57,7 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     :param thorough: also what only the status needs, and what takes time.
     """
     found = _of_server(config, running=bool(config.data_directory) and role in (snapshot.PRIMARY, snapshot.STANDBY))
+    found = replace(found, ailments=(known := observed()).ailments, commit_seconds=known.commit_seconds)
     if not thorough:
         return found
     files = file_access.inaccessible(Path(config.data_directory), SUPERUSER) if config.data_directory else []
@@ -48,6 +66,7 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     return replace(
         found,
         **vitals.of_host(config, primary=role == snapshot.PRIMARY),
+        kept_bytes=_kept_bytes(Path(config.data_directory).resolve()) if config.data_directory else {},
         inaccessible=[str(path) for path in files],
         packages=packages.installed(run, version, config.packages) if version else {},
         observer_stale=snapshot.read(time.monotonic()) is None,

@@ -27,6 +27,7 @@ class PostgresProbe:
     """The local PostgreSQL.
 
     :param owner: the operating system user to connect as; empty for the current one.
+    :ivar row: the result of the last successful poll.
     """
 
     def __init__(self, config: NodeConfig, owner: str = SUPERUSER) -> None:
@@ -38,6 +39,7 @@ class PostgresProbe:
         self.processes = Processes(data)
         self.link = Poller(lambda: open_session({**login, "application_name": "pgha-observer"}))
         self.close, self.ask = self.link.close, self.link.ask
+        self.row: Row | None = None
 
     def hint(self) -> object:
         """Return a value that changes at a start, a promotion and a stop, without a query."""
@@ -61,7 +63,10 @@ class PostgresProbe:
         :raises PghaError: PostgreSQL is running but does not answer.
         """
         try:
-            return ServiceView(state) if (state := self._without_connection()) else _view(self.link.poll(), nodes)
+            if state := self._without_connection():
+                return ServiceView(state)
+            self.row = self.link.poll()
+            return _view(self.row, nodes)
         except PghaError:
             if state := self._without_connection():
                 return ServiceView(state)

@@ -40,6 +40,7 @@ class ManagerView:
     :ivar members: ``online``, ``offline`` or ``lost``, by node.
     :ivar fencing: the result of the last attempt to fence each absent node: ``fenced`` or ``failed``.
     :ivar etcd: whether each member of etcd has a quorum; empty without etcd.
+    :ivar sick: why an absent node was replaced or fenced, if it was sick.
     """
 
     running: bool = False
@@ -54,6 +55,7 @@ class ManagerView:
     members: dict[str, str] = field(default_factory=dict)
     fencing: dict[str, str] = field(default_factory=dict)
     etcd: dict[str, bool] = field(default_factory=dict)
+    sick: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ import ssl
 import struct
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
@@ -25,10 +25,12 @@ from typing import Any
 from ...common.errors import PghaError
 from ...common.runner import output_of
 from ...model.codes import Code
+from ...model.findings import Finding
 from ...model.vitals import Vitals
 from ...postgres.contents import damage
+from ...postgres.disk_space import mounts_of
 from ...postgres.rebuild.clone import links
-from ..config import PATH, NodeConfig
+from ..config import PATH, RUN_DIRECTORY, NodeConfig
 from ..monitoring.events import Event, Kind
 from . import site_view
 
@@ -91,8 +93,8 @@ def _certificates(config: NodeConfig) -> Iterator[tuple[str, str]]:
             yield str(path), path.read_text(encoding="utf-8", errors="replace")
 
 
-def _space(data: Path) -> Iterator[tuple[str, dict[str, int]]]:
-    for name, path in {"data": data, "wal": data / "pg_wal", **{str(to): to for to in links(data).values()}}.items():
+def _space(places: Mapping[str, Path]) -> Iterator[tuple[str, dict[str, int]]]:
+    for name, path in places.items():
         with contextlib.suppress(OSError):
             usage = shutil.disk_usage(path)
             yield name, {"bytes": usage.total, "free_bytes": usage.free}
@@ -123,10 +125,17 @@ def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:
     for name, pem in (*_certificates(config), *presented):
         with contextlib.suppress(PghaError):
             seconds[name] = int(expiry(pem) - time.time())
+    data, places = Path(config.data_directory), {}
+    if config.data_directory:
+        places = {"data": data, "wal": data / "pg_wal", **{str(to): to for to in links(data).values()}}
+    mounts = mounts_of([*places.values(), *config.service_directories, RUN_DIRECTORY])
     return {
+        "other_space": dict(
+            _space({str(mount): path for mount, path in mounts.items() if path not in places.values()})
+        ),
         "certificates": seconds,
         "proxies": {proxy["name"]: pem is not None for proxy, pem in zip(proxies, answers, strict=True)},
-        "space": dict(_space(Path(config.data_directory))) if config.data_directory else {},
+        "space": dict(_space(places)),
     }
 
 
@@ -137,15 +146,36 @@ def is_deploying(config: NodeConfig, settings: Path = PATH, records: Path = Path
     return ended < written and time.time() - written < DEPLOY_SECONDS
 
 
+class ProblemEvents:
+    """Reports a problem that lasts for two polls, and likewise its end."""
+
+    def __init__(self, name: str) -> None:
+        self._name, self._before = name, set[str]()
+
+    def of(self, problems: Sequence[Finding], reported: list[str], expected: Collection[str] = ()) -> Iterator[Event]:
+        """Take a poll into account.
+
+        :param reported: the codes that this node has reported; it is updated.
+        """
+        name, codes = self._name, {problem.code.code for problem in problems}
+        for code in sorted((codes & self._before) - {*reported, *expected}):
+            reported.append(code)
+            yield Event(Kind[code.upper()], name, "; ".join(one.message for one in problems if one.code.code == code))
+        for code in sorted(set(reported) - codes - self._before):
+            reported.remove(code)
+            yield Event(Kind.PROBLEM_ENDED, name, f"{name} no longer reports {code}")
+        self._before = codes
+
+
 class Watch:
-    """Keeps the vitals current without delaying the observer, and reports what lasts for two polls."""
+    """Keeps the vitals current without delaying the observer."""
 
     def __init__(self, config: NodeConfig, clock: Callable[[], float]) -> None:
         self.vitals = Vitals()
         self._config, self._clock = config, clock
         self._asked = clock()
         self._thread: threading.Thread | None = None
-        self._before = set[str]()
+        self._changes = ProblemEvents(config.name)
         self._fresh = self._deploying = False
 
     def _collect(self, server: Vitals, primary: bool) -> None:
@@ -162,20 +192,9 @@ class Watch:
             self._thread.start()
 
     def events(self, reported: list[str]) -> Iterator[Event]:
-        """Yield the new problems and the end of the old.
-
-        :param reported: the codes that this node has reported; it is updated.
-        """
+        """Yield the new problems and the end of the old."""
         if not self._fresh:
             return
         vitals, name, self._fresh = self.vitals, self._config.name, False
         expected = {Code.PROXY_DOWN.code, Code.SOURCE_NOT_STREAMING.code} if self._deploying else set()
-        problems = [*vitals.problems(name), *vitals.space_problems(name)]
-        codes = {problem.code.code for problem in problems}
-        for code in sorted((codes & self._before) - set(reported) - expected):
-            reported.append(code)
-            yield Event(Kind[code.upper()], name, "; ".join(one.message for one in problems if one.code.code == code))
-        for code in sorted(set(reported) - codes - self._before):
-            reported.remove(code)
-            yield Event(Kind.PROBLEM_ENDED, name, f"{name} no longer reports {code}")
-        self._before = codes
+        yield from self._changes.of([*vitals.problems(name), *vitals.space_problems(name)], reported, expected)

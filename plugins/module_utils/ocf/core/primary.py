@@ -80,6 +80,14 @@ def old_quorum_is_retired(o: Observation) -> bool:
     return sum(_has_stored(o, name) for name in old.voters) >= old.size
 
 
+def blocking(o: Observation) -> list[str]:
+    """Return the only standby, if commits wait for it although it does not stream, until it consents or is fenced."""
+    waited_for = o.record.enforced
+    if not waited_for.waits or len(waited_for.voters) != 1 or o.config.quorums[-1] == waited_for:
+        return []
+    return [name for name in waited_for.voters if not (_keeps_up(o, name) or _has_stored(o, name))]
+
+
 def _has_earlier_commits(o: Observation, name: str) -> bool:
     flushed = _sender(o, name).flushed
     return o.proof is not None and flushed is not None and flushed >= o.proof

@@ -25,7 +25,8 @@ SELECT recovering, current_setting('synchronous_standby_names'), current_setting
        CASE WHEN recovering THEN receiver.received_tli ELSE ('x' || left(pg_walfile_name(lsn), 8))::bit(32)::int END,
        ARRAY(SELECT slot_name::text FROM pg_replication_slots WHERE slot_type = 'physical'),
        (SELECT json_object_agg(coalesce(lower(application_name), ''),
-                               json_build_array(pid, flush_lsn - '0/0', state, sync_state, replay_lsn - '0/0')
+                               json_build_array(pid, flush_lsn - '0/0', state, sync_state, replay_lsn - '0/0',
+                                                extract(epoch FROM flush_lag))
                                ORDER BY state = 'streaming', flush_lsn NULLS FIRST)
         FROM pg_stat_replication)
 FROM pg_is_in_recovery() AS recovering
@@ -45,6 +46,7 @@ class WalSender(NamedTuple):
     state: str = "streaming"
     sync_state: str = "async"
     replayed: int | None = None
+    flush_seconds: float | None = None
 
 
 @dataclass(frozen=True)

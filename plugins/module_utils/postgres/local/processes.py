@@ -206,22 +206,23 @@ class Processes:
         send_signal(pid, signal.SIGINT)
         _within(seconds, stopped)
 
-    def kill(self) -> bool:
+    def kill(self, *, hung: bool = False) -> bool:
         """End whatever still runs; return whether nothing is left.
 
         A backend in a long computation does not notice the death of its postmaster, and would block the next start.
+
+        :param hung: the postmaster would not act on a signal.
         """
-        if pid := self.postmaster():
+        if not hung and (pid := self.postmaster()):
             send_signal(pid, signal.SIGQUIT)
             _within(QUIT_SECONDS, lambda: self.postmaster() is None)
+        return _within(KILL_SECONDS, lambda: not self.signal_all(signal.SIGKILL))
 
-        def none_left() -> bool:
-            left = self.all()
-            for one in left:
-                send_signal(one, signal.SIGKILL)
-            return not left
-
-        return _within(KILL_SECONDS, none_left)
+    def signal_all(self, number: signal.Signals) -> list[int]:
+        """Signal every process, and return them."""
+        for pid in (found := self.all()):
+            send_signal(pid, number)
+        return found
 
 
 class ExitWatcher:

@@ -11,6 +11,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from ...common.files import write_atomically
+from ...runtime.reserve import even_if_full
 from ..config import auto_conf
 
 
@@ -22,7 +23,8 @@ def read(path: Path) -> str:
 def write(path: Path, text: str, mode: int = 0o644) -> bool:
     """Replace a configuration file if it differs; return whether PostgreSQL must reload."""
     if changed := read(path) != text:
-        write_atomically(path, text, mode)
+        with even_if_full(path, text, mode):
+            write_atomically(path, text, mode)
     return changed
 
 

@@ -11,13 +11,14 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
+import math
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
 from ...common.errors import PghaError
 from ...runtime.loop import Worker
-from .link import Connect, SqlSession, code_of, is_timeout
+from .link import QUERY_SECONDS, Connect, SqlSession, code_of, is_timeout
 
 PROBE_QUERY = "SELECT tablespace, code, said FROM pgha.beat(%s)"
 """Writes a file in every tablespace. The function is in ``roles/failover_agent/files/pgha.sql``."""
@@ -25,21 +26,20 @@ PLAIN_QUERY = "SELECT '', '', '' WHERE lo_unlink(lo_create(0)) IS NULL"
 """Needs no table, fires no event trigger, and shows no change to logical replication."""
 INTERVAL_SECONDS = 1.0
 MAX_INTERVAL_SECONDS = 30.0
-RECONNECT_EVERY = 5
-STATEMENT_MILLISECONDS = 2000
+RECONNECT_SECONDS = 4.5
 LOCK_MILLISECONDS = 1000
 LATE_SECONDS = 2.5
-"""Longer than the statement timeout, because a backend that waits for a dead disk cannot be cancelled."""
 OPTIONS = " ".join(
     f"-c {setting}"
     for setting in (
         "synchronous_commit=local",
-        f"statement_timeout={STATEMENT_MILLISECONDS}",
         f"lock_timeout={LOCK_MILLISECONDS}",
         "default_transaction_read_only=off",
     )
 )
-LOCKED, CANCELLED = "55P03", "57014"
+LOCKED = "55P03"
+CATALOG_LOCKS = "SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND relation < 16384"
+"""Such a lock, as of VACUUM FULL, blocks new connections before any timeout of theirs applies."""
 
 
 @dataclass(frozen=True)
@@ -49,13 +49,18 @@ class WriteResult:
     :ivar works: whether PostgreSQL can write.
     :ivar message: the error, which may concern only the probe itself.
     :ivar answered: the backend responded, so none was left hanging.
-    :ivar slow: it ran into a timeout rather than a disk error.
+    :ivar stalled_for: the seconds without progress, if that is the failure, rather than an error.
     """
 
     works: bool
     message: str = ""
     answered: bool = True
-    slow: bool = False
+    stalled_for: float = 0.0
+
+    @property
+    def slow(self) -> bool:
+        """Whether it is stalled."""
+        return self.stalled_for > 0
 
 
 def of_rows(rows: list[tuple[str, str, str]]) -> WriteResult:
@@ -72,13 +77,9 @@ def of_error(error: PghaError, before: WriteResult) -> WriteResult:
     primary would have too, so it leaves the health unchanged.
     """
     code, message = code_of(error), error.said or error.message
-    if is_timeout(error):
-        return WriteResult(False, message, answered=False, slow=True)
-    if code == CANCELLED:
-        return WriteResult(False, message, slow=True)
     if code in ("53100", "53200") or code[:2] in ("58", "XX"):
         return WriteResult(False, message)
-    return WriteResult(before.works, message, slow=before.slow)
+    return WriteResult(before.works, message, answered=not is_timeout(error))
 
 
 def pause_after(before: float, result: WriteResult) -> float:
@@ -90,7 +91,7 @@ class WriteProbe:
     """Runs the write probe while this node is primary.
 
     :param query: a statement that returns one row for each error, and its values.
-    :param connect: opens a session, given its ``options``.
+    :param connect: opens a session, given its ``options`` and ``patience``.
     :param is_primary: returns whether to probe now.
     :param changed: called when the health changes.
     :param slow_seconds: for how long a primary may be slow. Until then the end of a stall must be noticed immediately.
@@ -107,67 +108,101 @@ class WriteProbe:
         interval: float = INTERVAL_SECONDS,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._slow_seconds, self._clock = slow_seconds, clock
-        self._asked_at: float | None = None
+        self._patience, self._clock = slow_seconds + 2 * LATE_SECONDS, clock
         self._query, self._connect, self._is_primary, self._changed = query, connect, is_primary, changed
         self._session: SqlSession | None = None
-        self._count = 0
-        self._interval, self._pause, self._answered_at = interval, interval, clock()
+        self._connecting_since = self._committing_since = math.inf
+        self._connected_at = self._advanced_at = -math.inf
+        self._position = 0
+        self._interval = self._pause = interval
         self.worker = Worker("write probe", self._step)
         self._last = WriteResult(True)
 
+    def note_flushed(self, position: int) -> None:
+        """Take a WAL position into account that is durable here. While that advances, a late commit is only slow."""
+        if position > self._position:
+            self._position, self._advanced_at = position, self._clock()
+
     @property
     def last(self) -> WriteResult:
-        """The result of the last probe, or a failure if the current one is late."""
-        asked_at, last = self._asked_at, self._last
-        if last.works and asked_at is not None and self._clock() - asked_at > LATE_SECONDS:
-            return WriteResult(False, f"a test write has not returned within {LATE_SECONDS:g} seconds", slow=True)
+        """The result of the last probe, or a failure if the current one is stalled."""
+        since, what = min(
+            (self._connecting_since, "accepts no new connection"),
+            (max(self._committing_since, self._advanced_at), "completes no commit"),
+        )
+        if (last := self._last).works and (seconds := self._clock() - since) > LATE_SECONDS:
+            return WriteResult(False, f"PostgreSQL {what}", stalled_for=seconds)
         return last
 
-    @property
-    def silent_for(self) -> float:
-        """The seconds since a probe was last answered, if only with an error."""
-        return self._clock() - self._answered_at
-
     def _step(self) -> float:
-        if (result := self.run_once()).answered:
-            self._answered_at = self._clock()
-        tolerated = self.silent_for <= self._slow_seconds + 2 * LATE_SECONDS
-        self._pause = self._interval if tolerated else pause_after(self._pause, result)
+        result = self.run_once()
+        self._pause = self._interval if result.answered else pause_after(self._pause, result)
         return self._pause
 
     def run_once(self) -> WriteResult:
         """Probe once, if this node is primary."""
-        result = self._probe() if self._is_primary() else WriteResult(True)
-        before, self._last, self._asked_at = self.last, result, None
-        if before.works != result.works:
+        before = self.last
+        if self._is_primary():
+            self._last = self._probe()
+        else:
+            self._connecting_since = self._committing_since = math.inf
+            self._last, self._position = WriteResult(True), 0
+        if before.works != self.last.works:
             self._changed()
-        return result
+        return self._last
 
     def _probe(self) -> WriteResult:
-        before, self._asked_at = self._last, self._clock()
+        try:
+            session = self._renewed()
+        except PghaError as error:
+            return of_error(error, self._last)
+        self._committing_since = min(self._committing_since, self._clock())
         try:
             # One backend waits out the stall. A second one would only hit its locks, which counts as harmless.
-            seconds = self._slow_seconds + 2 * LATE_SECONDS
-            return of_rows(self._renewed().ask(*self._query, seconds=seconds))
+            result = of_rows(session.ask(*self._query, seconds=self._patience))
         except PghaError as error:
-            self._drop()
-            return of_error(error, before)
+            result = of_error(error, self._last)
+            if code_of(error) != LOCKED:
+                self._drop()
+        if result.answered:
+            self._committing_since = math.inf
+        return result
+
+    def _catalog_is_locked(self) -> bool:
+        try:
+            return self._session is not None and bool(self._session.ask(CATALOG_LOCKS, seconds=QUERY_SECONDS))
+        except PghaError as error:
+            return code_of(error) == LOCKED
+
+    def _open(self) -> SqlSession:
+        """Return a new session, or the old one while a lock keeps new ones out."""
+        try:
+            return self._connect(options=OPTIONS, patience=QUERY_SECONDS)
+        except PghaError as error:
+            if not is_timeout(error):
+                raise
+        if self._session is not None and self._catalog_is_locked():
+            return self._session
+        return self._connect(options=OPTIONS, patience=self._patience)
 
     def _renewed(self) -> SqlSession:
         """Return the session, reconnecting periodically: existing sessions keep working while the postmaster hangs."""
-        self._count += 1
-        if self._session is not None and self._count % RECONNECT_EVERY:
+        if self._session is not None and self._clock() - self._connected_at < RECONNECT_SECONDS:
             return self._session
+        self._connecting_since = min(self._connecting_since, self._clock())
         try:
-            fresh = self._connect(options=OPTIONS)
+            fresh = self._open()
         except PghaError as refused:
-            # The server refused the connection, for example for lack of slots. The old session still works.
-            if self._session is None or is_timeout(refused):
+            if is_timeout(refused):
                 raise
-            return self._session
-        self._drop()
-        self._session = fresh
+            # The server refused the connection, for example for lack of slots. The old session still works.
+            self._connecting_since = math.inf
+            if self._session is None:
+                raise
+            fresh = self._session
+        if fresh is not self._session:
+            self._drop()
+        self._session, self._connected_at, self._connecting_since = fresh, self._clock(), math.inf
         return fresh
 
     def _drop(self) -> None:

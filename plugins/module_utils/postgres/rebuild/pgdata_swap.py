@@ -12,7 +12,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import ctypes
 import os
 import shutil
 from collections.abc import Collection, Mapping
@@ -20,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
-from ...common.files import sync
+from ...common.files import exchange, sync
 from ...runtime.records import write_json
 from ..pgdata import beside, in_service, in_use, is_placeholder, record
 from ..wal import wal_directory
@@ -66,21 +65,20 @@ def _relink_old_tablespaces(old: Path, aside_name: str) -> None:
 
 
 def _exchange(one: Path, other: Path) -> None:
-    """Swap two directories atomically (renameat2(2), RENAME_EXCHANGE).
+    """Swap two directories atomically.
 
     A crash between two renames would leave the node without a data directory. In that state the resource agent of
     Debian 13 fails even to stop, and Pacemaker fences the node repeatedly.
     """
-    here, exchange = -100, 2
-    libc = ctypes.CDLL(None, use_errno=True)
-    if libc.renameat2(here, os.fsencode(one), here, os.fsencode(other), exchange) != 0:
-        number = ctypes.get_errno()
+    try:
+        exchange(one, other)
+    except OSError as error:
         raise PghaError(
             f"{one} and {other} could not be exchanged.",
-            said=os.strerror(number),
+            said=error.strerror,
             next_step="use a file system that supports RENAME_EXCHANGE, such as ext4, xfs or btrfs, and a data "
             "directory that is not a mount point",
-        )
+        ) from error
 
 
 def _set_aside(before: Path, old: Path) -> None:

@@ -22,7 +22,7 @@ def check(*, mode="sync", reached=True, **options):
 
 
 def test_a_healthy_cluster_gets_every_fault():
-    assert check()["faults"] == ["switchover", "kill", "stall", "fence_standby", "fence_primary"]
+    assert check()["faults"] == ["switchover", "kill", "hang", "stall", "fence_standby", "fence_primary"]
 
 
 @pytest.mark.parametrize(

@@ -42,6 +42,7 @@ CASES = [
     ({"pgha_source_lag_seconds": 3700, "pgha_source_apply_delay_seconds": 3600}, {}, ""),
     ({"pgha_standby_cluster_nodes": 0}, {}, "PghaStandbyClusterAbsent"),
     ({"pgha_etcd_members_down": 1}, {}, "PghaEtcdMemberDown"),
+    ({"pgha_disk_hung": 1, "pgha_disk_failing": 0, "pgha_process_stopped": 0}, {}, "PghaNodeSick"),
     ({"pgha_proxies_down": 2}, {"pgha_data_damaged": 1}, "PghaProxyDown PghaDataDamaged"),
     (
         {"pgha_certificate_expiry_seconds": 86400},

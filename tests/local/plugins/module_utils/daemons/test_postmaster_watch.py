@@ -6,20 +6,20 @@
 from __future__ import annotations
 
 import math
-import os
 import queue
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.daemons import postmaster_watch
 from ansible_collections.pgha.cluster.plugins.module_utils.daemons.postmaster_watch import (
     Watch,
     fail_command,
     main,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.disk_probe import DiskProbe
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.tests.support.local.disks import hung, small_disk
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 SECONDS = 30
@@ -86,23 +86,13 @@ def test_invalid_arguments(caplog: pytest.LogCaptureFixture) -> None:
     assert "usage" in caplog.text
 
 
-def test_a_hung_disk_is_reported_once_and_a_failing_one_is_not(tmp_path: Path) -> None:
-    """PostgreSQL would block without an error. A FIFO without a writer simulates the hang."""
-    reports: list[str] = []
-    mark = tmp_path / "mark"
-    (tmp_path / "sound").touch()
-    for name in ("sound", "nowhere"):
-        DiskProbe(tmp_path / name, mark, lambda: reports.append("no reason"), 5).once()
-    assert not reports
-    pipe = tmp_path / "pipe"
-    os.mkfifo(pipe)
-
-    def hangs() -> None:
-        assert mark.exists(), "a stop would wait for it"
-        reports.append("hangs")
-        # End the hang.
-        os.close(os.open(pipe, os.O_RDWR | os.O_NONBLOCK))
-
-    DiskProbe(pipe, mark, hangs, 0.2).once()
-    assert reports == ["hangs"]
-    assert not mark.exists()
+def test_a_hung_disk_is_marked_and_reported_once(tmp_path, monkeypatch):
+    monkeypatch.setattr(postmaster_watch, "HANG_SECONDS", 0)
+    mark, reports = tmp_path / "mark", []
+    with small_disk(tmp_path / "disk") as disk:
+        _postmaster, search, probe = Watch(lambda: disk, reports.append, str(mark)).workers
+        search.step()
+        with hung(disk):
+            wait_until(lambda: probe.step() and mark.exists() and probe.step(), SECONDS, "it is marked")
+        wait_until(lambda: probe.step() and not mark.exists(), SECONDS, "it works again")
+    assert reports == [f"the disk of {disk} is not responding"]

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """pgha-guard on real PostgreSQL servers. Only the tools of Pacemaker and Corosync are replaced."""
 
+import math
 import os
 import select
 import signal
@@ -24,6 +25,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.ocf.resource_agent im
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.settings import Instance, Settings
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.store import Store
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import WriteResult
+from ansible_collections.pgha.cluster.tests.support.local.disks import fill, small_disk
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -314,12 +316,52 @@ def test_a_primary_that_answers_queries_but_cannot_commit_fails_its_monitor(pair
     assert probe.run_once() == WriteResult(True)
     pid = int(pair.servers["n1"].sql("SELECT pid FROM pg_stat_activity WHERE query LIKE 'SELECT ''%lo_create%'"))
     os.kill(pid, signal.SIGSTOP)
-    probe._clock = pair.guards["n1"]._clock
+    watch = pair.guards["n1"].sickness
+    probe._clock, probe._connected_at = pair.guards["n1"]._clock, math.inf
     probe.worker.start()
-    pair.until(hangs.exists, "it counts as hanging", skipping=30)
+    pair.until(lambda: watch.judge() and hangs.exists(), "it counts as hanging", skipping=1)
     os.kill(pid, signal.SIGCONT)
-    pair.until(lambda: not hangs.exists(), "it commits again")
+    pair.until(lambda: watch.judge() and not hangs.exists(), "it commits again")
     probe.worker.stop()
+
+
+def test_a_smart_shutdown_fails_the_monitor(pair):
+    processes = pair.guards["n1"]._node.monitor.processes
+    os.kill(processes.postmaster(), signal.SIGTERM)
+    wait_until(lambda: processes.status() == "stopping", 30, "it waits for the guard's session")
+    with pytest.raises(PghaError, match="has not ordered"):
+        pair.resource("n1").monitor(probe=False)
+
+
+def test_a_standby_whose_record_is_on_a_full_disk_is_promoted(pair):
+    with small_disk(pair.record_file("n2").parent) as disk:
+        (disk / ".record.json.spare").unlink()
+        Store(pair.settings["n2"]).repair()
+        fill(disk)
+        pair.servers["n1"].kill()
+        assert pair.request_promotion("n2") == "ok"
+
+
+def test_a_former_primary_that_cannot_write_its_record_withdraws_its_claim(pair):
+    pair.record_file("n1").with_name(".record.json.new").mkdir()
+    pair.servers["n1"].kill()
+    assert pair.request_promotion("n2") == "ok"
+    pair.until(lambda: pair.attributes["n1", "postgresql-status"] == "STOP", "only one node claims to be the primary")
+
+
+def test_a_query_that_blocks_replay_does_not_block_the_election(tmp_path):
+    with local_postgres("max_standby_streaming_delay = -1") as first:
+        first.sql("CREATE TABLE t ()")
+        pair = Pair(first, tmp_path, ("n1", "n2", "n3"))
+        with pair.servers["n3"].spawn("psql", "-c", "TABLE t; SELECT pg_sleep(100)") as reader:
+            waits = "SELECT 1 FROM pg_stat_activity WHERE wait_event = '{}'"
+            wait_until(lambda: pair.servers["n3"].sql(waits.format("PgSleep")), 30, "it holds its lock")
+            pair.servers["n1"].sql("DROP TABLE t")
+            wait_until(lambda: pair.servers["n3"].sql(waits.format("relation")), 30, "replay is blocked")
+            del pair.guards["n1"], pair.reports["n1"]
+            pair.servers["n1"].kill()
+            pair.promote("n2")
+            assert "terminating connection" in reader.communicate(timeout=30)[1]
 
 
 def test_a_former_primary_that_only_archives_is_left_to_finish_its_shutdown(tmp_path):

@@ -199,6 +199,9 @@ def test_a_directory_with_foreign_files_is_refused(tmp_path: Path) -> None:
     data.mkdir()
     (data / "PG_VERSION").write_text("15\n")
     assert not pgdata.target(data, tmp_path, Tool()).exists
+    (data / "base").mkdir()
+    assert not pgdata.target(data, tmp_path, Tool()).exists, "the remains of an rm -r are no obstacle"
+    assert not pgdata.is_placeholder(data), "a clone must move them aside"
     (data / "foreign").touch()
     with pytest.raises(PghaError, match="holds no PostgreSQL data"):
         pgdata.target(data, tmp_path, Tool())

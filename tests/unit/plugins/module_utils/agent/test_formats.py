@@ -13,7 +13,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files imp
 from ansible_collections.pgha.cluster.tests.support.fakes.agent_formats import FIXTURE, KINDS, record_formats
 
 RELEASED = json.loads(FIXTURE.read_text(encoding="utf-8"))
-ADDED = r'"(?:forced|switchover|was_primary|may_rejoin|switched_over|etcd|store|admission|owner)": ?(?:true|false|""|0)'
+LATER = "forced|switchover|was_primary|may_rejoin|switched_over|etcd|store|admission|owner|disk_trouble|sickness"
+ADDED = rf'"(?:{LATER})": ?(?:true|false|""|0)'
 
 
 def as_format_1(text):

@@ -105,7 +105,7 @@ def test_the_primary_s_agent_acts_first_whichever_value_is_explicit(tolerance: f
 def test_the_windows_that_protect_commits_do_not_grow(tolerance: float) -> None:
     timing = Timing.from_stored(derive(tolerance).agent)
     assert (timing.message_max_age, timing.streaming_timeout, timing.isolation_timeout) == (1.0, 1.5, 2.0)
-    assert (timing.unhealthy_timeout, timing.slow_write_timeout >= 30) == (5.0, True)
+    assert (timing.unhealthy_timeout, timing.slow_write_timeout >= 15) == (5.0, True)
 
 
 def test_an_explicit_ailing_also_limits_slowness() -> None:

@@ -10,6 +10,7 @@ import re
 
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code, Severity
 from ansible_collections.pgha.cluster.plugins.module_utils.model.findings import Finding, actions, problems, warnings
+from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import AILMENTS
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 
 
@@ -25,7 +26,7 @@ def first_arguments() -> list[str]:
 
 
 def test_every_finding_has_a_registered_code_and_every_code_is_used() -> None:
-    assert set(first_arguments()) == {f"Code.{code.name}" for code in Code}
+    assert set(first_arguments()) - {"code"} == {f"Code.{code.name}" for code in Code if code not in AILMENTS}
 
 
 def test_every_code_is_snake_case_and_has_a_one_line_meaning() -> None:

@@ -13,7 +13,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.topology im
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.failover import failover_verdict
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker import state
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import membership
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.manager_report import best_report, membership
 from ansible_collections.pgha.cluster.tests.support.fakes.agent_reports import EMPTY, stopped, view_of
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, discover, status
 
@@ -301,3 +301,9 @@ def test_a_person_may_decide_without_an_arbiter_where_the_agent_can_have_the_oth
     verdict = failover_verdict(discover(lost_primary(fencing=True), quorum=False), "n2", "")
     assert not verdict.blocks
     assert "fence device confirms that it is off" in " ".join(reason.message for reason in verdict.reasons)
+
+
+def test_the_view_of_a_replaced_primary_that_cannot_write_its_state_does_not_count() -> None:
+    old = said("n1", "primary", postgres="stopped", follows=False, peer_state=SILENT, error="No space left on device")
+    new = said("n2", "primary", reign=4, waits=False, follows=False, peer_state=SILENT, arbiter="gone")
+    assert best_report([view_of(old), view_of(new)])["promoted"] == ["n2"]

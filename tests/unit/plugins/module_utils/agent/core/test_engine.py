@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 import pytest
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Durations, Engine
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.engine import Engine
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import (
     Action,
     FenceStatus,
@@ -18,6 +18,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     StateRecord,
     Witness,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.common.durations import Durations
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.tests.explorer.agent_process import Settings
 
@@ -305,3 +306,52 @@ def test_ten_stalls_within_the_tolerance_have_no_consequence(pair: Pair, running
         actions = {engine.decision.action for engine in pair.engines.values()}
         assert actions <= {Action.NOTHING, Action.CHECK_POWER, Action.GRANT_TAKEOVER}
     assert pair.disk["n2"].eligible
+
+
+STALLED = replace(ON_PRIMARY, healthy=False, slow=True, stalled_for=3.0, problem="it hangs")
+
+
+def offers_within(pair, seconds, primary, standby=ON_STANDBY):
+    for _turn in range(4 * seconds):
+        pair.turn({"n1": primary, "n2": standby})
+    return pair.engines["n1"].record.offered
+
+
+def test_a_primary_without_progress_keeps_its_standby_and_hands_over(pair):
+    cut_off = replace(STALLED, streaming=False)
+    assert not offers_within(pair, 11, cut_off)
+    assert offers_within(pair, 2, cut_off)
+
+
+def test_a_primary_that_is_too_slow_for_the_poll_but_advances_stays(pair):
+    assert not offers_within(pair, 60, replace(STALLED, postgres=Postgres.UNKNOWN, stalled_for=0.0))
+
+
+def test_a_stall_of_both_disks_moves_nothing_even_if_the_standby_recovers_first(pair):
+    assert not offers_within(pair, 60, STALLED, replace(ON_STANDBY, disk_trouble=True))
+    assert not offers_within(pair, 8, replace(STALLED, stalled_for=63.0))
+
+
+def test_a_sickness_that_came_with_the_promotion_is_not_handed_back(pair):
+    pair.turn({"n1": ON_STANDBY, "n2": ON_STANDBY})
+    assert pair.engines["n1"].decision.action is Action.PROMOTE
+    assert not offers_within(pair, 60, replace(ON_PRIMARY, healthy=False))
+
+
+def test_a_primary_that_falls_silent_in_its_handover_is_fenced_although_it_answers(pair):
+    assert not offers_within(pair, 12, STALLED)
+    for _turn in range(5):
+        pair.turn({"n2": replace(ON_STANDBY, answers=True, witness=Witness.ALIVE)})
+    standby = pair.engines["n2"]
+    assert standby.decision.action is Action.FENCE and "it hangs" in standby.decision.text
+    assert not standby.observation.in_fence_delay
+
+
+def test_a_standby_that_crawls_is_dropped(pair):
+    assert not offers_within(pair, 7, replace(ON_PRIMARY, lagging=True))
+    assert not pair.disk["n1"].sync_required
+
+
+def test_a_crash_recovery_may_take_any_time_unless_its_disk_hangs(pair):
+    assert not offers_within(pair, 60, Snapshot(Postgres.STARTING))
+    assert offers_within(pair, 15, replace(STALLED, postgres=Postgres.STARTING, streaming=False))

@@ -66,5 +66,5 @@ def test_a_standby_waits_briefly_for_the_last_wal_of_a_clean_shutdown() -> None:
 
 
 def test_each_snapshot_field_is_an_observation_field() -> None:
-    known = {**get_type_hints(Observation), "polled": bool, "reply": Reply | None}
+    known = {**get_type_hints(Observation), "polled": bool, "reply": Reply | None, "stalled_for": float | None}
     assert {name: known.get(name) for name in get_type_hints(Snapshot)} == get_type_hints(Snapshot)

@@ -21,12 +21,8 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model impo
     StateRecord,
 )
 from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.serialization import non_default_fields
-from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import (
-    MAX_EVENTS,
-    EventLog,
-    JournalWriter,
-    format_line,
-)
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.runtime.events import MAX_EVENTS, EventLog, format_line
+from ansible_collections.pgha.cluster.plugins.module_utils.runtime.journal import JournalWriter
 
 HEALTHY = Observation(
     strict=False,

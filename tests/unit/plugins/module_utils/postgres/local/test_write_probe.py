@@ -14,7 +14,6 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_
     MAX_INTERVAL_SECONDS,
     OPTIONS,
     PROBE_QUERY,
-    RECONNECT_EVERY,
     WriteProbe,
     WriteResult,
     of_error,
@@ -44,7 +43,7 @@ def test_one_dead_tablespace_makes_the_server_unhealthy(rows: list[tuple[str, st
 
 
 @pytest.mark.parametrize("before", [True, False])
-@pytest.mark.parametrize("code", ["57014", "53100", "53200", "58030", "58P01", "XX001"])
+@pytest.mark.parametrize("code", ["53100", "53200", "58030", "58P01", "XX001"])
 def test_a_disk_error_makes_the_server_unhealthy(code: str, before: bool) -> None:
     assert not of_error(refusal(code), WriteResult(before)).works
 
@@ -56,9 +55,9 @@ def test_any_other_error_leaves_the_health_unchanged(code: str | None, before: b
     assert (result.works, result.answered) == (before, True)
 
 
-def test_a_timeout_makes_the_server_unhealthy_and_backs_off() -> None:
+def test_a_timeout_backs_off() -> None:
     result = of_error(silence(), WriteResult(True))
-    assert (result.works, result.answered) == (False, False)
+    assert (result.works, result.answered) == (True, False)
     pauses = [INTERVAL_SECONDS]
     for _number in range(8):
         pauses.append(pause_after(pauses[-1], result))
@@ -76,12 +75,18 @@ class Harness:
 
     def __init__(self, *answers: Any, connections: list[Any] | None = None) -> None:
         self.answers, self.connections, self.changes, self.primary = list(answers), connections or [], 0, True
+        self.now = 0.0
         self.opened: list[FakeSession] = []
         self.probe = WriteProbe(
-            (PROBE_QUERY, ("n1",)), self.connect, lambda: self.primary, self.changed, slow_seconds=30
+            (PROBE_QUERY, ("n1",)),
+            self.connect,
+            lambda: self.primary,
+            self.changed,
+            slow_seconds=30,
+            clock=lambda: self.now,
         )
 
-    def connect(self, options: str = "") -> FakeSession:
+    def connect(self, options: str, patience: float) -> FakeSession:
         assert options == OPTIONS
         refused = self.connections.pop(0) if self.connections else None
         if refused is not None:
@@ -106,23 +111,39 @@ def test_a_session_that_failed_is_not_used_again() -> None:
     assert [session.closed for session in harness.opened] == [True, False]
 
 
-def test_a_refused_connection_does_not_restore_the_health() -> None:
-    harness = Harness(silence(), connections=[None, refusal(None, "too many clients")])
-    assert not harness.probe.run_once().works
-    assert not harness.probe.run_once().works
+def _works_after(harness, probes):
+    for _probe in range(probes):
+        harness.probe.run_once()
+        harness.now += 5
+    return harness.probe.last.works
 
 
-def test_a_hanging_postmaster_is_detected_although_the_old_session_works() -> None:
-    harness = Harness(connections=[None, silence()])
-    results = [harness.probe.run_once().works for _number in range(RECONNECT_EVERY)]
-    assert results == [True] * (RECONNECT_EVERY - 1) + [False]
+def test_a_refused_connection_does_not_restore_the_health():
+    assert not _works_after(Harness(silence(), connections=[None, refusal(None, "too many clients")]), 2)
 
 
-def test_the_old_session_is_used_when_no_connection_slot_is_free() -> None:
+def test_a_hanging_postmaster_is_detected_although_the_old_session_works_and_wal_advances():
+    harness = Harness(connections=[None, silence(), silence()])
+    assert not _works_after(harness, 2)
+    harness.probe.note_flushed(1)
+    assert harness.probe.last == WriteResult(False, "PostgreSQL accepts no new connection", stalled_for=5)
+
+
+def test_a_connection_that_is_slow_or_waits_for_a_lock_is_no_hang():
+    assert _works_after(Harness(connections=[None, silence(), None]), 2)
+    assert _works_after(Harness([], [(1,)], connections=[None, silence(), silence()]), 2)
+
+
+def test_a_late_commit_is_only_slow_while_wal_advances():
+    harness = Harness(silence())
+    assert not _works_after(harness, 1)
+    harness.probe.note_flushed(1)
+    assert harness.probe.last.works
+
+
+def test_the_old_session_is_used_when_no_connection_slot_is_free():
     harness = Harness(connections=[None, refusal(None, "too many clients")])
-    results = [harness.probe.run_once().works for _number in range(RECONNECT_EVERY + 1)]
-    assert all(results)
-    assert len(harness.opened) == 1
+    assert _works_after(harness, 2) and len(harness.opened) == 1
 
 
 def test_a_standby_is_not_probed_and_is_healthy() -> None:
@@ -136,12 +157,6 @@ def test_a_standby_is_not_probed_and_is_healthy() -> None:
 def test_a_client_side_error_is_reported() -> None:
     harness = Harness(PghaError("The Python library psycopg2 is not installed on the server."))
     assert "psycopg2" in harness.probe.run_once().message
-
-
-@pytest.mark.parametrize(("error", "slow"), [(refusal("57014"), True), (silence(), True), (refusal("58030"), False)])
-def test_a_timeout_is_slow_and_a_disk_error_is_not(error: PghaError, slow: bool) -> None:
-    result = of_error(error, WriteResult(True))
-    assert (result.works, result.slow) == (False, slow)
 
 
 def test_a_hanging_write_is_slow_until_it_returns() -> None:

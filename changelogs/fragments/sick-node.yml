@@ -1,0 +1,17 @@
+---
+major_changes:
+  - On ``pacemaker``, ``keepalived`` and ``vote``, a primary that makes no progress for the failure tolerance plus 10 s is replaced, even if it cannot stop itself.
+    If snapshots freeze your disks for longer than 15 s, raise ``pgha_failure_tolerance_seconds``.
+minor_changes:
+  - Status, ``pgha why``, alerts and metrics name hung and failing disks, suspended processes and slow commits. Status also watches the space for state and logs,
+    and warns of moved-aside data.
+  - The drill has the fault ``hang``, and runs it by default where the stack detects it.
+  - The lab's command ``server`` makes disks, processes, links, memory and clocks sick, and ``make bench-faults`` measures the outages.
+  - For the standby's write probe, the replication role may connect from the nodes to the database ``postgres``. ``pgha-agent`` has ``CAP_KILL``.
+bugfixes:
+  - A plain ``kill`` of the postmaster no longer leaves it refusing connections for ever.
+  - A full disk under the state directory no longer prevents a failover.
+  - The slot of an absent standby is dropped before it fills the primary's disk.
+  - A rebuild moves the remains of a deleted data directory aside, and no longer refuses them.
+  - On ``pacemaker``, a query that blocks replay no longer makes an election fail.
+  - systemd no longer stops Pacemaker or Patroni when the OOM killer takes a backend, and waits for the mount of ``postgresql_wal_directory``.
