@@ -221,6 +221,10 @@ bench-sites: venv programs ## Measure the write outage of a move between two sit
 bench-compare: venv ## Measure the same faults on every stack, Patroni included, for hours; resumes (STACKS="vote patroni")
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.compare $(STACKS)
 
+.PHONY: bench-faults
+bench-faults: venv programs ## Measure each fault of a sick node under the application's load, beside Patroni, for hours; resumes (STACKS="pacemaker cloud")
+	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.faults $(STACKS)
+
 .PHONY: bench-outages
 bench-outages: venv ## Measure only the write outages, all on one lab (STACK=pacemaker|keepalived|vote)
 	PGHA_STACK=$(STACK) PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench outages

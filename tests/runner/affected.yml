@@ -53,6 +53,9 @@
     - roles/postgresql/*
   run: [journey-minimal, journey-release_upgrade, journey-older_upgrade, deploy/, upgrade/]
 
+- paths: ["*/sickness*", plugins/module_utils/postgres/local/*, "*/node/state/ailments.py", "*/runtime/reserve.py"]
+  run: [journey-sick_pacemaker, journey-sick_cloud]
+
 # Stacks.
 - paths: [roles/stack_pacemaker/*, "*/stacks/pacemaker*", plugins/module_utils/ocf/*, "plugins/modules/*pgsql_*", plugins/modules/crm_*]
   run: [journey-minimal, journey-three_nodes, pacemaker, pacemaker-trixie]

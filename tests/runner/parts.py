@@ -31,7 +31,17 @@ ROTATION = (
     "sites_mixed",
 )
 TWO_SITES = ("sites", "sites_pacemaker", "sites_patroni", "sites_repository", "migration")
-JOURNEYS = (*EVERY_RUN, *ROTATION, "etcd_faults", "patroni_etcd", "older_upgrade", "pacemaker_upgrade", *TWO_SITES)
+JOURNEYS = (
+    *EVERY_RUN,
+    *ROTATION,
+    "etcd_faults",
+    "patroni_etcd",
+    "older_upgrade",
+    "pacemaker_upgrade",
+    "sick_pacemaker",
+    "sick_cloud",
+    *TWO_SITES,
+)
 """Those that are not in rotation run in `make test-all`, and when a change affects them."""
 
 

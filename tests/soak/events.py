@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 
 from ..support.clients.application import Application
-from ..support.failures import faults
+from ..support.failures import faults, sickness
 from ..support.operations import steps
 
 STALL_SECONDS = 2
@@ -75,8 +75,21 @@ EVENTS: Mapping[str, Callable[[Application], object]] = {
 }
 
 
-def sequence(seed: int) -> Iterator[str]:
-    """Yield events without end, in shuffled rounds, so that even a short soak has many kinds."""
+SICKNESSES = {
+    f"{name} on the {role}": partial(sickness.must_survive, name=name, role=role)
+    for name, fault in sickness.FAULTS.items()
+    for role in sickness.ROLES
+    if fault.layout == sickness.ONE_DISK
+}
+"""Patroni does not survive all of them."""
+
+
+def sequence(seed: int, *, sick: bool = False) -> Iterator[str]:
+    """Yield events without end, in shuffled rounds, so that even a short soak has many kinds.
+
+    :param sick: half of each round are sicknesses.
+    """
     generator = random.Random(seed)
     while True:
-        yield from generator.sample(sorted(EVENTS), len(EVENTS))
+        names = [*sorted(EVENTS), *generator.sample(sorted(SICKNESSES), len(EVENTS) * sick)]
+        yield from generator.sample(names, len(names))

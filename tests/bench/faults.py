@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The fault matrix: each fault of a sick node, on the primary and on the standby, under the application's load.
+
+The arguments are example inventories. PGHA_BENCH_MATCH is a regular expression for "<fault> on the <role>". A second
+run continues, from build/bench/faults.jsonl.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import signal
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ansible_collections.pgha.cluster.plugins.module_utils.drill.history import lost_commits, records, to_line
+from ansible_collections.pgha.cluster.tests.support.clients.application import (
+    Application,
+    application_on,
+    must_deploy_and_start,
+)
+from ansible_collections.pgha.cluster.tests.support.failures import faults
+from ansible_collections.pgha.cluster.tests.support.failures.sickness import (
+    FAULTS,
+    MACHINES,
+    ONE_DISK,
+    ROLES,
+    WAL_DISK,
+    writes_resume,
+)
+from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
+from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
+
+RESULTS = PROJECT / "build" / "bench" / "faults.jsonl"
+STACKS = ("pacemaker", "cloud", "patroni", "keepalived", "vote")
+DISKS = {ONE_DISK: ("/var",), WAL_DISK: ("/var", "/wal"), MACHINES: ()}
+FAULT_SECONDS, HEAL_SECONDS = 60, 200
+
+
+@dataclass(frozen=True)
+class Cell:
+    """One measurement.
+
+    :ivar outage: None if writes did not resume while the fault lasted.
+    :ivar lost: None if no primary could be asked.
+    :ivar named: an alert has named the cause; None if the fault leaves nothing to name.
+    :ivar healed: the seconds from the repair to redundancy; None if that needed an operator.
+    """
+
+    stack: str
+    fault: str
+    role: str
+    outage: float | None
+    lost: int | None
+    named: bool | None
+    healed: float | None
+
+    def __str__(self) -> str:
+        outage = f"**over {FAULT_SECONDS}**" if self.outage is None else f"{self.outage:.1f}"
+        named, healed = {True: "yes", False: "no", None: "-"}[self.named], "**no**" if self.healed is None else "yes"
+        return f"{outage} / {'?' if self.lost is None else self.lost} / {named} / {healed}"
+
+
+@contextlib.contextmanager
+def deployed(stack: str, layout: str) -> Iterator[tuple[Application, Listener]]:
+    """Provide a busy cluster, and the receiver of its alerts."""
+    prefix = f"10.{200 + STACKS.index(stack)}"
+    example = Example(stack, f"f{stack}", prefix, disks=DISKS[layout], own_kernels=layout == MACHINES)
+    with on_a_lab(example) as cluster, application_on(cluster) as application, Listener(f"{prefix}.0.1") as alerts:
+        wal = {"postgresql_wal_directory": "/wal/main"} if layout == WAL_DISK else {}
+        cluster.declare("faults", {"pgha_hooks": {"webhook": alerts.address}, **wal})
+        must_deploy_and_start(application)
+        yield application, alerts
+
+
+def measure(application: Application, alerts: Listener, stack: str, name: str, role: str) -> Cell:
+    """Run one fault."""
+    cluster, fault, healed, lost = application.cluster, FAULTS[name], None, None
+    primary, traffic = cluster.primary(), cluster.traffic("fault")
+    vars(traffic).update(fault.clients)
+    with traffic:
+        traffic.wait_writes(0, 60, "clients commit")
+        alerts.bodies.clear()
+        began = time.monotonic()
+        with faults.sick(primary if role == "primary" else cluster.other(primary), *fault.words_for(cluster)):
+            resumed = writes_resume(traffic, fault, FAULT_SECONDS)
+        repaired = time.monotonic()
+        with contextlib.suppress(AssertionError):
+            wait_until(lambda: not cluster.unhealthy_reason(), HEAL_SECONDS, "it has healed")
+            healed = round(time.monotonic() - repaired, 1)
+        outage = round(traffic.outages(began)[0], 1) if resumed else None
+    with contextlib.suppress(AssertionError):
+        lost = len(lost_commits(traffic.ledger(), cluster.rows(traffic)))
+    kinds = {json.loads(body)["kind"] for body in alerts.bodies}
+    return Cell(stack, name, role, outage, lost, fault.cause in kinds if fault.cause else None, healed)
+
+
+def stored() -> dict[tuple[str, str, str], Cell]:
+    """Return the latest result of each cell."""
+    cells = [Cell(**one) for one in records(RESULTS.read_text(encoding="utf-8"))] if RESULTS.exists() else []
+    return {(cell.stack, cell.fault, cell.role): cell for cell in cells}
+
+
+def store(cell: Cell) -> None:
+    """Add one."""
+    print(f"{cell.stack}, {cell.fault} on the {cell.role}: {cell}", flush=True)
+    RESULTS.parent.mkdir(parents=True, exist_ok=True)
+    with RESULTS.open("a", encoding="utf-8") as file:
+        file.write(to_line(cell))
+
+
+def table(stacks: Sequence[str]) -> str:
+    """Return the results in Markdown."""
+    cells, rows = stored(), [["Fault", "Node", *(f"`{stack}`" for stack in stacks)], ["---"] * (len(stacks) + 2)]
+    for name, role in ((name, role) for name in FAULTS for role in ROLES):
+        if any((stack, name, role) in cells for stack in stacks):
+            rows.append([name, role, *(str(cells.get((stack, name, role), "not run")) for stack in stacks)])
+    return "\n".join(f"| {' | '.join(row)} |" for row in rows)
+
+
+def missing(stack: str, layout: str) -> list[tuple[str, str]]:
+    """Return the selected faults and roles without a result."""
+    done, pattern = stored(), os.environ.get("PGHA_BENCH_MATCH", "")
+    cases = ((name, role) for name, fault in FAULTS.items() if fault.layout == layout for role in ROLES)
+    return [case for case in cases if (stack, *case) not in done and re.search(pattern, " on the ".join(case))]
+
+
+def main() -> None:
+    """Measure what is missing, and print the table. A cluster that has not healed is replaced."""
+    stacks = sys.argv[1:] or STACKS[:3]
+    if not set(stacks) <= set(STACKS):
+        sys.exit(f"STACKS takes {', '.join(STACKS)}.")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for layout, stack in ((layout, stack) for layout in DISKS for stack in stacks):
+        while cases := missing(stack, layout):
+            with deployed(stack, layout) as (application, alerts):
+                for case in cases:
+                    store(cell := measure(application, alerts, stack, *case))
+                    if cell.healed is None:
+                        break
+                else:
+                    application.must_be_intact()
+    print(f"\nWrite outage in seconds / commits lost / cause named / healed\n\n{table(stacks)}")
+
+
+if __name__ == "__main__":
+    main()
