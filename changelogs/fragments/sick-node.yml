@@ -1,10 +1,10 @@
 ---
 major_changes:
-  - On ``pacemaker``, ``keepalived`` and ``vote``, a primary that makes no progress for the failure tolerance plus 10 s is replaced, even if it cannot stop itself.
-    If snapshots freeze your disks for longer than 15 s, raise ``pgha_failure_tolerance_seconds``.
+  - On ``pacemaker``, ``keepalived`` and ``vote``, a primary that makes no progress for the failure tolerance plus 10 s is replaced, even if it
+    cannot stop itself. If snapshots freeze your disks for longer than 15 s, raise ``pgha_failure_tolerance_seconds``.
 minor_changes:
-  - Status, ``pgha why``, alerts and metrics name hung and failing disks, suspended processes and slow commits. Status also watches the space for state and logs,
-    and warns of moved-aside data.
+  - Status, ``pgha why``, alerts and metrics name hung and failing disks, suspended processes and slow commits. Status also watches the space for state
+    and logs, and warns of moved-aside data.
   - The drill has the fault ``hang``, and runs it by default where the stack detects it.
   - The lab's command ``server`` makes disks, processes, links, memory and clocks sick, and ``make bench-faults`` measures the outages.
   - For the standby's write probe, the replication role may connect from the nodes to the database ``postgres``. ``pgha-agent`` has ``CAP_KILL``.

@@ -146,10 +146,10 @@ class Service:
         """
 
         sick = (o := self._engine.observation) is not None and o.record.role is Role.PRIMARY and o.is_sick()
-        limit = SICK_WRITE_SECONDS if sick else max(WRITE_SECONDS, self._notifier.watchdog)
 
         def late(seconds: float) -> None:
             self._notifier.alive()
+            limit = SICK_WRITE_SECONDS if sick else max(WRITE_SECONDS, self._notifier.watchdog)
             if seconds > limit:
                 raise TimeoutError(f"the disk has not answered for {limit:g} seconds")
 
