@@ -68,7 +68,8 @@ from ..module_utils.postgres import pgdata
 from ..module_utils.postgres.local.processes import Processes
 
 NOTICE_SECONDS = 30.0
-TABLE, UNIT = "inet pgha_drill", "pgha-drill-stall"
+TABLE = "inet pgha_drill"
+UNIT = "pgha-drill-stall"
 
 
 def stall_command(pids: list[int], seconds: float) -> list[str]:
