@@ -250,8 +250,8 @@ class Node:
         return not self._logged.current[job]
 
     def _unblock_replay(self, o: Observation, row: Row) -> None:
-        """An election waits for the startup process, which alone changes the upstream."""
-        if (o.own.candidate or decide.is_bound_by_vote(o)) and row.position < row.flushed:
+        """A candidate fetches the WAL that it lacks only when it has replayed its own."""
+        if o.own.candidate and row.position < row.flushed:
             with contextlib.suppress(PghaError):
                 self.monitor.link.ask(TERMINATE_BLOCKERS)
 

@@ -17,7 +17,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import 
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed, run
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf import guard, node, overtaken
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.conf_files import ConfFiles
-from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election
+from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core import election, sickness
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.core.decide import Upstream
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.guard import Guard
 from ansible_collections.pgha.cluster.plugins.module_utils.ocf.monitor import Monitor
@@ -311,7 +311,8 @@ def test_a_checkpointer_that_is_stopped_has_not_reloaded(pair):
     monitor.close()
 
 
-def test_a_primary_that_answers_queries_but_cannot_commit_fails_its_monitor(pair):
+def test_a_primary_that_answers_queries_but_cannot_commit_fails_its_monitor(pair, monkeypatch):
+    monkeypatch.setattr(sickness, "GAP_SECONDS", math.inf)
     probe, hangs = pair.guards["n1"]._node.write_probe, Store(pair.settings["n1"]).hangs
     assert probe.run_once() == WriteResult(True)
     pid = int(pair.servers["n1"].sql("SELECT pid FROM pg_stat_activity WHERE query LIKE 'SELECT ''%lo_create%'"))
@@ -319,7 +320,7 @@ def test_a_primary_that_answers_queries_but_cannot_commit_fails_its_monitor(pair
     watch = pair.guards["n1"].sickness
     probe._clock, probe._connected_at = pair.guards["n1"]._clock, math.inf
     probe.worker.start()
-    pair.until(lambda: watch.judge() and hangs.exists(), "it counts as hanging", skipping=1)
+    pair.until(lambda: watch.judge() and hangs.exists(), "it counts as hanging", skipping=30)
     os.kill(pid, signal.SIGCONT)
     pair.until(lambda: watch.judge() and not hangs.exists(), "it commits again")
     probe.worker.stop()
@@ -353,15 +354,18 @@ def test_a_query_that_blocks_replay_does_not_block_the_election(tmp_path):
     with local_postgres("max_standby_streaming_delay = -1") as first:
         first.sql("CREATE TABLE t ()")
         pair = Pair(first, tmp_path, ("n1", "n2", "n3"))
-        with pair.servers["n3"].spawn("psql", "-c", "TABLE t; SELECT pg_sleep(100)") as reader:
+        with pair.servers["n2"].spawn("psql", "-c", "TABLE t; SELECT pg_sleep(100)") as reader:
             waits = "SELECT 1 FROM pg_stat_activity WHERE wait_event = '{}'"
-            wait_until(lambda: pair.servers["n3"].sql(waits.format("PgSleep")), 30, "it holds its lock")
+            wait_until(lambda: pair.servers["n2"].sql(waits.format("PgSleep")), 30, "it holds its lock")
             pair.servers["n1"].sql("DROP TABLE t")
-            wait_until(lambda: pair.servers["n3"].sql(waits.format("relation")), 30, "replay is blocked")
+            wait_until(lambda: pair.servers["n2"].sql(waits.format("relation")), 30, "replay is blocked")
+            ends = "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_replication WHERE application_name = 'n2'"
+            pair.servers["n1"].sql(ends, "CREATE TABLE only_on_n3 ()")
             del pair.guards["n1"], pair.reports["n1"]
             pair.servers["n1"].kill()
             pair.promote("n2")
             assert "terminating connection" in reader.communicate(timeout=30)[1]
+        assert pair.servers["n2"].sql("SELECT count(*) FROM only_on_n3") == "0"
 
 
 def test_a_former_primary_that_only_archives_is_left_to_finish_its_shutdown(tmp_path):
