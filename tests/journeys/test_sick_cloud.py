@@ -17,7 +17,7 @@ def test_deploy(application):
 
 
 @pytest.mark.parametrize("role", sickness.ROLES)
-@pytest.mark.parametrize("fault", ["disk hung", "postmaster stopped", "postmaster terminated"])
+@pytest.mark.parametrize("fault", sick_steps.FAULTS)
 def test_fault(application, fault, role):
     sickness.must_survive(application, fault, role)
 

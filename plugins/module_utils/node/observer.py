@@ -188,13 +188,13 @@ class Observer:
 
     def _maintain(self, *, answers: bool) -> None:
         """Do the other work that needs the connection to PostgreSQL."""
-        ask = self._service.ask if answers and isinstance(self._service, PostgresProbe) else None
+        probe = self._service if answers and isinstance(self._service, PostgresProbe) else None
+        ask = probe.ask if probe else None
         with self._logged("replication slots"):
             if ask and self._config.failover_slots:
                 failover_slots.maintain(ask, self._seen, self._view.members, self._state_directory)
             if ask and self._config.patroni:
                 promotion_slots.release(ask, self._seen, self._view.members)
-        probe = self._service if answers and isinstance(self._service, PostgresProbe) else None
         self.ailments.note_poll(probe.row if probe else None)
         with self._logged("remedies"):
             self._remedies.extend(self._remedy(probe) if probe else ())

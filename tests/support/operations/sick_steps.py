@@ -76,6 +76,7 @@ def must_fail_over_to_a_full_disk(application: Application) -> None:
         application.resume()
 
 
+FAULTS = ("disk hung", "postmaster stopped", "postmaster terminated")
 STEPS = (
     must_name_a_hung_disk_while_paused,
     must_ride_out_a_stall_of_both_disks,
