@@ -25,7 +25,8 @@ PROBE_QUERY = "SELECT tablespace, code, said FROM pgha.beat(%s)"
 PLAIN_QUERY = "SELECT '', '', '' WHERE lo_unlink(lo_create(0)) IS NULL"
 """Needs no table, fires no event trigger, and shows no change to logical replication."""
 INTERVAL_SECONDS = 1.0
-MAX_INTERVAL_SECONDS = 30.0
+MAX_PATIENCE_SECONDS = 300.0
+"""Each probe that times out leaves a backend behind, so the next one waits longer. A pause would miss the recovery."""
 RECONNECT_SECONDS = 4.5
 LOCK_MILLISECONDS = 1000
 LATE_SECONDS = 2.5
@@ -82,11 +83,6 @@ def of_error(error: PghaError, before: WriteResult) -> WriteResult:
     return WriteResult(before.works, message, answered=not is_timeout(error))
 
 
-def pause_after(before: float, result: WriteResult) -> float:
-    """Return the delay before the next probe. Each one that hangs leaves a backend behind, so back off."""
-    return INTERVAL_SECONDS if result.answered else min(max(before, INTERVAL_SECONDS) * 2, MAX_INTERVAL_SECONDS)
-
-
 class WriteProbe:
     """Runs the write probe while this node is primary.
 
@@ -94,7 +90,7 @@ class WriteProbe:
     :param connect: opens a session, given its ``options`` and ``patience``.
     :param is_primary: returns whether to probe now.
     :param changed: called when the health changes.
-    :param slow_seconds: for how long a primary may be slow. Until then the end of a stall must be noticed immediately.
+    :param slow_seconds: for how long a primary may be slow.
     """
 
     def __init__(
@@ -108,13 +104,13 @@ class WriteProbe:
         interval: float = INTERVAL_SECONDS,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        self._patience, self._clock = slow_seconds + 2 * LATE_SECONDS, clock
+        self._patience = self._least_patience = slow_seconds + 2 * LATE_SECONDS
+        self._interval, self._clock = interval, clock
         self._query, self._connect, self._is_primary, self._changed = query, connect, is_primary, changed
         self._session: SqlSession | None = None
         self._connecting_since = self._committing_since = math.inf
         self._connected_at = self._advanced_at = -math.inf
         self._position = 0
-        self._interval = self._pause = interval
         self.worker = Worker("write probe", self._step)
         self._last = WriteResult(True)
 
@@ -135,9 +131,9 @@ class WriteProbe:
         return last
 
     def _step(self) -> float:
-        result = self.run_once()
-        self._pause = self._interval if result.answered else pause_after(self._pause, result)
-        return self._pause
+        longer = max(min(2 * self._patience, MAX_PATIENCE_SECONDS), self._least_patience)
+        self._patience = self._least_patience if self.run_once().answered else longer
+        return self._interval
 
     def run_once(self) -> WriteResult:
         """Probe once, if this node is primary."""

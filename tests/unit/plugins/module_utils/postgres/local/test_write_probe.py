@@ -11,14 +11,12 @@ import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.write_probe import (
     INTERVAL_SECONDS,
-    MAX_INTERVAL_SECONDS,
     OPTIONS,
     PROBE_QUERY,
     WriteProbe,
     WriteResult,
     of_error,
     of_rows,
-    pause_after,
 )
 
 from tests.support.fakes.server import FakeSession, refusal, silence
@@ -55,15 +53,25 @@ def test_any_other_error_leaves_the_health_unchanged(code: str | None, before: b
     assert (result.works, result.answered) == (before, True)
 
 
-def test_a_timeout_backs_off() -> None:
-    result = of_error(silence(), WriteResult(True))
-    assert (result.works, result.answered) == (True, False)
-    pauses = [INTERVAL_SECONDS]
-    for _number in range(8):
-        pauses.append(pause_after(pauses[-1], result))
-    assert pauses[:4] == [1.0, 2.0, 4.0, 8.0]
-    assert pauses[-1] == MAX_INTERVAL_SECONDS
-    assert pause_after(MAX_INTERVAL_SECONDS, WriteResult(False)) == INTERVAL_SECONDS
+@pytest.mark.parametrize("stall", range(30, 600, 19))
+def test_the_end_of_a_long_stall_is_noticed_at_once_and_few_backends_are_left(stall):
+    now, timeouts = [0.0], []
+
+    def connect(options, patience):
+        if now[0] + patience < stall:
+            now[0] += patience
+            timeouts.append(patience)
+            raise silence()
+        now[0] = max(now[0], stall)
+        return FakeSession(lambda _statement, _values: [])
+
+    probe = WriteProbe((PROBE_QUERY, ()), connect, lambda: True, lambda: None, slow_seconds=15, clock=lambda: now[0])
+    pause = probe.worker.step()
+    while not probe.last.works:
+        now[0] += pause
+        pause = probe.worker.step()
+    assert stall <= now[0] <= stall + INTERVAL_SECONDS
+    assert len(timeouts) < 12
 
 
 def test_the_probe_does_not_wait_for_the_standby() -> None:
