@@ -42,7 +42,7 @@ from .follower import LOG, Follower
 from .protocol import Answer
 from .release import release
 from .standby import LONG_SECONDS, Local, Standby
-from .state_repair import repair
+from .state_repair import repaired
 from .survey import PATIENCE_SECONDS, Survey
 
 TICK_SECONDS, SURVEY_SECONDS, LATE_SECONDS = 0.5, 1.0, 5.0
@@ -170,11 +170,11 @@ class Site:
         if self._surveyed is None:
             self._ask_peer()
             Worker("survey", self._ask_peer).start()
-        if repaired := repair(self._config, self._standby):
-            LOG.error("%s", repaired)
-        with self._config.locked() as state, self._logged("site"):
-            self._surveyed_at, self._answers = self._surveyed or (0.0, [])
-            view = self._act(state)
+        with self._config.exclusive():
+            state = repaired(self._config, self._standby)
+            with self._logged("site"):
+                self._surveyed_at, self._answers = self._surveyed or (0.0, [])
+                view = self._act(state)
         if error := self._logged.current["site"]:
             view = SiteView(state.phase, self._config.peer.name, problem=error)
         records.publish(self._published, json.dumps({**asdict(view), "at": time.monotonic()}))

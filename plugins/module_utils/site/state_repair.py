@@ -18,24 +18,28 @@ from ..postgres.shutdown import text_of
 from ..runtime import site_state
 from ..runtime.site_state import Phase, SiteState
 from .config import CLUSTER, SiteConfig
+from .follower import LOG
 from .standby import Standby
 
 
-def repair(config: SiteConfig, standby: Standby) -> str:
-    """Store the state that the last start of PostgreSQL shows, if need be; return what was done."""
-    with config.exclusive():
-        stored = site_state.load(Path(config.state_directory))
-        if isinstance(stored, SiteState) and stored.phase is not Phase.MANAGED:
-            return ""
-        own, pid = f"config_file={standby.conf}", pgdata.postmaster_pid(config.data)
-        runs_here = pid is not None and own in text_of(Path(f"/proc/{pid}/cmdline"))
-        ran_here = pid is None and standby.conf.exists() and own in text_of(config.data / "postmaster.opts")
-        if runs_here or (ran_here and not isinstance(stored, SiteState)):
-            follows = (config.data / "standby.signal").exists()
-            state = SiteState(Phase.FOLLOWING if follows else Phase.SUPERSEDED, unchecked=config.peer.kind != CLUSTER)
-        elif isinstance(stored, Unknown):
-            state = SiteState()
-        else:
-            return ""
-        config.store(state)
-    return f"the state file was lost, damaged or outdated; by its data directory this node is {state.phase}"
+def repaired(config: SiteConfig, standby: Standby) -> SiteState:
+    """Return the state. If need be, first store the one that the last start of PostgreSQL shows.
+
+    Call it under ``config.exclusive()``, and act on the result: a second read could find the file damaged again.
+    """
+    stored = site_state.load(Path(config.state_directory))
+    if isinstance(stored, SiteState) and stored.phase is not Phase.MANAGED:
+        return stored
+    own, pid = f"config_file={standby.conf}", pgdata.postmaster_pid(config.data)
+    runs_here = pid is not None and own in text_of(Path(f"/proc/{pid}/cmdline"))
+    ran_here = pid is None and standby.conf.exists() and own in text_of(config.data / "postmaster.opts")
+    if runs_here or (ran_here and not isinstance(stored, SiteState)):
+        follows = (config.data / "standby.signal").exists()
+        state = SiteState(Phase.FOLLOWING if follows else Phase.SUPERSEDED, unchecked=config.peer.kind != CLUSTER)
+    elif isinstance(stored, Unknown):
+        state = SiteState()
+    else:
+        return stored or SiteState()
+    config.store(state)
+    LOG.error("the state file was lost, damaged or outdated; by its data directory this node is %s", state.phase)
+    return state

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from dataclasses import replace
 
@@ -19,6 +20,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.site import (
     receiver,
     state_repair,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.site.config import SiteConfig
 from ansible_collections.pgha.cluster.tests.support.local.sites import FOREIGN, INSERT, local_sites
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
@@ -87,8 +89,24 @@ def test_a_bad_state_file_is_rebuilt_from_the_data_directory():
         b.standby.stop()
         for phase in (Phase.FOLLOWING, Phase.SUPERSEDED):
             path.unlink()
-            assert state_repair.repair(b.config, b.standby) and b.phase is phase
+            assert state_repair.repaired(b.config, b.standby).phase is b.phase is phase
             (b.server.data / "standby.signal").unlink(missing_ok=True)
+
+
+def test_the_service_survives_damage_to_the_state_file_whenever_it_releases_the_lock(monkeypatch):
+    exclusive = SiteConfig.exclusive
+
+    @contextlib.contextmanager
+    def then_damaged(config):
+        with exclusive(config):
+            yield
+        config.file(site_state.NAME).write_text("[]")
+
+    monkeypatch.setattr(SiteConfig, "exclusive", then_damaged)
+    with local_sites() as (a, _b), a.service():
+        first = a.must_publish("at")
+        wait_until(lambda: a.view["at"] > first, 30, "it acts on the rebuilt state")
+        assert (a.view["phase"], a.view["problem"]) == ("managed", "")
 
 
 @pytest.mark.parametrize("text", [None, "", "[]", '{"at": 1e18, "phase": "following", "streaming": true}', '{"at": 0}'])
