@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The attributes of the collection's modules: check mode, diff mode and idempotence.
+"""The author and the attributes of the collection's modules: check mode, diff mode and idempotence.
 
 A module with less support overrides that attribute under its own ``attributes:`` key.
 """
@@ -14,6 +14,8 @@ class ModuleDocFragment:
     """The common attributes; ``INFO`` is for read-only modules, and ``DRILL`` for the steps of a drill."""
 
     DOCUMENTATION = r"""
+author:
+  - pgha.cluster contributors (@pgha)
 options: {}
 attributes:
   check_mode:
@@ -28,6 +30,8 @@ attributes:
 """
 
     INFO = r"""
+author:
+  - pgha.cluster contributors (@pgha)
 options: {}
 attributes:
   check_mode:
@@ -53,12 +57,16 @@ attributes:
 """
 
     INTERNAL = r"""
+author:
+  - pgha.cluster contributors (@pgha)
 options: {}
 notes:
   - Internal. It is a step of the collection's playbooks, and keeps working for playbooks that already call it.
 """
 
     PRIVATE = r"""
+author:
+  - pgha.cluster contributors (@pgha)
 options: {}
 notes:
   - Private to the collection. It may change in any release.

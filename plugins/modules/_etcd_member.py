@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _etcd_member
 short_description: Make this host a member of an etcd cluster
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - The steps of the role C(etcd). Run each on all members before the next one.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _identity
 short_description: Compare the inventory and the secrets file with the hosts, or rebuild the file
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller, and changes no host.
   - It takes the secrets from variables and not from options, so that its refusals need not be hidden.

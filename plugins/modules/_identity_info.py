@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _identity_info
 short_description: Read which cluster a host belongs to, and its secrets
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - It returns secrets, and so refuses to run without C(no_log).
 extends_documentation_fragment:

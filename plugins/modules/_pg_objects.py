@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _pg_objects
 short_description: Create the cluster's own roles and objects in PostgreSQL
-author:
-  - pgha.cluster contributors (@pgha)
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.private

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _pgdata
 short_description: Initialise a data directory, or create a placeholder for one
-author:
-  - pgha.cluster contributors (@pgha)
 extends_documentation_fragment:
   - pgha.cluster.attributes
   - pgha.cluster.attributes.private

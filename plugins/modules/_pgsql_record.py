@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _pgsql_record
 short_description: Change the record of the resource agent on a node
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Does nothing where the resource agent is not installed.
 extends_documentation_fragment:

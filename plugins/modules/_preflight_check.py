@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _preflight_check
 short_description: Judge what the probes have found on all hosts
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller. It does not fail, so that the playbook can print the whole report.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _preflight_info
 short_description: Probe a host for obstacles to a deploy
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Needs nothing but Python, and leaves nothing behind.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _promotion_check
 short_description: Plan the promotion of a standby cluster
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller, and changes nothing.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _quorum_wait
 short_description: Wait until every vote of the cluster is present
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on a node. A host may reboot only while the other nodes, the witness and all ZooKeeper servers vote.
 extends_documentation_fragment:

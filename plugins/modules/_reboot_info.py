@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _reboot_info
 short_description: Read what a rolling reboot needs to know about a host
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Reads the package lists as they are, and does not refresh them.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _removal
 short_description: Take a host out of its cluster for good
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - One step of C(remove_cluster.yml). It deletes no data and no backup.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _removal_check
 short_description: Check that the cluster can be removed
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller, and changes nothing.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _resolve
 short_description: Validate the inventory and resolve a host's configuration
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller, and connects to no host. Register its result as C(pgha_config).
   - The result has each C(pgha_*) variable in canonical form and without the prefix, and what follows from them, such as

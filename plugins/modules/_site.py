@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _site
 short_description: Copy, promote or take back a node of a standby cluster
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Long work runs detached and survives a lost connection. Repeat the call until RV(finished) is true.
 extends_documentation_fragment:

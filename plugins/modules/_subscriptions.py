@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _subscriptions
 short_description: Disable the logical subscriptions of a node that is promoted with a loss of commits
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - A standby cannot change its catalog, so a detached process waits for the promotion. It survives a lost connection.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _support_bundle
 short_description: Write a support bundle
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller. Masks the secrets of the secrets file and of the inventory, and whatever has the form of a
     secret.

@@ -9,8 +9,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _support_info
 short_description: Collect a host's configuration and logs
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - The result is not yet free of secrets, so run it with C(no_log).
 extends_documentation_fragment:

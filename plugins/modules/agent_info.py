@@ -23,8 +23,6 @@ options:
     required: true
 seealso:
   - module: pgha.cluster.crm_info
-author:
-  - pgha.cluster contributors (@pgha)
 """
 
 EXAMPLES = r"""

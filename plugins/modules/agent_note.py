@@ -32,8 +32,6 @@ options:
     default: /etc/pgha/servers.json
 seealso:
   - module: pgha.cluster.agent_info
-author:
-  - pgha.cluster contributors (@pgha)
 """
 
 EXAMPLES = r"""

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: capacity_info
 short_description: Read the memory, cores and disk size of a node, and its sized settings
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Takes the memory limit of a container into account. Changes nothing.
 extends_documentation_fragment:

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_access_check
 short_description: Refuse a new way around the rules of pg_hba.conf
 version_added: 0.3.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller. Fails if a proxy cannot enforce a rule, unless that combination is deployed already.
 extends_documentation_fragment:

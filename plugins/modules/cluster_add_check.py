@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_add_check
 short_description: Check whether a node may be added to a running cluster
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless the cluster has one primary and quorum, and all its nodes are online members. The new node must be
     reachable, have a fence device if the others do, and hold no data of another cluster.

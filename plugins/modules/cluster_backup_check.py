@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_backup_check
 short_description: Choose the node for a backup, a verification or a restore
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails if the operation cannot run, or the target of a restore cannot be read.
   - Changes nothing.

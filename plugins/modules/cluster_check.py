@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_check
 short_description: Validate the inventory of a cluster
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller before any host is changed, and reports all problems at once.
   - Accepts values of any type, and normalises them like P(pgha.cluster.normalise#filter) before it checks them.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_data_check
 short_description: Choose the nodes whose data is checked, and judge the results
 version_added: 0.3.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller. With O(results) it fails unless every copy of the data was checked and is sound, and names
     the node to rebuild.

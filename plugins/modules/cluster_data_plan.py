@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_data_plan
 short_description: Decide which node's data a cluster uses, and which nodes are cloned
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Reads the facts from every database node, and returns one action for each.
   - Data that the cluster has verified (node attribute C(pgha-data=ready)) always takes precedence over the inventory.

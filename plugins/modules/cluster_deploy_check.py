@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_deploy_check
 short_description: Decide which phases a deploy needs
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - A deploy has nothing to do if the cluster has verified the data of every node, exactly one node is primary, and no
     host has changed since the last complete deploy. An unknown state needs a full run.

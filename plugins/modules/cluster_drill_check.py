@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_drill_check
 short_description: Check whether a failover drill may run, and choose its faults
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless the cluster is healthy and redundant, and the operator has accepted what the faults may cost.
 extends_documentation_fragment:

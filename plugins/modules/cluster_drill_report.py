@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_drill_report
 short_description: Judge a failover drill, and write its JSON and HTML reports
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller. Writes C(drill-<cluster>-<UTC time>.json) and the same name with C(.html).
   - A drill that has not passed is a result, and not a failure of this module.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_failover_check
 short_description: Check whether a node may be promoted manually
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless no other node can accept a write, and the node has every acknowledged commit.
   - Changes nothing.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_rebuild_check
 short_description: Check whether a node may be rebuilt as a standby of the current primary
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless exactly one node accepts writes, and it is not the one to be rebuilt.
   - Changes nothing.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_reload_check
 short_description: Check whether changed settings may be loaded into a running cluster
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless every database node is reachable and holds data, and the cluster manager is running. Also fails for
     settings with which PostgreSQL would not start as a standby.

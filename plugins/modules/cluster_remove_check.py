@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_remove_check
 short_description: Check whether a node may be removed from a running cluster
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless the cluster has one primary and quorum, and the node is not the primary. At least two nodes must
     remain, all of them online members, and one of them a streaming standby.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_restart_check
 short_description: Plan the order in which the nodes of a cluster restart PostgreSQL
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - The standbys restart first, one at a time. The primary restarts last, after a switchover. Fails unless each of these
     nodes is healthy enough for that.

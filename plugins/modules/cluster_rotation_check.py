@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_rotation_check
 short_description: Check whether the cluster's secrets may be rotated
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless there is one primary and every node is reachable. A node that missed the new passwords could not
     replicate.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_split_brain_check
 short_description: Check whether a node may discard what it wrote during a DRBD split brain
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless the disks of the two nodes have diverged, and the victim does not run the service.
   - Changes nothing.

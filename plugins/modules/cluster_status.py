@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_status
 short_description: Report the status of a cluster
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller. Combines the facts from each node, and reports the primary, the VIPs, replication lag,
     redundancy, fencing, the problems and what to do about them.

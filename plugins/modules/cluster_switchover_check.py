@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_switchover_check
 short_description: Check whether a standby may take over from the primary in a switchover
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless there is one primary, and the target is a standby that can take over at once without losing commits.
   - Changes nothing.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_upgrade_check
 short_description: Plan a major upgrade of PostgreSQL
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless the cluster is redundant and every standby streams. After an interruption it decides between rolling
     back and completing.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: cluster_verify_check
 short_description: Check whether a DRBD online verification may run now
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Fails unless both nodes report their disks as connected and UpToDate, no resync is running, and one disk is Primary.
     A verification that is already running is not a failure.

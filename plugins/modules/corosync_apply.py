@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: corosync_apply
 short_description: Apply a Corosync configuration by reload if possible, otherwise by restart
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Compares the configuration file with the running Corosync, not with the result of an earlier run, so the next run
     completes an interrupted one.

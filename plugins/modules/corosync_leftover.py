@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: corosync_leftover
 short_description: Move the state of the corosync package's default one-node cluster aside
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Debian starts Corosync and Pacemaker at installation, as a one-node cluster on localhost. Its CIB stays on
     disk, and the real cluster would reuse it.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: crm_attribute_workaround
 short_description: Work around a crm_attribute that misparses the promotion score -INFINITY
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - The resource agent C(ocf:heartbeat:pgsql) runs C(crm_attribute -p -v -INFINITY). Some versions of the tool parse the
     score as options and fail, so PostgreSQL never starts under Pacemaker.

@@ -61,8 +61,6 @@ requirements:
   - crmsh, and a running cluster on the node
 seealso:
   - module: pgha.cluster.crm_info
-author:
-  - pgha.cluster contributors (@pgha)
 """
 
 EXAMPLES = r"""

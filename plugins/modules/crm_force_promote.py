@@ -40,8 +40,6 @@ attributes:
     support: full
 seealso:
   - module: pgha.cluster.cluster_failover_check
-author:
-  - pgha.cluster contributors (@pgha)
 """
 
 EXAMPLES = r"""

@@ -18,8 +18,6 @@ extends_documentation_fragment:
   - pgha.cluster.attributes.info
 seealso:
   - module: pgha.cluster.crm_config
-author:
-  - pgha.cluster contributors (@pgha)
 """
 
 EXAMPLES = r"""

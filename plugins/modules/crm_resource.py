@@ -45,8 +45,6 @@ options:
     default: 120
 seealso:
   - module: pgha.cluster.crm_info
-author:
-  - pgha.cluster contributors (@pgha)
 """
 
 EXAMPLES = r"""

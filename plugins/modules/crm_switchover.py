@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: crm_switchover
 short_description: Run one side of a switchover under Pacemaker
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on two nodes at the same time, on the primary with O(side=give) and on a standby with O(side=take). The two
     sides coordinate directly, and finish even if the Ansible controller is lost.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: daemon
 short_description: Keep a daemon active and enabled, with the files that are on disk
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Starts and enables a systemd unit. A running unit is restarted or reloaded if one of its files changed after it
     started, regardless of what changed the file.

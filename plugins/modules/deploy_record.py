@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: deploy_record
 short_description: Record the state that a deploy left on a host, or compare with it
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - If a host is unchanged since the last completed deploy, a deploy with the same inputs has nothing to do. This check
     takes seconds, whereas the roles take a minute.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drbd_check
 short_description: Compare the DRBD devices of two nodes for size, initial sync and split brain
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Uses the results of both nodes to decide whether their devices are compatible, whether the initial sync can be
     skipped, and whether their data has diverged.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drbd_device
 short_description: Write DRBD metadata to an empty device, and refuse one that holds data
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Keeps existing metadata of this resource. Otherwise creates it on a device that exists, is not in use, has no
     signature that C(wipefs) recognizes, and begins and ends with zeros.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drbd_force_promote
 short_description: Ban the peer's DRBD disk from promotion until it has resynced
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the node that the operator promotes while its peer is lost. The lost node returns with its own copy of the
     CIB, which may ban this node and may win.

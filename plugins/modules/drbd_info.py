@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drbd_info
 short_description: Read the state of a DRBD resource on a node
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Returns roles, disk states, the connection, a running resync or verification, generation identifiers, and whether
     this node may be promoted. Supports DRBD 8.4 and 9.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drbd_resource
 short_description: Set the state of a DRBD resource on a node, refusing changes that would lose data
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Reads the resource, performs the necessary steps, and waits until it has reached the desired state.
   - Promotes only a node whose disk is UpToDate and whose peer is connected and Secondary, or known to be outdated.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drbd_verify
 short_description: Compare every block of a DRBD resource with the peer's
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Starts an online verification, or joins a running one, waits for it to finish, and reports how much data differs.
   - Refused unless the disks are connected, both are UpToDate, and no resync is running.

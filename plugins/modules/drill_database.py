@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drill_database
 short_description: Create or drop the scratch database of a drill
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Manages an empty database C(pgha_drill), and the unprivileged role of the same name that owns it. The role's
     password expires after a day, in case the drill is interrupted.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drill_fault
 short_description: Kill PostgreSQL, or stall or isolate a node, for a drill
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Run it as root on the primary, or for V(isolate) on either node. No fault needs the controller to end. The cluster
     manager recovers from a kill, a transient systemd unit ends a hang or a stall, and the kernel ends an isolation.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: drill_wait
 short_description: Wait until a node has recovered from a fault of a drill
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Reads the state that pgha-observer publishes.
 extends_documentation_fragment:

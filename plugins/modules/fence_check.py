@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: fence_check
 short_description: Check whether this node can fence the others, by querying their fence devices
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Queries the power state and identity of each fence device of another node, and compares them with the cluster state.
     This does not switch any power.

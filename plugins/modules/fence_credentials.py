@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: fence_credentials
 short_description: Install the credential files of fence devices in a dedicated directory
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Restricts the directory to root before it writes any secret.
   - Writes the files, and returns the other files in the directory. Those belong to devices that were removed from the

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: host_info
 short_description: Read a host's installed packages, running services and packet filter support
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - One query serves all roles. Names are returned as one string, because facts are copied for every later task.
 extends_documentation_fragment:

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: lab_claim
 short_description: Validate a lab and reserve its name and subnets
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the lab host.
   - Fails before creating anything if the host cannot run the lab, or if its name, addresses or subnets are invalid or

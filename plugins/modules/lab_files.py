@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: lab_files
 short_description: Write the keys and configuration files of a lab
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the lab host, after M(pgha.cluster.lab_claim).
   - Generates the SSH login key, a host key for each server and the BMC password, once.

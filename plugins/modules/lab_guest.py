@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: lab_guest
 short_description: Build the kernel and root disk of lab machines
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the lab host. Builds with mmdebstrap the root disk of servers that have their own kernel, and stores it in a
     podman volume together with User Mode Linux.

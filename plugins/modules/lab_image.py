@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: lab_image
 short_description: Build the container image of lab servers
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the lab host. Builds a minimal Debian with mmdebstrap and imports it into podman.
   - The image is named after a checksum of its inputs, and is built only if it does not exist.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: lab_machines
 short_description: Create or remove the servers of a lab
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the lab host, after M(pgha.cluster.lab_claim) and once the image, networks and files exist.
   - With O(state=present) every server exists, is powered on, connected and not frozen, and its BMC runs. Existing

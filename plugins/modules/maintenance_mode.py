@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: maintenance_mode
 short_description: Pause or resume automatic failover
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Under Pacemaker and Patroni it pauses the whole cluster. With pgha-agent it pauses the agent of this node,
     so run it on both. Either survives a reboot.

@@ -9,8 +9,6 @@ DOCUMENTATION = r"""
 module: node_code
 short_description: Install this collection's Python programs on a node
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Writes the code of C(pgha-agent) and the other node programs to a new directory below C(releases), compiles it, and
     switches the symbolic link C(current) to it in one step.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: patroni_config
 short_description: Set keys of Patroni's dynamic configuration
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Changes the configuration of all members through the REST API of this node, which the role C(patroni) has set up.
   - Other keys stay as they are, and so do further entries of a list.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: patroni_wait
 short_description: Wait until this Patroni member has a role
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Polls ZooKeeper or etcd, and the REST API of the leader, with the certificate that the role C(patroni) has set up.
 extends_documentation_fragment:

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_basebackup
 short_description: Clone the primary into a data directory and verify the clone
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Leaves the directory unchanged if control data, WAL and timeline history prove that it can stream from the primary.
   - Otherwise clones the primary into a sibling directory, verifies the clone with C(pg_verifybackup), and swaps it with

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_conninfo
 short_description: Change options in the primary_conninfo of a running standby
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Rewrites C(primary_conninfo) in the file that sets it and reloads PostgreSQL. The WAL receiver reconnects; nothing
     restarts.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_grant_check
 short_description: Find the objects of declared privileges, and revokes without effect
 version_added: 0.3.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the primary as postgres. Warns about each object that does not exist yet, and leaves it out of the result.
 extends_documentation_fragment:

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_locales
 short_description: Generate the locales that databases need
 version_added: 0.3.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Generates each missing locale so that a running PostgreSQL can use it. That needs the package C(locales).
   - Fails if the character set of a locale is not the encoding of its database.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_standby
 short_description: Turn a data directory into a standby, with pg_rewind or a clone
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Leaves the directory unchanged if control data, WAL and timeline history prove that it can stream from the primary.
   - Otherwise runs C(pg_rewind), whose cost depends on the changes since the divergence point, not on the database size.

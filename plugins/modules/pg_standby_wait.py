@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_standby_wait
 short_description: Wait while a standby catches up with the primary
 version_added: 0.3.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Waits until the local standby streams and has received all but 16 MB of the primary's WAL. There is no time limit
     while it advances, because the backlog after the clone of a large, busy database can take hours.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_upgrade
 short_description: Run one step of a major upgrade on a node
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - The steps of C(upgrade.yml). Run it as root, on a node that the current release has deployed.
   - V(begun) writes the journal C(/var/lib/pgha-upgrade.json), from which the later steps take the paths and the role.

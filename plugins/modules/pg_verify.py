@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pg_verify
 short_description: Check the page checksums and the structure of a running PostgreSQL
 version_added: 0.3.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs as postgres, on a primary or a standby. On a primary it first creates two functions of amcheck in the schema
     C(information_schema) of each database, which the standbys wait for.

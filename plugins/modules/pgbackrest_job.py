@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pgbackrest_job
 short_description: Take, verify or recover a backup, with progress
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs C(pgha-backup) as a transient systemd unit, so that a lost SSH connection does not end it.
   - Each call waits for a while and returns the progress. Repeat it with the same O(token) until it has finished.

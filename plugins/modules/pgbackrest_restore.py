@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pgbackrest_restore
 short_description: Plan a restore, and swap the recovered copy in
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - The steps of C(restore.yml) on the node that becomes the primary. Run it as C(postgres).
   - M(pgha.cluster.pgbackrest_job) recovers the copy between V(planned) and V(stopping).

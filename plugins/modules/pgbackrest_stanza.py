@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pgbackrest_stanza
 short_description: Create or upgrade the stanza of a cluster
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Run it as C(postgres) on a node. It refuses a stanza that belongs to another database.
 extends_documentation_fragment:

@@ -8,8 +8,6 @@ DOCUMENTATION = r"""
 module: pgsql_agent_check
 short_description: Check the resource agent ocf:heartbeat:pgsql for the hooks that this collection relies on
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Reads the installed resource agent, and warns about each missing hook and the protection that depends on it.
 extends_documentation_fragment:

@@ -9,8 +9,6 @@ DOCUMENTATION = r"""
 module: place
 short_description: Manage a role's user, programs, files and services in one task
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Checks all given paths and corrects those that differ, in one module run. M(ansible.builtin.copy) needs two runs per
     file, which would dominate the time of a deploy.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: pooler_pause
 short_description: Pause PgBouncer around a switchover
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - On the old primary, runs a checkpoint, pauses the pools, runs O(command), and resumes them whatever its outcome.
   - On the candidate, without O(command), resumes the pools once that node is the primary or after O(timeout). So they

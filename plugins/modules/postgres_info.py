@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: postgres_info
 short_description: Report the state of a PostgreSQL server, running or stopped
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Queries a running server over its socket, and reads the control data of a stopped one.
   - A stopped, missing or unresponsive server is a result, not a failure.

@@ -8,8 +8,6 @@ DOCUMENTATION = r"""
 module: postgres_start_guard
 short_description: Prevent PostgreSQL from starting without the start permit
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Makes C(postgresql.conf) include a directory that exists only while C(pgha-start-permit) starts PostgreSQL, and for
     the lifetime of that postmaster. The role C(postgresql) installs that program.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: proxy_info
 short_description: Read which proxies are installed and configured
 version_added: 0.3.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - A proxy that is not installed is reported as such, and is not a failure.
 extends_documentation_fragment:

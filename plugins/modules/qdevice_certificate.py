@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: qdevice_certificate
 short_description: Create a node's certificate request for the witness, and import the signed certificate
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Without O(certificate), checks that this node has a valid certificate for the cluster, signed by the given CA. If
     not, generates a new key and returns a request for the witness to sign.

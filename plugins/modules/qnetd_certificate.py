@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: qnetd_certificate
 short_description: Return the witness's CA certificate, and sign a node's certificate request
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the witness. Without O(request), it changes nothing.
   - Concurrent requests are signed one at a time.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: rejoin_hold
 short_description: Keep the automatic rejoin away from a node that a playbook rebuilds
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Waits for an attempt that is in progress, because an interrupted rewind needs a full clone. No further attempt
     starts until the node has been a streaming standby or a primary again.

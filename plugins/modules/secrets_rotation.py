@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: secrets_rotation
 short_description: Replace the passwords in the secrets file
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Runs on the controller. A file that is encrypted with C(ansible-vault) stays so, with the same password.
   - Changes no host. The playbook C(rotate_secrets) applies the new passwords.

@@ -7,8 +7,6 @@ DOCUMENTATION = r"""
 module: server_info
 short_description: Gather all facts about a database node in one run
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Combines M(pgha.cluster.postgres_info), M(pgha.cluster.crm_info), M(pgha.cluster.agent_info),
     M(pgha.cluster.drbd_info), M(pgha.cluster.shared_disk_info) and M(pgha.cluster.fence_check), because starting a

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: shared_disk
 short_description: Create a file system with multi-mount protection on an empty shared disk
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Keeps a file system that was created for this cluster. Otherwise creates one on a device that exists, is not in use,
     has no signature that C(wipefs) recognizes, and begins and ends with zeros.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: shared_disk_check
 short_description: Check that all nodes see the same shared disk
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Compares what each node sees. A different size or identifier means a different disk. Equal values prove nothing,
     because a copy may have them too, and a virtual disk may have no identifier.

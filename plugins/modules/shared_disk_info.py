@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: shared_disk_info
 short_description: Read the state of a shared disk as one node sees it
 version_added: 0.1.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Bypasses the page cache, because the other node may have written to the disk.
   - A missing or unreadable disk is not an error.

@@ -9,8 +9,6 @@ DOCUMENTATION = r"""
 module: warn
 short_description: Emits an Ansible warning
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Emits a warning, which every stdout callback shows, and lets the play continue.
   - Runs on the controller and does not connect to the host.

@@ -10,8 +10,6 @@ DOCUMENTATION = r"""
 module: watchdog_info
 short_description: Read the state of sbd and its watchdog
 version_added: 0.2.0
-author:
-  - pgha.cluster contributors (@pgha)
 description:
   - Reports whether sbd runs with its configuration file and has a watchdog open. A node without sbd is not a failure.
 extends_documentation_fragment:
