@@ -15,3 +15,5 @@ bugfixes:
   - A rebuild moves the remains of a deleted data directory aside, and no longer refuses them.
   - On ``pacemaker``, a query that blocks replay no longer makes an election fail.
   - systemd no longer stops Pacemaker or Patroni when the OOM killer takes a backend, and waits for the mount of ``postgresql_wal_directory``.
+  - Playbooks treat a node that accepts the SSH login and then hangs as unreachable after 20 s. They waited for ever.
+  - A deploy installs ``logrotate``. On a minimal Debian no log was rotated.

@@ -3,12 +3,14 @@
 # Reads the state of each database node, for the preconditions of an operation. `pgha_play` overrides the name of the play.
 - name: "{{ pgha_play | default('Read the cluster state') }}"
   hosts: pgha_database
-  gather_facts: true
-  gather_subset: ["!all", "!min", distribution, python]
+  gather_facts: false
   ignore_unreachable: true
   vars_files: [../vars/cluster.yml]
   environment: "{{ pgha_module_environment }}"
   tasks:
+    - name: Reach the node
+      ansible.builtin.import_tasks: ../tasks/reach.yml
+
     - name: Require Python 3.11
       ansible.builtin.import_tasks: ../tasks/require_python.yml
 

@@ -17,9 +17,8 @@
         quiet: true
       when: pgha_config.status_query != ''
 
-    - name: Gather platform facts
-      ansible.builtin.setup:
-        gather_subset: ["!all", "!min", distribution]
+    - name: Reach the node
+      ansible.builtin.import_tasks: ../tasks/reach.yml
       # A playbook that imports this one has already gathered them.
       when: ansible_facts['distribution'] is not defined
 

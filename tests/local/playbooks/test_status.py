@@ -42,6 +42,16 @@ def test_a_query_prints_only_its_result(tmp_path, query, printed):
     assert (done.returncode, done.stdout) == (0, printed), done.stderr
 
 
+def test_a_node_that_accepts_the_login_and_then_hangs_counts_as_unreachable(tmp_path):
+    python = tmp_path / "python"
+    python.write_text("#!/bin/sh\nsleep 60\nexit 1\n", "utf-8")
+    python.chmod(0o755)
+    interpreter = f"{{{{ '{sys.executable}' if inventory_hostname == 'localhost' else '{python}' }}}}"
+    hangs = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": interpreter}
+    done = status(tmp_path, "-e", "pgha_status_query=state", callback="pgha.cluster.summary", **hangs)
+    assert (done.returncode, done.stdout) == (0, "unknown\n"), done.stderr
+
+
 def test_an_invalid_query_is_refused_before_a_node_is_contacted(tmp_path):
     done = status(tmp_path, pgha_status_query="state[", callback="pgha.cluster.summary")
     assert (done.returncode, done.stdout) == (2, "")
