@@ -8,6 +8,8 @@ __postgresql_own_packages:
   - "postgresql-client-{{ postgresql_version }}"
   - python3-psycopg2
   - python3-cryptography
+  # Debian only recommends it, and the logs of PostgreSQL, Pacemaker and pgBackRest would grow until the disk is full.
+  - logrotate
 
 # Settings that must be identical on all nodes, and safe defaults for the rest.
 __postgresql_settings:
