@@ -49,7 +49,7 @@ class Monitor:
         self._settings, self._instance, self._clock = settings, instance, clock
         self._tools, self._binaries = as_owner(runner, settings.owner), Path(settings.bin_directory)
         self.processes = Processes(instance.data)
-        self.link = Poller(self.connect, clock=clock)
+        self.link = Poller(self.connect)
         self.close = self.link.close
         self._scanned: tuple[object, float, wal_extent.Extent | None] = (None, 0.0, None)
 

@@ -81,7 +81,7 @@ class SicknessWatch:
             node.write_probe.last if leads else WORKS,
             sound=disk_probe.are_sound(disks),
             current=self._clock() - seen_at < CURRENT_SECONDS,
-            silent=node.monitor.link.silent_since is not None,
+            silent=node.monitor.link.silent,
             others={other.name: other for other in said if other.name != o.name},
         )
         received = row.flushed if (row := node.row) and not leads and is_fit(o, signs) else None

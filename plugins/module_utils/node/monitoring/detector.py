@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from ...common.durations import Durations
 from ..rejoin import plan
 from ..state.snapshot import PRIMARY, RejoinView, Snapshot
 from . import backup_watch
@@ -49,7 +50,7 @@ class Detector:
 
     def __init__(self, memory: Memory) -> None:
         self.memory = memory
-        self._since: dict[str, float] = {}
+        self._durations = Durations()
         self._planned_at = float("-inf")
         # None until the first quorum: a node that boots has none, and has lost nothing.
         self._quorum: bool | None = None
@@ -58,10 +59,7 @@ class Detector:
         self._rejoin: RejoinView | None = None
 
     def _holds(self, what: str, condition: bool, seconds: float, now: float) -> bool:
-        if not condition:
-            self._since.pop(what, None)
-            return False
-        return now - self._since.setdefault(what, now) >= seconds
+        return self._durations.track(what, condition, now) >= seconds
 
     def events(self, state: Snapshot, now: float) -> list[Event]:
         """Return the events up to this state.
@@ -69,7 +67,7 @@ class Detector:
         :param now: the time on the monotonic clock.
         """
         if not state.manager.running:
-            self._since.clear()
+            self._durations = Durations()
             return []
         return [
             *self._quorum_changes(state, now),

@@ -9,7 +9,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import time
 from collections.abc import Callable
 from typing import Any, Protocol
 
@@ -77,15 +76,13 @@ def is_timeout(error: PghaError) -> bool:
 class Link:
     """A connection that is opened when it is needed, and again after an error.
 
-    :ivar silent_since: when queries began to time out; None while the server answers, if only with an error.
+    :ivar silent: the last query has timed out. An error is an answer.
     """
 
-    def __init__(
-        self, connect: Connect, seconds: float = QUERY_SECONDS, clock: Callable[[], float] = time.monotonic
-    ) -> None:
-        self._connect, self._seconds, self._clock = connect, seconds, clock
+    def __init__(self, connect: Connect, seconds: float = QUERY_SECONDS) -> None:
+        self._connect, self._seconds = connect, seconds
         self.session: SqlSession | None = None
-        self.silent_since: float | None = None
+        self.silent = False
 
     def has_pending_input(self) -> bool:
         """Return whether the server has closed the connection."""
@@ -93,7 +90,6 @@ class Link:
 
     def ask(self, statement: str, values: tuple[Any, ...] = (), *, seconds: float = 0) -> list[Any]:
         """Run a statement and return its rows."""
-        since = self.silent_since
         if self.has_pending_input():
             self.close()
         try:
@@ -101,13 +97,13 @@ class Link:
             rows = self.session.ask(statement, values, seconds=seconds or self._seconds)
         except PghaError as failed:
             self.close()
-            self.silent_since = (since or self._clock()) if is_timeout(failed) else None
+            self.silent = is_timeout(failed)
             raise
-        self.silent_since = None
+        self.silent = False
         return rows
 
     def close(self) -> None:
         """Close the connection."""
         if self.session is not None:
             self.session.close()
-        self.session = self.silent_since = None
+        self.session, self.silent = None, False

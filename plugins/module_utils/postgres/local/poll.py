@@ -8,8 +8,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -90,15 +89,13 @@ class Row:
 class Poller(Link):
     """A link that can poll."""
 
-    def __init__(
-        self, connect: Connect, seconds: float = QUERY_SECONDS, clock: Callable[[], float] = time.monotonic
-    ) -> None:
+    def __init__(self, connect: Connect, seconds: float = QUERY_SECONDS) -> None:
         def prepared() -> SqlSession:
             self.session = session = connect()
             session.ask(PREPARE, seconds=seconds)
             return session
 
-        super().__init__(prepared, seconds, clock)
+        super().__init__(prepared, seconds)
 
     def poll(self) -> Row:
         """Query the state. A session that the server has ended is replaced, but a server that hangs is asked once."""
