@@ -15,7 +15,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import itertools
 import re
 import time
@@ -65,7 +64,7 @@ def _archive_now(config: BackupConfig, tool: PgBackRest) -> list[str]:
     """Have the primary archive its current WAL, after a commit: recovery ends at a time only if it sees a later one."""
     try:
         login: dict[str, Any] = {"host": "/var/run/postgresql", "port": config.port, "user": SUPERUSER}
-        with contextlib.closing(Session(options="-c synchronous_commit=local", **login)) as session:
+        with Session(options="-c synchronous_commit=local", **login) as session:
             session.ask("SELECT pg_logical_emit_message(true, 'pgha', 'restore')")
             ((segment,),) = session.ask("SELECT pg_walfile_name(pg_switch_wal())")
         # Not `pgbackrest check`, which fails while any node is down.
@@ -141,7 +140,7 @@ def _recover_from(
             with scratch.recovered(planned.timeline, planned.target.settings()) as own:
                 planned.refuse_early_end(scratch.place)
                 commit = _LAST_COMMIT.search((own / "log").read_text(encoding="utf-8", errors="replace"))
-                with contextlib.closing(Session(host=str(own), port=private_instance.PORT, user=SUPERUSER)) as session:
+                with Session(host=str(own), port=private_instance.PORT, user=SUPERUSER) as session:
                     disabled = subscriptions.disable(session)
         except NotReachedError:
             _search_earlier(scratch, planned)

@@ -46,11 +46,11 @@ def reports_damage(output: str) -> bool:
 def _disarm(socket_directory: Path) -> None:
     """Remove from the copy what would block the check: locks, event triggers, settings, and an older amcheck."""
     login: dict[str, Any] = {"host": str(socket_directory), "port": private_instance.PORT, "user": SUPERUSER}
-    with contextlib.closing(Session(**login)) as session:
+    with Session(**login) as session:
         databases = session.ask(verification.DATABASES)
         session.ask("DELETE FROM pg_db_role_setting")
     for (database,) in databases:
-        with contextlib.closing(Session(**login, dbname=database)) as session:
+        with Session(**login, dbname=database) as session:
             for (name,) in session.ask("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()"):
                 session.ask("ROLLBACK PREPARED %s", (name,), seconds=CHECK_SECONDS)
             session.ask("UPDATE pg_event_trigger SET evtenabled = 'D'")

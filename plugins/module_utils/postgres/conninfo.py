@@ -11,7 +11,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import math
 import re
 from collections.abc import Mapping
@@ -71,7 +70,7 @@ def apply(instance: Mapping[str, Any], options: str, *, only_longer: bool, check
         return False
     owner = instance["owner"]
     login = {"host": instance["socket_directory"], "port": instance["port"]} | ({"user": owner} if owner else {})
-    with contextlib.closing(Session(owner=owner, **login)) as session:
+    with Session(owner=owner, **login) as session:
         before, source = next(iter(session.ask(IN_EFFECT)), ("", None))
         after = merged(before, options)
         if not before or after == before or (only_longer and sender_timeout(after) < sender_timeout(before)):

@@ -12,7 +12,7 @@ import contextlib
 import select
 import threading
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -160,6 +160,12 @@ class Session:
         with acting_as(owner), self._guarded(patience):
             self._opened = self._open({"dbname": "postgres", **parameters})
 
+    def __enter__(self) -> Session:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.close()
+
     def _open(self, parameters: dict[str, Any]) -> Any:
         return _connect(parameters)
 
@@ -198,6 +204,14 @@ class PoolerConsole(Session):
         opened = self._driver.connect(**{**KEEPALIVE, **parameters})
         opened.set_session(autocommit=True)
         return opened
+
+
+def ask(
+    parameters: Mapping[str, Any], statement: str, values: tuple[Any, ...] = (), *, seconds: float = QUERY_SECONDS
+) -> list[Any]:
+    """Run one statement in a session of its own, and return its rows."""
+    with Session(**parameters) as session:
+        return session.ask(statement, values, seconds=seconds)
 
 
 @contextlib.contextmanager
@@ -260,33 +274,29 @@ def checkpoint(parameters: dict[str, Any]) -> None:
 
     Until the first checkpoint after a promotion, the control file has the old timeline, and pg_rewind relies on it.
     """
-    with contextlib.closing(Session(**parameters)) as session:
-        session.ask("CHECKPOINT", seconds=CHECKPOINT_SECONDS)
+    ask(parameters, "CHECKPOINT", seconds=CHECKPOINT_SECONDS)
 
 
 def checkpoint_timeline(parameters: dict[str, Any]) -> int:
     """Return the timeline of the latest checkpoint."""
-    with contextlib.closing(Session(**parameters)) as session:
-        return int(session.ask("SELECT timeline_id FROM pg_control_checkpoint()")[0][0])
+    return int(ask(parameters, "SELECT timeline_id FROM pg_control_checkpoint()")[0][0])
 
 
 def flushed(parameters: dict[str, Any]) -> Lsn:
     """Return the position before which a primary's WAL files no longer change."""
-    with contextlib.closing(Session(**parameters)) as session:
-        return Lsn.parse(session.ask("SELECT pg_current_wal_flush_lsn()::text")[0][0])
+    return Lsn.parse(ask(parameters, "SELECT pg_current_wal_flush_lsn()::text")[0][0])
 
 
 def wal_segments(parameters: dict[str, Any]) -> set[str]:
     """Return the segments in the server's pg_wal, including those that it has preallocated or recycled."""
     statement = "SELECT name FROM pg_ls_dir('pg_wal', true, false) AS name WHERE name ~ '^[0-9A-F]{24}$'"
-    with contextlib.closing(Session(**parameters)) as session:
-        return {name for (name,) in session.ask(statement, seconds=COPY_QUERY_SECONDS)}
+    return {name for (name,) in ask(parameters, statement, seconds=COPY_QUERY_SECONDS)}
 
 
 def fetch_wal(parameters: dict[str, Any], name: str, path: Path) -> bool:
     """Copy a complete segment from the server's pg_wal; return False if the server has removed it."""
     statement = "SELECT pg_read_binary_file(%s, %s, %s, true)"
-    with contextlib.closing(Session(**parameters)) as session, path.open("wb") as copy:
+    with Session(**parameters) as session, path.open("wb") as copy:
         # The last, empty read also proves that the file was not recycled during the copy.
         while True:
             chunk = session.ask(statement, (f"pg_wal/{name}", copy.tell(), CHUNK_BYTES), seconds=COPY_QUERY_SECONDS)
@@ -297,7 +307,7 @@ def fetch_wal(parameters: dict[str, Any], name: str, path: Path) -> bool:
 def digests(parameters: dict[str, Any], names: list[str], length: int) -> list[str]:
     """Return the SHA-256 of the first bytes of each WAL file. Files that the server lacks are skipped."""
     statement = "SELECT encode(sha256(pg_read_binary_file(%s, 0, %s, true)), 'hex')"
-    with contextlib.closing(Session(**parameters)) as session:
+    with Session(**parameters) as session:
         results = [session.ask(statement, (f"pg_wal/{name}", length))[0][0] for name in names]
     return [str(answer) for answer in results if answer is not None]
 

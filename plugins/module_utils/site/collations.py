@@ -8,14 +8,13 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
 from ..common.errors import PghaError
 from ..common.unknown import Unknown
-from ..postgres.gateway import Session
+from ..postgres.gateway import Session, ask
 from .compatibility import Dependent, Rules, Use
 
 SECONDS = 120.0
@@ -103,16 +102,14 @@ def _of_database(session: Session, default: Use) -> Iterator[Use]:
 
 def uses(login: Mapping[str, Any]) -> list[Use]:
     """Return the collations in use. Of a database that cannot be read, only the default one is known."""
-    with contextlib.closing(Session(**login)) as session:
-        databases = session.ask(DATABASES)
     found: list[Use] = []
-    for name, connectable, provider, locale, version in databases:
+    for name, connectable, provider, locale, version in ask(login, DATABASES):
         default = Use(name, (PROVIDERS[provider], locale), version or NO_VERSION)
         if not connectable:
             found.append(replace(default, dependents=Unknown("it allows no connections"), closed=True))
             continue
         try:
-            with contextlib.closing(Session(**login, dbname=name)) as session:
+            with Session(**login, dbname=name) as session:
                 found += list(_of_database(session, default))
         except PghaError as error:
             found.append(replace(default, dependents=Unknown(" ".join((error.said or error.message).split()))))

@@ -63,7 +63,7 @@ def _query(table: str, predicate: str, keys: list[tuple[str, str, str]]) -> str:
 @contextlib.contextmanager
 def _replay_paused(login: Mapping[str, Any]) -> Iterator[None]:
     """WAL still arrives. A pause by the operator stays."""
-    with contextlib.closing(Session(**login)) as session:
+    with Session(**login) as session:
         paused_here = session.ask("SELECT pg_wal_replay_pause() WHERE NOT pg_is_wal_replay_paused()")
         try:
             yield
@@ -76,7 +76,7 @@ def _scan(
     login: Mapping[str, Any], oid: int, wal: Path, progress: Callable[[int], None], pause: bool
 ) -> bool | Unknown:
     with contextlib.ExitStack() as stack:
-        session = stack.enter_context(contextlib.closing(Session(**login, options=options(SETTINGS))))
+        session = stack.enter_context(Session(**login, options=options(SETTINGS)))
         if not (found := session.ask(INDEX, (oid,), seconds=STEP_SECONDS)):
             # The source has dropped it.
             return True

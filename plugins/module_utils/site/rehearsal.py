@@ -8,7 +8,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import json
 import time
 from collections.abc import Callable, Collection
@@ -18,6 +17,7 @@ from ..common.errors import UNCHANGED, PghaError
 from ..common.files import write_atomically
 from ..postgres import gateway, pgdata
 from ..postgres.config import private_instance
+from ..postgres.contents.verification import DATABASES
 from ..postgres.shutdown import text_of
 from ..runtime.site_state import Phase
 from . import assessment, copy, received, writable_copy
@@ -27,7 +27,6 @@ from .survey import brief
 from .takeover import Takeover
 
 RECORD = "drill.json"
-DATABASES = "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1"
 WRITES = (
     "CREATE SCHEMA pgha_site_drill CREATE TABLE written (n int PRIMARY KEY)",
     "INSERT INTO pgha_site_drill.written VALUES (1)",
@@ -78,10 +77,9 @@ class Rehearsal:
         if point is None or point.lsn.value < state.end:
             raise PghaError(f"Recovery has ended at {point}, before the end of the WAL that had arrived.")
         login = {**writable_copy.login(config), "owner": config.owner}
-        with contextlib.closing(gateway.Session(**login)) as session:
-            names = [name for (name,) in session.ask(DATABASES)]
+        names = [name for (name,) in gateway.ask(login, DATABASES)]
         for name in names:
-            with contextlib.closing(gateway.Session(**login, dbname=name)) as session:
+            with gateway.Session(**login, dbname=name) as session:
                 for statement in WRITES:
                     session.ask(statement, seconds=gateway.COPY_QUERY_SECONDS)
         return names

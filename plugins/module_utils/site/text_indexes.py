@@ -21,7 +21,7 @@ from typing import Any
 from ..common.errors import UNCHANGED, PghaError
 from ..common.files import write_atomically
 from ..common.unknown import Unknown
-from ..postgres.gateway import Session
+from ..postgres.gateway import ask
 from . import collations, index_order
 from .compatibility import Rules, Use, difference
 from .config import SiteConfig
@@ -75,8 +75,7 @@ def _login(config: SiteConfig) -> dict[str, Any]:
 
 
 def _doubts(config: SiteConfig, record: Record, source: Sequence[Use] = ()) -> Iterator[Doubt]:
-    with contextlib.closing(Session(**_login(config))) as session:
-        ((system,),) = session.ask("SELECT system_identifier FROM pg_control_system()")
+    ((system,),) = ask(_login(config), "SELECT system_identifier FROM pg_control_system()")
     uses = collations.uses(_login(config))
     here, there = ({use.collation: use.rules for use in side if use.rules != Rules()} for side in (uses, source))
     for use in uses:

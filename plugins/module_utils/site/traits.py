@@ -89,13 +89,13 @@ def of_data(login: Mapping[str, Any]) -> Traits:
     """Return what the databases of a running server depend on."""
     extensions: dict[str, set[str]] = {}
     traits, uses = _of_server(login), tuple(collations.uses(login))
-    with contextlib.closing(Session(**login)) as session:
+    with Session(**login) as session:
         needed = [*(("libc", locale) for (locale,) in session.ask(LOCALES)), *(use.collation for use in uses)]
         ((size, tablespaces),) = session.ask(CATALOG, seconds=SECONDS)
     unread = {use.database for use in uses if isinstance(use.dependents, Unknown) and not use.closed}
     for name in {use.database for use in uses if not isinstance(use.dependents, Unknown)}:
         try:
-            with contextlib.closing(Session(**login, dbname=name)) as session:
+            with Session(**login, dbname=name) as session:
                 for extension, installed in session.ask("SELECT extname, extversion FROM pg_extension"):
                     extensions.setdefault(extension, set()).add(installed)
         except PghaError:
@@ -132,7 +132,7 @@ def of_node(config: SiteConfig, source: Traits) -> Traits:
     """Return what this node offers of what a source needs."""
     offered: dict[Collation, Rules] = {}
     extensions: dict[str, set[str]] = {}
-    with _empty_instance(config) as login, contextlib.closing(Session(**login)) as session:
+    with _empty_instance(config) as login, Session(**login) as session:
         traits = _of_server(login)
         preloaded = {"shared_preload_libraries": "".join(row[0] for row in session.ask(PRELOADED)[:1])}
         for name, version in session.ask(AVAILABLE, seconds=SECONDS):

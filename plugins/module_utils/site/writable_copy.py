@@ -10,7 +10,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import shlex
 import time
 from dataclasses import replace
@@ -73,8 +72,7 @@ def _rewinder(config: SiteConfig, host: str) -> Rewinder:
 def no_way_back(config: SiteConfig, host: str) -> str:
     """Return why the source's primary could not serve the rewind; empty if it could."""
     rewinder = _rewinder(config, host)
-    with contextlib.closing(gateway.Session(**rewinder.login)) as session:
-        ((permitted, full_pages, role),) = session.ask(PERMITTED, (list(FUNCTIONS),))
+    ((permitted, full_pages, role),) = gateway.ask(rewinder.login, PERMITTED, (list(FUNCTIONS),))
     if not permitted:
         grants = f"GRANT EXECUTE ON FUNCTION {', '.join(FUNCTIONS)} TO {role}; GRANT pg_checkpoint TO {role};"
         return f"pg_rewind needs this in the database postgres on {host}: {grants}"

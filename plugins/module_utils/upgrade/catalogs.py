@@ -8,16 +8,15 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import itertools
 from collections.abc import Iterator
 from typing import Any
 
 from ..common.errors import PghaError
 from ..common.runner import run
+from ..postgres import gateway
 from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
-from ..postgres.gateway import COPY_QUERY_SECONDS, Session
 from ..postgres.local.slots import SLOT
 from .places import Places
 
@@ -41,8 +40,7 @@ OUTDATED = "SELECT name FROM pg_available_extensions WHERE installed_version <> 
 
 def ask(places: Places, statement: str, values: tuple[Any, ...] = (), database: str = "postgres") -> list[Any]:
     """Run one statement."""
-    with contextlib.closing(Session(**places.login, dbname=database)) as session:  # type: ignore[arg-type]
-        return session.ask(statement, values, seconds=COPY_QUERY_SECONDS)
+    return gateway.ask({**places.login, "dbname": database}, statement, values, seconds=gateway.COPY_QUERY_SECONDS)
 
 
 def everywhere(places: Places, statement: str) -> Iterator[tuple[Any, ...]]:

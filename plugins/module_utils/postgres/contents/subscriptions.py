@@ -11,7 +11,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import re
 import time
 from collections.abc import Mapping, Sequence
@@ -61,7 +60,7 @@ def disable_when_promoted(login: Mapping[str, Any], seconds: float) -> list[str]
     deadline = time.monotonic() + seconds
     while True:
         try:
-            with contextlib.closing(Session(**login)) as session:
+            with Session(**login) as session:
                 wait_until(lambda: bool(session.ask(PROMOTED)), deadline, "PostgreSQL is promoted", POLL_SECONDS)
                 return disable(session)
         except PghaError as error:

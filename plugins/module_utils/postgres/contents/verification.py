@@ -12,11 +12,10 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import re
 import subprocess
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -72,10 +71,8 @@ class Verification:
     damage: list[str] = field(default_factory=list)
     unchecked: list[str] = field(default_factory=list)
 
-    @contextlib.contextmanager
-    def _session(self, database: str = "postgres") -> Iterator[Session]:
-        with contextlib.closing(Session(**self.login, dbname=database, options=OPTIONS)) as session:
-            yield session
+    def _session(self, database: str = "postgres") -> Session:
+        return Session(**self.login, dbname=database, options=OPTIONS)
 
     def databases(self) -> list[str]:
         """Return those that accept connections."""

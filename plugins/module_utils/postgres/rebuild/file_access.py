@@ -66,7 +66,7 @@ def inaccessible(data: Path, owner: str) -> list[Path]:
 
 def unreadable_on(login: Mapping[str, Any]) -> str:
     """Return a file that a server cannot read, relative to its data directory; empty if there is none."""
-    with contextlib.closing(Session(**login)) as session:
+    with Session(**login) as session:
         try:
             session.ask(OPEN_ALL, seconds=COPY_QUERY_SECONDS)
         except PghaError as error:
@@ -81,7 +81,7 @@ def unreadable_on(login: Mapping[str, Any]) -> str:
 def on_both(login: Mapping[str, Any], data: Path, paths: list[Path]) -> list[Path]:
     """Return those that pg_rewind could not just delete."""
     exists = "SELECT (pg_stat_file(%s, true)).size IS NOT NULL"
-    with contextlib.closing(Session(**login)) as session:
+    with Session(**login) as session:
         return [
             path
             for path in paths
