@@ -21,7 +21,7 @@ BUILD = ROOT / "build" / "docs"
 CONFIGURATION = ROOT / "docs" / "site"
 
 NAVIGATION = {
-    "Overview": ["docs/choosing-a-stack", "docs/architecture", "docs/limits", "docs/benchmarks"],
+    "Overview": ["docs/choosing-a-stack", "docs/architecture", "docs/limits", "docs/benchmarks", "docs/fault-matrix"],
     "Operation": ["docs/tutorial", "docs/installing", "docs/guides/README", "docs/runbooks/README"],
     "Look-up": ["docs/reference/README", "Plugins <collection/index>", "docs/glossary", "Changelog <CHANGELOG>"],
     "Development": ["CONTRIBUTING", "docs/testing", "docs/stack-operations", "docs/adr/README"],

@@ -3,13 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fault matrix: each fault of a sick node, on the primary and on the standby, under the application's load.
 
-The arguments are example inventories. PGHA_BENCH_MATCH is a regular expression for "<fault> on the <role>". A second
-run continues, from build/bench/faults.jsonl.
+The arguments are example inventories. PGHA_BENCH_MATCH is a regular expression for "<fault> on the <role>". It measures
+the cells that results/faults.jsonl lacks, and writes the tables of docs/fault-matrix.md.
 """
 
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import os
 import re
@@ -37,10 +38,11 @@ from ansible_collections.pgha.cluster.tests.support.failures.sickness import (
 from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
-from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
-RESULTS = PROJECT / "build" / "bench" / "faults.jsonl"
-STACKS = ("pacemaker", "cloud", "patroni", "keepalived", "vote")
+RESULTS, PAGE = PROJECT / "tests" / "bench" / "results" / "faults.jsonl", PROJECT / "docs" / "fault-matrix.md"
+GENERATED = "<!-- make bench-faults writes the rest of this page. -->"
+EVERY_FAULT, HUNG_DISK = ("pacemaker", "cloud", "patroni"), ("keepalived", "vote")
+STACKS = (*EVERY_FAULT, *HUNG_DISK)
 DISKS = {ONE_DISK: ("/var",), WAL_DISK: ("/var", "/wal"), MACHINES: ()}
 FAULT_SECONDS, HEAL_SECONDS = 60, 200
 
@@ -94,7 +96,7 @@ def measure(application: Application, alerts: Listener, stack: str, name: str, r
             resumed = writes_resume(traffic, fault, FAULT_SECONDS)
         repaired = time.monotonic()
         with contextlib.suppress(AssertionError):
-            wait_until(lambda: not cluster.unhealthy_reason(), HEAL_SECONDS, "it has healed")
+            cluster.wait_healthy(HEAL_SECONDS)
             healed = round(time.monotonic() - repaired, 1)
         outage = round(traffic.outages(began)[0], 1) if resumed else None
     with contextlib.suppress(AssertionError):
@@ -117,25 +119,35 @@ def store(cell: Cell) -> None:
         file.write(to_line(cell))
 
 
+def cases_of(stack: str) -> list[tuple[str, str]]:
+    """Return the faults and roles that a stack is measured with."""
+    return list(itertools.product(FAULTS if stack in EVERY_FAULT else ["disk hung"], ROLES))
+
+
 def table(stacks: Sequence[str]) -> str:
     """Return the results in Markdown."""
     cells, rows = stored(), [["Fault", "Node", *(f"`{stack}`" for stack in stacks)], ["---"] * (len(stacks) + 2)]
-    for name, role in ((name, role) for name in FAULTS for role in ROLES):
-        if any((stack, name, role) in cells for stack in stacks):
-            rows.append([name, role, *(str(cells.get((stack, name, role), "not run")) for stack in stacks)])
+    for case in cases_of(stacks[0]):
+        rows.append([*case, *(str(cells.get((stack, *case), "not run")) for stack in stacks)])
     return "\n".join(f"| {' | '.join(row)} |" for row in rows)
+
+
+def page() -> str:
+    """Return the page of the manual with the stored results."""
+    written = PAGE.read_text(encoding="utf-8").partition(GENERATED)[0]
+    return f"{written}{GENERATED}\n\n{table(EVERY_FAULT)}\n\n{table(HUNG_DISK)}\n"
 
 
 def missing(stack: str, layout: str) -> list[tuple[str, str]]:
     """Return the selected faults and roles without a result."""
     done, pattern = stored(), os.environ.get("PGHA_BENCH_MATCH", "")
-    cases = ((name, role) for name, fault in FAULTS.items() if fault.layout == layout for role in ROLES)
-    return [case for case in cases if (stack, *case) not in done and re.search(pattern, " on the ".join(case))]
+    cases = (case for case in cases_of(stack) if FAULTS[case[0]].layout == layout and (stack, *case) not in done)
+    return [case for case in cases if re.search(pattern, " on the ".join(case))]
 
 
 def main() -> None:
-    """Measure what is missing, and print the table. A cluster that has not healed is replaced."""
-    stacks = sys.argv[1:] or STACKS[:3]
+    """Measure what is missing, and write the page. A cluster that has not healed is replaced."""
+    stacks = sys.argv[1:] or STACKS
     if not set(stacks) <= set(STACKS):
         sys.exit(f"STACKS takes {', '.join(STACKS)}.")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -148,7 +160,8 @@ def main() -> None:
                         break
                 else:
                     application.must_be_intact()
-    print(f"\nWrite outage in seconds / commits lost / cause named / healed\n\n{table(stacks)}")
+    PAGE.write_text(page(), encoding="utf-8")
+    print(f"The tables are in {PAGE}.")
 
 
 if __name__ == "__main__":
