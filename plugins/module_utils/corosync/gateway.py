@@ -27,10 +27,9 @@ _KEY_LOADED = "pgha.key_loaded"
 class CorosyncGateway:
     """Runs the Corosync tools on this node."""
 
-    def __init__(self, run: Runner, wait: float, pause: Callable[[float], None] = time.sleep) -> None:
+    def __init__(self, run: Runner, wait: float) -> None:
         self._run = run
         self._wait = wait
-        self._pause = pause
 
     def is_active(self, unit: str) -> bool:
         """Whether systemd runs the unit."""
@@ -84,7 +83,7 @@ class CorosyncGateway:
         The nodes must be quorate without its vote during the restart. The vote of a node that was just added to the
         configuration takes a moment to count.
         """
-        self._until(self._votes_without_device, "The nodes did not have a majority without the witness")
+        self._until(lambda: has_majority_alone(self._quorum()), "The nodes did not have a majority without the witness")
         # The start fails during a membership change. systemd retries, so check the vote, not the exit status.
         self._run(["systemctl", "restart", "corosync-qdevice"], timeout=60)
         self._until(self._device_votes, "After a restart of corosync-qdevice the witness's vote did not return")
@@ -102,7 +101,7 @@ class CorosyncGateway:
         if pacemaker:
             self._must(["systemctl", "start", "pacemaker"])
         self._until(
-            lambda: self._quorate() and self._members() >= members,
+            lambda: self._quorum().get("Quorate") == "Yes" and self._members() >= members,
             f"After a restart the cluster did not return to {members} members with quorum",
         )
         if pacemaker:
@@ -112,14 +111,8 @@ class CorosyncGateway:
         # Exit status 2 means no quorum, which is not an error here.
         return parse_quorum(self._run(["corosync-quorumtool", "-s"], timeout=30).stdout)
 
-    def _quorate(self) -> bool:
-        return self._quorum().get("Quorate") == "Yes"
-
     def _members(self) -> int:
         return int(self._quorum().get("Nodes", "0"))
-
-    def _votes_without_device(self) -> bool:
-        return has_majority_alone(self._quorum())
 
     def _device_votes(self) -> bool:
         status = self._run(["corosync-quorumtool", "-s"], timeout=30).stdout
@@ -140,7 +133,7 @@ class CorosyncGateway:
         def late() -> PghaError:
             return PghaError(f"{otherwise} within {self._wait:g} seconds.", next_step=next_step)
 
-        poll_until(reached, time.monotonic() + self._wait, late, 0.25, clock=time.monotonic, pause=self._pause)
+        poll_until(reached, time.monotonic() + self._wait, late, 0.25, clock=time.monotonic, pause=time.sleep)
 
     def _must(self, argv: list[str], *, timeout: float = 60, next_step: str | None = None) -> Completed:
         done = self._run(argv, timeout=timeout)

@@ -157,11 +157,6 @@ def off_means_no_power(agent: str) -> bool:
     return agent in _BMCS | _PDUS | _HYPERVISORS
 
 
-def uses_ipmitool(device: Device, ipmitool_agents: Sequence[str]) -> bool:
-    """Whether the device's password would end up on ipmitool's command line."""
-    return device.agent in ipmitool_agents and "password" in device.secrets
-
-
 def _pacemaker_defaults(device: Device) -> dict[str, str]:
     """Return the Pacemaker parameters that a device needs and the inventory does not set."""
     params = {}
@@ -191,7 +186,7 @@ def primitive(device: Device, directory: str, ipmitool_agents: Sequence[str]) ->
         # fence_scsi can fence and unfence a node, but not reboot it.
         params |= {"key": reservation_key(device.server), "pcmk_reboot_action": "off"}
     for key in device.secrets:
-        if key == "password" and uses_ipmitool(device, ipmitool_agents):
+        if key == "password" and device.agent in ipmitool_agents:
             params["ipmitool_path"] = f"{directory}/{device.name}.ipmitool"
         else:
             params[f"{key}_script"] = f"{directory}/{device.name}.{key}_script"
@@ -214,7 +209,7 @@ def files(device: Device, directory: str, ipmitool_agents: Sequence[str], ipmito
     for key, value in device.secrets.items():
         secret = f"{directory}/{device.name}.{key}"
         placed.append({"path": secret, "mode": "0600", "content": f"{value}\n"})
-        if key == "password" and uses_ipmitool(device, ipmitool_agents):
+        if key == "password" and device.agent in ipmitool_agents:
             if len(value.encode()) > IPMI_PASSWORD_BYTES:
                 raise PghaError(
                     f"The password of the fence device '{device.name}' is longer than the {IPMI_PASSWORD_BYTES} bytes "

@@ -20,7 +20,8 @@ RENAMED = {
 } | {"fence-reaction": "fencing-reaction"}
 """The new name of each renamed property."""
 _RENAMED_IN = (3, 0, 2)
-_FALSE = frozenset({"false", "no", "n", "off", "0"})
+FALSE = frozenset({"false", "no", "n", "off", "0"})
+"""The spellings that Pacemaker reads as false, in lower case."""
 _MILLISECONDS = {
     **dict.fromkeys(("", "s", "sec"), 1000.0),
     **dict.fromkeys(("ms", "msec"), 1.0),
@@ -39,7 +40,7 @@ def effective(properties: Mapping[str, str]) -> dict[str, str]:
     if version is None or tuple(map(int, version.groups())) >= _RENAMED_IN:
         found |= {old: found[new] for old, new in RENAMED.items() if new in found}
     if "stonith-enabled" in found:
-        found["stonith-enabled"] = "false" if found["stonith-enabled"].lower() in _FALSE else "true"
+        found["stonith-enabled"] = "false" if found["stonith-enabled"].lower() in FALSE else "true"
     return found
 
 

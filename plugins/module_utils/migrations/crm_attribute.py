@@ -21,7 +21,7 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..common.runner import Runner
+from ..common.runner import Runner, output_of
 
 _PROBE_NODE = "pgha-probe"
 _WRAPPER = """#!/bin/sh
@@ -140,11 +140,5 @@ class WorkaroundGateway:
             self._must(["dpkg-divert", "--local", "--no-rename", "--remove", str(self._tool)])
 
     def _must(self, argv: list[str]) -> None:
-        done = self._run(argv, timeout=60)
-        if done.rc != 0:
-            raise PghaError(
-                "dpkg-divert failed.",
-                ran=argv,
-                said=done.stderr or done.stdout,
-                next_step=f"see `dpkg-divert --list {self._tool}`",
-            )
+        advice = f"see `dpkg-divert --list {self._tool}`"
+        output_of(argv, "dpkg-divert failed.", timeout=60, runner=self._run, next_step=advice)

@@ -9,9 +9,10 @@ Pure. This module util is private to the collection.
 from __future__ import annotations
 
 import xml.etree.ElementTree as ET
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator
 
-from .parse import parse_properties
+from ..fencing.properties import FALSE
+from .parse import nvpairs, parse_properties
 from .safety_constraints import PRIMARY_VIPS, Constraint, for_drbd, for_streaming
 
 LEFT_ON = {
@@ -19,7 +20,6 @@ LEFT_ON = {
     "enable-startup-probes": "a primary that is already running goes unnoticed",
 }
 """Properties that a deploy never sets, and the consequence of setting them to false."""
-FALSE = ("false", "no", "n", "off", "0")
 
 
 def _constraints(cib: ET.Element, constraints: Iterable[Constraint]) -> Iterator[str]:
@@ -31,17 +31,13 @@ def _constraints(cib: ET.Element, constraints: Iterable[Constraint]) -> Iterator
             yield f"the constraint {constraint.name} has been changed in the CIB"
 
 
-def _pairs(element: ET.Element, kind: str) -> Mapping[str, str]:
-    return {one.get("name", ""): one.get("value", "") for one in element.iterfind(f"{kind}/nvpair")}
-
-
 def _postgresql(cib: ET.Element, mode: str) -> Iterator[str]:
     clone = cib.find("configuration/resources/clone[@id='postgresql-clone']")
     primitive = None if clone is None else clone.find("primitive")
     if clone is None or primitive is None:
         yield "the resource postgresql-clone is missing from the CIB"
         return
-    params, meta = _pairs(primitive, "instance_attributes"), _pairs(clone, "meta_attributes")
+    params, meta = nvpairs(primitive, "instance_attributes"), nvpairs(clone, "meta_attributes")
     if primitive.get("provider") != "pgha":
         yield "the resource postgresql does not use the resource agent ocf:pgha:pgsql"
     for pairs, name, wanted in ((params, "rep_mode", mode), (meta, "promoted-max", "1")):
@@ -64,8 +60,7 @@ def drift(
     :param vips: the kinds of VIP in the inventory; by default those in the CIB.
     """
     properties = parse_properties(cib)
-    fencing = properties.get("stonith-enabled", "true").lower() not in FALSE
-    if fenced and not fencing:
+    if fenced and properties.get("stonith-enabled") == "false":
         yield "stonith-enabled is false in the CIB: a lost primary is replaced without being fenced", ""
     policy, wanted = properties.get("no-quorum-policy", "stop"), "freeze" if fenced else "stop"
     if policy != wanted:
@@ -74,7 +69,7 @@ def drift(
         if properties.get(name, "").lower() in FALSE:
             yield f"{name} is false in the CIB: {cost}", f"on any node: crm_attribute --name {name} --delete"
     for holder in cib.iterfind("configuration//meta_attributes/nvpair[@name='requires']/../.."):
-        requires, name = _pairs(holder, "meta_attributes")["requires"], holder.get("id", holder.tag)
+        requires, name = nvpairs(holder, "meta_attributes")["requires"], holder.get("id", holder.tag)
         ours = name in ("rsc_defaults", "postgresql", "postgresql-clone", "disk", "disk-clone", "service", "filesystem")
         if fenced and ours and requires in ("nothing", "quorum"):
             text = f"requires is {requires} for {name} in the CIB: a failover does not wait for fencing"

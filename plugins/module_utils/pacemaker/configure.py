@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 
 from ..common.errors import PghaError
 from . import cib, crmtext
-from .gateway import Gateway, Patched
+from .gateway import Gateway
 from .model import Action
 from .parse import parse_actions
 from .plan import Plan, make_plan, scratch
@@ -131,7 +131,7 @@ def resumed(plan: Plan) -> Plan:
 def apply(gateway: Gateway, plan: Plan) -> None:
     """Write the plan atomically, and only if the configuration has not changed since it was read."""
     for _attempt in range(_ATTEMPTS):
-        if gateway.patch(cib.write(plan.live), cib.write(plan.desired)) is Patched.APPLIED:
+        if gateway.patch(cib.write(plan.live), cib.write(plan.desired)):
             return
         plan = rebase(plan, cib.read(gateway.query_cib()))
     raise PghaError(
@@ -205,21 +205,20 @@ def _render(
     old: dict[str | None, str | None],
 ) -> str:
     there = {key: element for key, element in shown if element is not None}
-    keys = list(there)
-    if not keys:
+    if not there:
         return ""
     root = copy.deepcopy(root)
     for key, element in cib.objects(root).items():
         # Show only the changed properties of a set.
-        if element.tag == "nvpair" and key not in keys:
+        if element.tag == "nvpair" and key not in there:
             parent = next(part for part in root.iter() if any(child is element for child in part))
             parent.remove(element)
-    cib.remove_unreadable(root, {key.id for key in keys}.union(*map(cib.references, there.values())))
+    cib.remove_unreadable(root, {key.id for key in there}.union(*map(cib.references, there.values())))
     for pair in cib.secrets(root):
         changed = old.get(pair.get("id"), pair.get("value")) != pair.get("value")
         pair.set("value", "(hidden, changed)" if changed else "(hidden)")
     ids: dict[str, None] = {}
-    for key in keys:
+    for key in there:
         if key.section == "fencing-topology":
             ids["type:fencing_topology"] = None
         elif key.section == "resources":

@@ -9,7 +9,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import enum
 import re
 import tempfile
 import time
@@ -31,13 +30,6 @@ _DOWN = (DISCONNECTED, UNAVAILABLE)
 # crm_verify exits with the same status for warnings as for errors; 2.1 prints the first text, 3.0 the second.
 _ONLY_WARNINGS = re.compile(r"Warnings found during check|\(with warnings\)")
 _QUICK, _SLOW = 30.0, 120.0
-
-
-class Patched(enum.Enum):
-    """The result of applying a patch."""
-
-    APPLIED = "applied"
-    STALE = "stale"
 
 
 class Gateway:
@@ -82,8 +74,7 @@ class Gateway:
 
     def votes(self) -> dict[str, int]:
         """Return Corosync's expected and total votes; empty if it does not report them."""
-        done = self._run(["corosync-quorumtool", "-s"], timeout=_QUICK)
-        return parse_votes(done.stdout)
+        return parse_votes(self._run(["corosync-quorumtool", "-s"], timeout=_QUICK).stdout)
 
     def is_member(self, node: str) -> bool:
         """Return whether a node is in this node's partition."""
@@ -130,8 +121,8 @@ class Gateway:
             argv = ["crm_simulate", "--xml-file", str(paths["cib"]), "--run", "--output-as=xml"]
             return self._must(argv, "The effect of the change could not be computed.", timeout=_SLOW)
 
-    def patch(self, live: str, desired: str) -> Patched:
-        """Apply the difference atomically, if the live CIB still has exactly the version that was read."""
+    def patch(self, live: str, desired: str) -> bool:
+        """Apply the difference atomically; False if the live CIB no longer has exactly the version that was read."""
         with _files(live=live, desired=desired) as paths:
             argv = ["crm_diff", "--original", str(paths["live"]), "--new", str(paths["desired"]), "--cib"]
             difference = self._run(argv, timeout=_QUICK)
@@ -141,14 +132,14 @@ class Gateway:
         argv = ["cibadmin", "--patch", "--sync-call", "--xml-pipe"]
         done = self._run(argv, timeout=_QUICK, stdin=difference.stdout)
         if done.rc == OLD:
-            return Patched.STALE
+            return False
         if done.rc in _DOWN:
             raise not_running(argv, done)
         if done.rc != 0:
             # A refusal may print the whole CIB after its first line, with every secret in it.
             output = (done.stderr or done.stdout).strip().partition("\n")[0]
             raise PghaError("The cluster refused the change; nothing was changed.", ran=argv, said=output)
-        return Patched.APPLIED
+        return True
 
     def modify(self, change: str) -> None:
         """Modify or create the elements of a CIB fragment by their IDs, atomically."""

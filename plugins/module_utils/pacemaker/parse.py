@@ -25,15 +25,21 @@ _CONTAINERS = frozenset({"clone", "group", "bundle", "replica"})
 _LEFTOVER = ("cli-ban-", "cli-prefer-", "cli-standby-")
 
 
-def _root(text: str, tag: str) -> ET.Element:
+def _root(text: str) -> ET.Element:
     try:
         root = ET.fromstring(text)
     except ET.ParseError as error:
         line, column = error.position
         raise ParseError("The answer is not XML", where=f"line {line}, column {column}") from error
-    if root.tag != tag:
-        raise ParseError(f"Expected <{tag}>", where=f"/{root.tag}")
+    if root.tag != "pacemaker-result":
+        raise ParseError("Expected <pacemaker-result>", where=f"/{root.tag}")
     return root
+
+
+def _located(root: ET.Element, path: str) -> Iterator[tuple[ET.Element, str]]:
+    """Yield each element at a path, with its location for errors."""
+    for index, element in enumerate(root.iterfind(path), 1):
+        yield element, f"/{root.tag}/{path}[{index}]"
 
 
 def _text(element: ET.Element, name: str, where: str) -> str:
@@ -54,26 +60,18 @@ def _flag(element: ET.Element, name: str, where: str, default: bool | None = Non
 
 def parse_monitor(text: str) -> Monitor:
     """Read ``crm_mon --output-as=xml``."""
-    root = _root(text, "pacemaker-result")
+    root = _root(text)
     dc = root.find("summary/current_dc")
     if dc is None:
         raise ParseError("No current_dc", where="/pacemaker-result/summary")
     present = _flag(dc, "present", "/pacemaker-result/summary/current_dc")
-    events = [
-        _fence_event(e, f"/pacemaker-result/fence_history/fence_event[{i}]")
-        for i, e in enumerate(root.iterfind("fence_history/fence_event"), 1)
-    ]
+    events = [_fence_event(*found) for found in _located(root, "fence_history/fence_event")]
     return Monitor(
         dc=dc.get("name", "") if present else "",
         with_quorum=present and _flag(dc, "with_quorum", "/pacemaker-result/summary/current_dc", False),
-        nodes=tuple(
-            _node(e, f"/pacemaker-result/nodes/node[{i}]") for i, e in enumerate(root.iterfind("nodes/node"), 1)
-        ),
+        nodes=tuple(_node(*found) for found in _located(root, "nodes/node")),
         resources=tuple(_resources(root.find("resources"), "/pacemaker-result/resources", ())),
-        failures=tuple(
-            _failure(e, f"/pacemaker-result/failures/failure[{i}]")
-            for i, e in enumerate(root.iterfind("failures/failure"), 1)
-        ),
+        failures=tuple(_failure(*found) for found in _located(root, "failures/failure")),
         fencing=tuple(event for event in events if event.action != UNFENCE),
         unfencing=tuple(event for event in events if event.action == UNFENCE),
     )
@@ -157,9 +155,9 @@ def parse_attributes(cib: ET.Element) -> dict[str, tuple[dict[str, str], dict[st
     """Return the permanent and the transient attributes of each node, by name."""
     found: dict[str, tuple[dict[str, str], dict[str, str]]] = {}
     for node in cib.iterfind("configuration/nodes/node"):
-        found[node.get("uname", "")] = (_pairs(node, "instance_attributes/nvpair"), {})
+        found[node.get("uname", "")] = (nvpairs(node, "instance_attributes"), {})
     for name, state in _states(cib):
-        found.setdefault(name, ({}, {}))[1].update(_pairs(state, "transient_attributes/instance_attributes/nvpair"))
+        found.setdefault(name, ({}, {}))[1].update(nvpairs(state, "transient_attributes/instance_attributes"))
     return found
 
 
@@ -168,14 +166,14 @@ def parse_off(cib: ET.Element) -> frozenset[str]:
     return frozenset(name for name, state in _states(cib) if state.get("expected") == "down")
 
 
-def _pairs(element: ET.Element, path: str) -> dict[str, str]:
-    return {pair.get("name", ""): pair.get("value", "") for pair in element.iterfind(path)}
+def nvpairs(element: ET.Element, path: str) -> dict[str, str]:
+    """Return the names and values in the sets at a path."""
+    return {pair.get("name", ""): pair.get("value", "") for pair in element.iterfind(f"{path}/nvpair")}
 
 
 def parse_properties(cib: ET.Element) -> dict[str, str]:
     """Return the cluster's properties; the old name of a renamed fencing property has the value in effect."""
-    path = "configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']/nvpair"
-    return effective(_pairs(cib, path))
+    return effective(nvpairs(cib, "configuration/crm_config/cluster_property_set[@id='cib-bootstrap-options']"))
 
 
 def parse_constraints(cib: ET.Element) -> tuple[Constraint, ...]:
@@ -209,10 +207,8 @@ def _rule_score(element: ET.Element) -> str:
 
 def parse_actions(text: str) -> tuple[Action, ...]:
     """Parse the actions from ``crm_simulate --run --output-as=xml``, omitting blocked ones, which do not run."""
-    root = _root(text, "pacemaker-result")
     actions = []
-    for index, element in enumerate(root.iterfind("actions/*"), 1):
-        where = f"/pacemaker-result/actions/*[{index}]"
+    for element, where in _located(_root(text), "actions/*"):
         if element.get("blocked") == "true":
             continue
         node = element.get("node", "")
@@ -236,7 +232,7 @@ def parse_actions(text: str) -> tuple[Action, ...]:
 
 def parse_controller(text: str) -> str:
     """Read ``crmadmin --status --output-as=xml``: the state of a controller, such as S_IDLE."""
-    found = _root(text, "pacemaker-result").find("crmd")
+    found = _root(text).find("crmd")
     if found is None:
         raise ParseError("No crmd", where="/pacemaker-result")
     return _text(found, "state", "/pacemaker-result/crmd")

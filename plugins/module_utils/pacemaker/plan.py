@@ -75,14 +75,13 @@ def scratch(live: ET.Element, statements: Sequence[Statement], name: str) -> ET.
     text has yet to create would make crmsh reject the file.
     """
     root = copy.deepcopy(live)
-    status = root.find("status")
-    if status is not None:
+    for status in root.findall("status"):
         status.clear()
     mine = cib.registries(root).get(name, frozenset())
     named = {statement.name for statement in statements if statement.kind not in SETS}
     pairs = {(SETS[s.kind], pair) for s in statements if s.kind in SETS for pair in s.pairs}
     for section in list(cib.configuration(root)):
-        if section.tag in ("constraints", "fencing-topology"):
+        if section.tag == "constraints":
             section.clear()
         if section.tag == "fencing-topology":
             cib.configuration(root).remove(section)

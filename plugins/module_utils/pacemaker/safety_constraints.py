@@ -11,21 +11,9 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 from collections.abc import Collection
 from dataclasses import dataclass
-from typing import Protocol
 
 PRIMARY_VIPS = ("write", "replication")
 """The kinds of VIP that move with the primary."""
-
-
-class Constraint(Protocol):
-    """One constraint. As a string, it is in crmsh syntax."""
-
-    @property
-    def name(self) -> str:
-        """Its id in the CIB."""
-
-    def is_intact(self, element: ET.Element) -> bool:
-        """Return whether the constraint in the CIB still has the effect of this one."""
 
 
 @dataclass(frozen=True)
@@ -93,6 +81,10 @@ class Order:
     def is_intact(self, element: ET.Element) -> bool:
         """Return whether the constraint in the CIB is still mandatory."""
         return element.get("kind", "Mandatory") == "Mandatory"
+
+
+Constraint = Ban | Colocation | Order
+"""As a string, each is in crmsh syntax. Its name is its id in the CIB."""
 
 
 def for_streaming(vips: Collection[str]) -> list[Constraint]:

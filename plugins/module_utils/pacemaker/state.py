@@ -24,26 +24,6 @@ from .gateway import Gateway
 from .maintenance import window_end
 from .model import Monitor
 
-STOPPED: dict[str, Any] = {
-    "cluster_running": False,
-    "dc": "",
-    "with_quorum": False,
-    "nodes": [],
-    "node_attributes": {},
-    "promoted": [],
-    "votes": {},
-    "resources": [],
-    "failures": [],
-    "fencing": [],
-    "unfencing": [],
-    "constraints": [],
-    "properties": {},
-    "hardware": "",
-    "window": "",
-    "configured_nodes": {},
-    "configured_resources": [],
-}
-
 
 def configured_nodes(place: Path = Path("/etc/corosync/corosync.conf")) -> dict[str, int]:
     """Return the node IDs in this node's corosync.conf."""
@@ -64,12 +44,6 @@ def configured_resources(place: Path = Path("/var/lib/pacemaker/cib/cib.xml")) -
         return resources_of(cib.read(place.read_text(encoding="utf-8")))
     except (OSError, ParseError):
         return []
-
-
-def stopped() -> dict[str, Any]:
-    """Return the result for a node on which the cluster is not running."""
-    known = {"configured_nodes": configured_nodes(), "configured_resources": configured_resources()}
-    return {**STOPPED, "hardware": hardware(), **known}
 
 
 @dataclass(frozen=True)
@@ -97,10 +71,7 @@ def read_state(run: Runner) -> Observed | None:
     return observe(Gateway(run)) if which("crm_mon") else None
 
 
-def as_result(observed: Observed | None) -> dict[str, Any]:
-    """Return the state as plain data for a module's result."""
-    if observed is None:
-        return stopped()
+def _reported(observed: Observed) -> dict[str, Any]:
     monitor, root = observed.monitor, observed.cib
     attributes, off = parse.parse_attributes(root), parse.parse_off(root)
     nodes = []
@@ -123,8 +94,16 @@ def as_result(observed: Observed | None) -> dict[str, Any]:
         "unfencing": [asdict(event) for event in monitor.unfencing],
         "constraints": [asdict(constraint) for constraint in parse.parse_constraints(root)],
         "properties": parse.parse_properties(root),
-        "hardware": hardware(),
         "window": window_end(root, datetime.now(UTC)),
-        "configured_nodes": configured_nodes(),
         "configured_resources": resources_of(root),
     }
+
+
+_NOTHING = Observed(Monitor("", False, (), (), (), ()), cib.read("<cib><configuration/></cib>"), {})
+STOPPED: dict[str, Any] = {**_reported(_NOTHING), "cluster_running": False, "hardware": "", "configured_nodes": {}}
+
+
+def as_result(observed: Observed | None) -> dict[str, Any]:
+    """Return the state as plain data for a module's result."""
+    cluster = _reported(observed) if observed else {**STOPPED, "configured_resources": configured_resources()}
+    return {**cluster, "hardware": hardware(), "configured_nodes": configured_nodes()}

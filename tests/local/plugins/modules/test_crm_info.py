@@ -70,7 +70,7 @@ def test_without_fencing_a_lost_node_is_unclean_until_proven_off(version: str) -
 def test_a_stopped_cluster_is_not_an_error() -> None:
     cluster = FakePacemaker("", "")
     cluster.monitor = None
-    assert state.as_result(state.observe(Gateway(cluster))) == state.stopped()
+    assert state.as_result(state.observe(Gateway(cluster))) == state.as_result(None)
 
 
 def test_a_node_without_pacemaker_runs_no_cluster(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
-from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway, Patched
+from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.gateway import Gateway
 from ansible_collections.pgha.cluster.tests.support.fakes.pacemaker import IDLE, REST, fixture
 
 
@@ -91,9 +91,9 @@ def test_temporary_files_are_private_and_removed() -> None:
 
 @pytest.mark.parametrize(
     ("patch", "expected"),
-    [(Completed(0, "", ""), Patched.APPLIED), (Completed(103, "", "older"), Patched.STALE)],
+    [(Completed(0, "", ""), True), (Completed(103, "", "older"), False)],
 )
-def test_patch(patch: Completed, expected: Patched) -> None:
+def test_patch(patch: Completed, expected: bool) -> None:
     script = Script(Completed(1, "<diff/>", ""), patch)
     assert _gateway(script).patch("<cib/>", "<cib epoch='2'/>") is expected
     assert script.calls[0][0] == "crm_diff" and script.calls[0][-1] == "--cib"
