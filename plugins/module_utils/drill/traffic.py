@@ -12,13 +12,11 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-import json
 import os
 import shutil
 import signal
 import time
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import asdict
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -157,7 +155,7 @@ class Traffic:
         """Note that a fault is about to be injected."""
         self._lease.touch()
         with self._windows.open("a", encoding="utf-8") as windows:
-            windows.write(json.dumps(asdict(Window(fault, node, time.monotonic()))) + "\n")
+            windows.write(history.to_line(Window(fault, node, time.monotonic())))
 
     def _rows(self) -> Sequence[int] | None:
         with contextlib.suppress(PghaError):
@@ -170,7 +168,7 @@ class Traffic:
             return {}
         running, ledger, seen = self.is_running(), self._attempts(), self._samples()
         self._lease.touch()
-        windows = [Window(**json.loads(line)) for line in self._windows.read_text(encoding="utf-8").splitlines()]
+        windows = [Window(**record) for record in history.records(self._windows.read_text(encoding="utf-8"))]
         figures = measure(windows, ledger, seen, self._rows(), time.time() - time.monotonic())
         return {**figures, "verified": figures["verified"] and running}
 

@@ -173,9 +173,7 @@ class LabGateway:
 
     def apply_all(self, steps: Sequence[Step]) -> None:
         """Run the host's steps first, then those of the servers in parallel."""
-        for step in steps:
-            if not step.server:
-                self.apply(step)
+        self._apply_server(steps, server="")
         with ThreadPoolExecutor(max_workers=4) as pool:
             servers = dict.fromkeys(step.server for step in steps if step.server)
             pending = [pool.submit(self._apply_server, steps, server) for server in servers]

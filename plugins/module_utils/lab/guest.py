@@ -18,7 +18,8 @@ from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.runner import Runner
-from .image import BUILD_SECONDS, FRESH_HOOKS, QUERY_SECONDS, QUIET_HOOK, contents, digest
+from .gateway import QUERY_SECONDS
+from .image import BUILD_SECONDS, FRESH_HOOKS, QUIET_HOOK, build_step, contents, digest, podman_has
 
 # The volume's mount point in a machine's container.
 MOUNT_POINT = "/lab/base"
@@ -135,38 +136,22 @@ class Volumes:
         self.runner = runner
 
     def _run(self, argv: list[str], timeout: float = QUERY_SECONDS) -> str:
-        done = self.runner(argv, timeout=timeout)
-        if done.rc != 0:
-            raise PghaError(
-                "The root disk of the lab's machines could not be built.",
-                ran=argv,
-                said=(done.stderr or done.stdout)[-2000:],
-                next_step="check that `apt-get update` works, then run this again",
-            )
-        return done.stdout.strip()
+        return build_step(self.runner, "The root disk of the lab's machines", argv, timeout)
 
-    def _path(self, name: str) -> Path | None:
-        """Return a volume's path, or None if it does not exist (podman exits with 1)."""
-        done = self.runner(["podman", "volume", "exists", name], timeout=QUERY_SECONDS)
-        if done.rc not in (0, 1):
-            raise PghaError("podman does not work on this host.", ran=["podman", "volume", "exists"], said=done.stderr)
-        if done.rc == 1:
-            return None
+    def _path(self, name: str) -> Path:
         return Path(self._run(["podman", "volume", "inspect", "--format", "{{.Mountpoint}}", name]))
 
     def exists(self, name: str) -> bool:
         """Return whether a volume exists and is complete."""
-        directory = self._path(name)
-        return directory is not None and (directory / ROOT).exists()
+        return podman_has(self.runner, "volume", name) and (self._path(name) / ROOT).exists()
 
     def build(self, recipe: Recipe) -> None:
         """Build a volume. The disk is renamed last, so that an interrupted build leaves none."""
-        directory = self._path(recipe.volume)
-        if directory is None:
+        if not podman_has(self.runner, "volume", recipe.volume):
             self._run(["podman", "volume", "create", recipe.volume])
-            directory = self._path(recipe.volume)
-        if directory is None:
+        if not podman_has(self.runner, "volume", recipe.volume):
             raise PghaError(f"The volume {recipe.volume} is missing after its creation.", next_step="run this again")
+        directory = self._path(recipe.volume)
         draft = directory / f"{ROOT}.new"
         draft.unlink(missing_ok=True)
         with tempfile.TemporaryDirectory(prefix="pgha-lab-", dir="/var/tmp") as parent:

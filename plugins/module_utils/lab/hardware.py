@@ -75,7 +75,7 @@ def server_volumes(lab: Lab, server: Server) -> tuple[str, ...]:
         f"{directory}/ssh_host_ed25519_key:{root}/etc/ssh/ssh_host_ed25519_key:ro",
         f"{directory}/ssh_host_ed25519_key.pub:{root}/etc/ssh/ssh_host_ed25519_key.pub:ro",
         f"{lab.directory}/ssh/id_ed25519.pub:{root}/root/.ssh/authorized_keys:ro",
-        *(f"{directory}/{name}:{target}:ro" for name, target in san.mount_points(lab, server).items()),
+        *(f"{directory}/{name}:{san.MOUNT_POINTS[name]}:ro" for name in san.files(lab, server)),
     )
 
 

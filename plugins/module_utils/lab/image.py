@@ -12,15 +12,15 @@ import contextlib
 import hashlib
 import tempfile
 from collections.abc import Iterable, Sequence
+from functools import partial
 from pathlib import Path
 
 from ..common.errors import PghaError
 from ..common.files import file_lock
 from ..common.runner import Runner
-from .gateway import LOCKS
+from .gateway import LOCKS, QUERY_SECONDS
 
 BUILD_SECONDS = 900.0
-QUERY_SECONDS = 60.0
 VALID_UNTIL = "Acquire::Check-Valid-Until"
 REPOSITORY = "localhost/pgha-lab"
 
@@ -73,28 +73,37 @@ def build_lock() -> contextlib.AbstractContextManager[None]:
     return file_lock(LOCKS / "pgha-lab-image.lock")
 
 
+def podman_has(runner: Runner, kind: str, name: str) -> bool:
+    """Return whether an image or a volume exists; podman exits with 1 if not."""
+    done = runner(["podman", kind, "exists", name], timeout=QUERY_SECONDS)
+    if done.rc not in (0, 1):
+        raise PghaError("podman does not work on this host.", ran=["podman", kind, "exists"], said=done.stderr)
+    return done.rc == 0
+
+
+def build_step(runner: Runner, what: str, argv: list[str], timeout: float = BUILD_SECONDS) -> str:
+    """Run one command of a build, and return its output. The error quotes only the end of a long one."""
+    done = runner(argv, timeout=timeout)
+    if done.rc != 0:
+        raise PghaError(
+            f"{what} could not be built.",
+            ran=argv,
+            said=(done.stderr or done.stdout)[-2000:],
+            next_step="check that `apt-get update` works, then run this again",
+        )
+    return done.stdout.strip()
+
+
 class Images:
     """The podman images on this host."""
 
     def __init__(self, runner: Runner) -> None:
         self.runner = runner
+        self._run = partial(build_step, runner, "The image of the lab's servers")
 
     def exists(self, name: str) -> bool:
-        """Return whether an image exists; podman exits with 1 if not."""
-        done = self.runner(["podman", "image", "exists", name], timeout=QUERY_SECONDS)
-        if done.rc not in (0, 1):
-            raise PghaError("podman does not work on this host.", ran=["podman", "image", "exists"], said=done.stderr)
-        return done.rc == 0
-
-    def _run(self, argv: list[str]) -> None:
-        done = self.runner(argv, timeout=BUILD_SECONDS)
-        if done.rc != 0:
-            raise PghaError(
-                "The image of the lab's servers could not be built.",
-                ran=argv,
-                said=done.stderr[-2000:],
-                next_step="check that `apt-get update` works, then run this again",
-            )
+        """Return whether an image exists."""
+        return podman_has(self.runner, "image", name)
 
     def _apt_options(self) -> list[str]:
         """The servers use this host's mirror, so they accept its expired snapshots if this host does."""

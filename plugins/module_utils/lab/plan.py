@@ -14,6 +14,7 @@ import ipaddress
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import combinations
 
 from .hardware import launcher_command, launcher_options, server_problems, server_volumes
 from .model import Lab, Network, Server
@@ -108,8 +109,7 @@ def lab_problems(lab: Lab) -> list[str]:
     subnets = [(network.name, subnet) for network in lab.networks if (subnet := _subnet(network))]
     problems += [
         f"the networks {name} ({subnet}) and {other} ({other_subnet}) overlap"
-        for number, (name, subnet) in enumerate(subnets)
-        for other, other_subnet in subnets[number + 1 :]
+        for (name, subnet), (other, other_subnet) in combinations(subnets, 2)
         if subnet.overlaps(other_subnet)
     ]
     return [*problems, *server_problems(lab), *_address_problems(lab)]
@@ -251,9 +251,7 @@ def present_plan(lab: Lab, seen: Observed, template: ServerTemplate) -> list[Ste
     steps = []
     device = lab.bmc_interface
     if seen.bmc_addresses is None:
-        steps += [
-            Step(f"create {device}", ("ip", "link", "add", "name", device, "up", "type", "bridge")),
-        ]
+        steps.append(Step(f"create {device}", ("ip", "link", "add", "name", device, "up", "type", "bridge")))
     steps += [
         Step(
             f"add the address {server.bmc_address} to {device}",
@@ -273,15 +271,22 @@ def _healing(lab: Lab, seen: Observed, names: Iterable[str]) -> list[Step]:
     return [Step(f"heal {name}", (f"{lab.directory}/server", name, "heal")) for name in sick]
 
 
+def _stop_bmc(lab: Lab, name: str) -> Step:
+    return Step(f"stop the BMC of {name}", (f"{lab.directory}/bmc", name, "stop"))
+
+
+def _remove(container: str) -> Step:
+    return Step(f"remove {container}", ("podman", "rm", "--force", "--volumes", "--time", "0", container))
+
+
 def drop_plan(lab: Lab, seen: Observed, names: Sequence[str]) -> list[Step]:
     """Return the steps that remove some servers from a lab."""
     steps = _healing(lab, seen, names)
     for server in (server for server in lab.servers if server.name in names):
         if seen.bmc.get(server.name, "off") != "off":
-            steps.append(Step(f"stop the BMC of {server.name}", (f"{lab.directory}/bmc", server.name, "stop")))
+            steps.append(_stop_bmc(lab, server.name))
         if lab.container(server) in seen.containers:
-            remove = ("podman", "rm", "--force", "--volumes", "--time", "0", lab.container(server))
-            steps.append(Step(f"remove {lab.container(server)}", remove))
+            steps.append(_remove(lab.container(server)))
         if server.bmc_address in (seen.bmc_addresses or ()):
             delete = ("ip", "address", "delete", f"{server.bmc_address}/32", "dev", lab.bmc_interface)
             steps.append(Step(f"remove the address {server.bmc_address}", delete))
@@ -290,16 +295,9 @@ def drop_plan(lab: Lab, seen: Observed, names: Sequence[str]) -> list[Step]:
 
 def absent_plan(lab: Lab, seen: Observed) -> list[Step]:
     """Return the steps that remove a lab, even a partial one."""
-    steps = [
-        Step(f"stop the BMC of {name}", (f"{lab.directory}/bmc", name, "stop"))
-        for name, state in seen.bmc.items()
-        if state != "off"
-    ]
+    steps = [_stop_bmc(lab, name) for name, state in seen.bmc.items() if state != "off"]
     steps += _healing(lab, seen, seen.power)
-    steps += [
-        Step(f"remove {name}", ("podman", "rm", "--force", "--volumes", "--time", "0", name))
-        for name in seen.containers
-    ]
+    steps += map(_remove, seen.containers)
     if seen.bmc_addresses is not None:
         steps.append(Step(f"remove {lab.bmc_interface}", ("ip", "link", "delete", "dev", lab.bmc_interface)))
     return steps

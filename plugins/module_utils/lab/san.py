@@ -154,8 +154,3 @@ def files(lab: Lab, server: Server) -> Mapping[str, str]:
     if not commands:
         return {}
     return {"san": commands, "initiatorname": f"InitiatorName={qualified(server.name)}\n"}
-
-
-def mount_points(lab: Lab, server: Server) -> Mapping[str, str]:
-    """Return the mount point of each of these files in the server's container."""
-    return {name: MOUNT_POINTS[name] for name in files(lab, server)}

@@ -70,6 +70,20 @@ class Block:
         output = output_of(argv, f"{self.path} could not be examined.", timeout=60, runner=self._run)
         return parse_signatures(output)
 
+    def examine(self, signatures: tuple[str, ...], *, own: bool, taken_by: str = "") -> Device:
+        """Return the state of a block device that exists."""
+        return Device(
+            path=self.path,
+            exists=True,
+            block=True,
+            size=self.size(),
+            users=self.users(),
+            signatures=signatures,
+            zero=self.edges_are_zero(),
+            taken_by=taken_by,
+            own=own,
+        )
+
     def read_direct(self, start: int, length: int) -> bytes:
         """Read without the page cache. O_DIRECT needs a page-aligned buffer."""
         with self._open(os.O_RDONLY | self.uncached) as handle, mmap.mmap(-1, length) as buffer:

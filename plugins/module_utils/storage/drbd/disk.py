@@ -53,17 +53,7 @@ class Disk(Block):
         if own and self._foreign(signatures):
             # One signature for both: the replicated data is kept or overwritten together with DRBD's metadata.
             own, signatures = False, (METADATA,)
-        return Device(
-            path=self.path,
-            exists=True,
-            block=True,
-            size=self.size(),
-            users=self.users(),
-            signatures=signatures,
-            zero=self.edges_are_zero(),
-            taken_by=f"the DRBD resource {other}" if other else "",
-            own=own,
-        )
+        return self.examine(signatures, own=own, taken_by=f"the DRBD resource {other}" if other else "")
 
     def _foreign(self, signatures: tuple[str, ...]) -> bool:
         """Return whether a new cluster finds data that is not its own. DRBD 8.4 metadata names no cluster."""

@@ -77,7 +77,8 @@ class Report:
         if self.relation is not Relation.SPLIT:
             return ""
         lost = "an unknown amount" if victim.written is None else f"up to {victim.written} bytes (in blocks of 4 KiB)"
-        return f"{victim.name} loses {lost} that it wrote and {self._other(victim)} never had."
+        other = " and ".join(one.name for one in self.copies if one.name != victim.name)
+        return f"{victim.name} loses {lost} that it wrote and {other} never had."
 
     def evidence(self) -> str:
         """Describe when the split brain was detected, and each node's current and bitmap UUID."""
@@ -87,9 +88,6 @@ class Report:
         generations = ((one.name, one.generations.as_result()) for one in self.copies if one.generations is not None)
         listed = ", ".join(f"{name} {ids['current']}:{ids['bitmap']}" for name, ids in generations)
         return f"{found} Generation identifiers (drbdadm get-gi): {listed}."
-
-    def _other(self, victim: Copy) -> str:
-        return " and ".join(one.name for one in self.copies if one.name != victim.name)
 
 
 def _relation(one: Generations | None, other: Generations | None) -> tuple[Relation, int]:

@@ -56,16 +56,7 @@ class SharedDisk(Block):
         """Collect everything that decides whether a file system may be created."""
         if not look.seen:
             return Device(self.path, exists=Path(self.path).exists(), block=look.seen)
-        return Device(
-            path=self.path,
-            exists=True,
-            block=True,
-            size=look.size,
-            users=self.users(),
-            signatures=self.signatures(),
-            zero=self.edges_are_zero(),
-            own=is_own(look, cluster),
-        )
+        return self.examine(self.signatures(), own=is_own(look, cluster))
 
     def make(self, cluster: str) -> None:
         """Create the file system. It turns read-only on errors, which includes finding another node's MMP update."""
