@@ -93,7 +93,7 @@ def _seconds(value: Any) -> Any:
     return int(found[1]) if found else spellings.integer(value)
 
 
-def _feature(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any], Any]) -> Any:
+def feature(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any], Any]) -> Any:
     """Read a feature that is off, on with its defaults, or on with some settings."""
     if isinstance(switched := spellings.boolean(value), bool):
         return dict(defaults) if switched else {}
@@ -103,12 +103,12 @@ def _feature(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any],
 
 def watchdog(value: Any) -> Any:
     """Read the settings of watchdog fencing; an empty mapping if it is off."""
-    return _feature(value, WATCHDOG_DEFAULTS, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
+    return feature(value, WATCHDOG_DEFAULTS, device=spellings.text, module=spellings.text, timeout_seconds=_seconds)
 
 
 def etcd(value: Any) -> Any:
     """Read the settings of etcd; an empty mapping if it is off."""
-    return _feature(value, ETCD_DEFAULTS, port=spellings.integer, peer_port=spellings.integer)
+    return feature(value, ETCD_DEFAULTS, port=spellings.integer, peer_port=spellings.integer)
 
 
 def patroni(value: Any) -> Any:
@@ -136,15 +136,10 @@ def directory(value: Any) -> Any:
     return re.sub(r"(?<=.)/+$", "", value) if isinstance(value, str) else value
 
 
-def _export_options(value: Any) -> Any:
-    found = spellings.words(value)
-    return [spellings.keyword(option) for option in found] if isinstance(found, list) else found
-
-
 def _exports(value: Any) -> Any:
     found = spellings.structured(value)
     listed = [found] if isinstance(found, Mapping) else found
-    readers = {"path": directory, "clients": network_list, "options": _export_options}
+    readers = {"path": directory, "clients": network_list, "options": keywords}
     return [fields(export, **readers) for export in listed] if isinstance(listed, list) else listed
 
 
@@ -169,8 +164,8 @@ def risks(value: Any) -> list[Any]:
     return [code.lower().replace("-", "_") if isinstance(code, str) else code for code in spellings.words(value)]
 
 
-def packages(value: Any) -> list[Any]:
-    """Read package names, which are in lower case."""
+def keywords(value: Any) -> list[Any]:
+    """Read a list of words in lower case, such as package names."""
     return [spellings.keyword(name) for name in spellings.words(value)]
 
 
@@ -206,8 +201,8 @@ def networks(value: Any) -> Any:
     return spellings.mapping(value, _subnets)
 
 
-def tls(value: Any) -> Any:
-    """Read a certificate with its key and authority."""
+def texts(value: Any) -> Any:
+    """Read a mapping of names to text, such as a certificate with its key and authority."""
     return spellings.mapping(value, spellings.text)
 
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..common import timeouts
@@ -65,11 +65,11 @@ class Variable:
     :ivar keys: the nested keys.
     :ivar stacks: the stacks that use it; empty for all.
     :ivar playbooks: the playbooks that a run option affects; empty for all.
-    :ivar uniform: validation refuses a host-specific value, because it checks only the controller's.
+    :ivar may_differ: a host may have its own value of this cluster-wide variable.
+    :ivar scope: follows from the table that lists it.
     """
 
     type: str
-    scope: Scope
     description: str
     read: Callable[[Any], Any]
     default: Any = None
@@ -78,7 +78,13 @@ class Variable:
     keys: Mapping[str, Key] = field(default_factory=dict)
     stacks: tuple[str, ...] = ()
     playbooks: tuple[str, ...] = ()
-    uniform: bool = False
+    may_differ: bool = False
+    scope: Scope = Scope.CLUSTER
+
+    @property
+    def uniform(self) -> bool:
+        """Whether validation refuses a host-specific value, because it checks only the controller's."""
+        return self.scope is Scope.CLUSTER and not self.may_differ
 
     @property
     def allowed(self) -> tuple[Any, ...]:
@@ -100,7 +106,6 @@ _PEER_KEYS = {
 _CLUSTER = {
     "stack": Variable(
         "str",
-        Scope.CLUSTER,
         "The software that decides on failover and moves the VIPs.",
         spellings.keyword,
         required=True,
@@ -111,28 +116,22 @@ _CLUSTER = {
             "drbd": "Corosync and Pacemaker, with the data on a DRBD device or a shared disk.",
             "patroni": "Patroni on ZooKeeper or etcd, with streaming replication and without VIPs.",
         },
-        uniform=True,
     ),
     "cluster_name": Variable(
         "str",
-        Scope.CLUSTER,
         "Up to 32 lower-case letters, digits and hyphens, starting with a letter. Clusters on the same network need "
         "different names.",
         spellings.keyword,
         required=True,
-        uniform=True,
     ),
     "primary": Variable(
         "str",
-        Scope.CLUSTER,
         "The node that becomes the primary of a new cluster. Later deploys keep the current primary.",
         readers.node,
         required=True,
-        uniform=True,
     ),
     "networks": Variable(
         "dict",
-        Scope.CLUSTER,
         "The subnets of the cluster in CIDR form, by name. They must not overlap. Further names are allowed; Corosync "
         "uses each network in which every node has an address as a link.",
         readers.networks,
@@ -147,11 +146,9 @@ _CLUSTER = {
             "replication": Key("str", "A separate network for streaming replication or DRBD."),
             "management": Key("str", "The network of the BMCs, and the preferred route to the witness."),
         },
-        uniform=True,
     ),
     "virtual_addresses": Variable(
         "dict",
-        Scope.CLUSTER,
         "The VIPs. They must be unused addresses that belong to no host.",
         readers.addresses,
         default={},
@@ -164,11 +161,9 @@ _CLUSTER = {
                 "through the write VIP.",
             ),
         },
-        uniform=True,
     ),
     "replication_mode": Variable(
         "str",
-        Scope.CLUSTER,
         "When a commit is acknowledged. The `drbd` stack accepts only `sync`.",
         spellings.keyword,
         default="sync",
@@ -177,79 +172,71 @@ _CLUSTER = {
             "async": "Commits do not wait, and a failover may lose the latest ones. On `pacemaker` and `patroni`.",
             "strict": "Commits always wait for a standby, even while none is left. Not on `drbd`.",
         },
-        uniform=True,
     ),
     "failure_tolerance_seconds": Variable(
         "float",
-        Scope.CLUSTER,
         "A node that stalls for less than this is neither fenced nor demoted. All failure detection timeouts derive "
         f"from it. From {timeouts.LOWEST:g} to {timeouts.HIGHEST:g}.",
         spellings.text,
         default=timeouts.DEFAULT,
-        uniform=True,
     ),
     "client_networks": Variable(
         "list",
-        Scope.CLUSTER,
         "The networks from which clients may connect, over TLS and with a password.",
         readers.network_list,
         default=[],
+        may_differ=True,
     ),
     "ping_targets": Variable(
         "list",
-        Scope.CLUSTER,
         "Addresses outside the cluster that answer ping over the public network, such as the gateway. A node that "
         "reaches none of them should not be the primary. The `keepalived` stack needs at least one.",
         readers.host_list,
         default=[],
+        may_differ=True,
     ),
     "secrets_file": Variable(
         "path",
-        Scope.CLUSTER,
         "The file on the controller that holds the cluster's passwords and keys. The first deploy creates it with mode "
         "0600. It may be encrypted with `ansible-vault`.",
         spellings.text,
         default="",
         required=True,
+        may_differ=True,
     ),
     "postgresql_settings": Variable(
         "dict",
-        Scope.CLUSTER,
         "PostgreSQL settings by name; may differ per node. Settings that the cluster manages itself are refused.",
         readers.settings,
         default={},
+        may_differ=True,
     ),
     "firewall": Variable(
         "bool",
-        Scope.CLUSTER,
         "Restrict the cluster's ports to its own hosts, and the PostgreSQL port also to `pgha_client_networks`. Other "
         "ports and existing rules are not affected.",
         spellings.boolean,
         default=False,
-        uniform=True,
     ),
     "accept_split_brain": Variable(
         "bool",
-        Scope.CLUSTER,
         "Allow nodes without a fence device. After a network partition two nodes may then accept writes, and the "
         "commits of one are lost. Refused on a shared disk.",
         spellings.boolean,
         default=False,
         stacks=("pacemaker", "drbd"),
-        uniform=True,
     ),
     "clone_max_rate": Variable(
         "int",
-        Scope.CLUSTER,
         "The transfer rate limit for cloning a standby, in kB/s, from 32 to 1048576; 0 for no limit. The suffixes `k` "
         "and `M` are accepted.",
         readers.rate,
         default=0,
         stacks=("pacemaker", "keepalived", "vote", "patroni"),
+        may_differ=True,
     ),
     "poolers": Variable(
         "list",
-        Scope.CLUSTER,
         "Your own PgBouncer instances to pause during a switchover, so that their clients wait instead of seeing an "
         "error. The nodes must be able to reach them. Those of `pgha_pgbouncer` need no entry.",
         readers.poolers,
@@ -260,10 +247,10 @@ _CLUSTER = {
             "user": Key("str", "One of its `admin_users`.", required=True),
             "password": Key("str", "The password of that user. Keep it in a vault.", required=True),
         },
+        may_differ=True,
     ),
     "hooks": Variable(
         "dict",
-        Scope.CLUSTER,
         "Where the nodes send [alerts](../guides/alerts.md), such as for a failover.",
         readers.hooks,
         default={},
@@ -272,10 +259,10 @@ _CLUSTER = {
             "webhook": Key("str", "A URL that receives the event as JSON."),
             "mail": Key("str", "One or more addresses, reached through the local MTA."),
         },
+        may_differ=True,
     ),
     "rejoin": Variable(
         "str",
-        Scope.CLUSTER,
         "What a former primary does after a failover. It acts only if its diverged WAL provably holds no acknowledged "
         "commit, so never in `async` mode or after `failover.yml`. On `patroni`, Patroni rewinds without that "
         "proof, also after `failover.yml`, and `clone` is refused.",
@@ -287,11 +274,9 @@ _CLUSTER = {
             "manual": "It stays stopped until the operator runs `rebuild_standby.yml`.",
         },
         stacks=("pacemaker", "keepalived", "vote", "patroni"),
-        uniform=True,
     ),
     "watchdog": Variable(
         "dict",
-        Scope.CLUSTER,
         "Turns on [watchdog fencing](../guides/watchdog.md), as the last fencing level or as the only one. `true` "
         "selects the defaults. Needs a witness or three nodes. Refused in `async` mode and on a shared disk.",
         readers.watchdog,
@@ -302,54 +287,42 @@ _CLUSTER = {
             "timeout_seconds": Key("int", "Raises the timeout above the one that the failure tolerance requires."),
         },
         stacks=("pacemaker", "drbd"),
-        uniform=True,
     ),
     "health_port": Variable(
         "int",
-        Scope.CLUSTER,
         "The port of the [health endpoints](../guides/health.md), from 1024 to 65535; 0 turns them off.",
         spellings.integer,
         default=8008,
-        uniform=True,
     ),
     "control_port": Variable(
         "int",
-        Scope.CLUSTER,
         "The TCP port on which `pgha why` and [`pgha switchover`](../guides/switchover.md) reach the other nodes, "
         "from 1024 to 65535; 0 turns that off.",
         spellings.integer,
         default=5481,
-        uniform=True,
     ),
     "monitors": Variable(
         "list",
-        Scope.CLUSTER,
         "The addresses or networks of monitoring servers and load balancers. They may use the health endpoints and the "
         "exporters, as may the cluster's hosts, `pgha_client_networks` and `pgha_poolers`.",
         readers.network_list,
         default=[],
-        uniform=True,
     ),
     "monitoring": Variable(
         "bool",
-        Scope.CLUSTER,
         "Install the [Prometheus exporters](../guides/prometheus.md) on the nodes.",
         spellings.boolean,
         default=False,
-        uniform=True,
     ),
     "relay_port": Variable(
         "int",
-        Scope.CLUSTER,
         "The port of the relay on the witness, from 1024 to 65535. Clusters that share a witness need different ports.",
         spellings.integer,
         default=5433,
         stacks=("vote",),
-        uniform=True,
     ),
     "etcd": Variable(
         "dict",
-        Scope.CLUSTER,
         "Runs [etcd](../guides/etcd.md) on three hosts. On `vote` it makes fence devices optional, and on a new "
         "`patroni` cluster it replaces ZooKeeper. `true` selects the defaults. Clusters that share a witness need "
         "different ports.",
@@ -360,11 +333,9 @@ _CLUSTER = {
             "peer_port": Key("int", "The port for the other members.", default=readers.ETCD_DEFAULTS["peer_port"]),
         },
         stacks=("vote", "patroni"),
-        uniform=True,
     ),
     "standby_of": Variable(
         "dict",
-        Scope.CLUSTER,
         "Makes a new cluster a [standby cluster](../guides/standby-cluster.md) of another cluster of ours (`cluster`, "
         "`hosts`), of any PostgreSQL (`hosts`, `user`, `password`) or of a repository (`stanza`, `pgbackrest`). "
         "A promotion needs no change to it.",
@@ -379,22 +350,18 @@ _CLUSTER = {
             "pgbackrest": Key("dict", "pgBackRest's options for that repository, such as `repo1-path`."),
         },
         stacks=("pacemaker", "keepalived", "vote", "patroni"),
-        uniform=True,
     ),
     "standby_cluster": Variable(
         "dict",
-        Scope.CLUSTER,
         "The [standby cluster](../guides/standby-cluster.md) that may copy this cluster and take over from it, and "
         "that this cluster then follows.",
         site_readers.peer,
         default={},
         keys=_PEER_KEYS,
         stacks=("pacemaker", "keepalived", "vote", "patroni"),
-        uniform=True,
     ),
     "patroni": Variable(
         "dict",
-        Scope.CLUSTER,
         "The settings of [Patroni and ZooKeeper](../guides/patroni.md). Times are in seconds.",
         readers.patroni,
         default={},
@@ -410,11 +377,9 @@ _CLUSTER = {
             "zookeeper": Key("list", "The three hosts of the ensemble. By default the witness and the first nodes."),
         },
         stacks=("patroni",),
-        uniform=True,
     ),
     "storage": Variable(
         "str",
-        Scope.CLUSTER,
         "How both nodes get access to the data.",
         spellings.keyword,
         default="replicated",
@@ -423,11 +388,9 @@ _CLUSTER = {
             "shared": "Both nodes reach the same disk (SAN, iSCSI). Each node needs a fence device.",
         },
         stacks=("drbd",),
-        uniform=True,
     ),
     "service": Variable(
         "dict",
-        Scope.CLUSTER,
         "A systemd service or an [NFS server](../guides/nfs.md) that the cluster runs instead of PostgreSQL.",
         readers.service,
         default="",
@@ -440,7 +403,6 @@ _CLUSTER = {
             ),
         },
         stacks=("drbd",),
-        uniform=True,
     ),
 }
 
@@ -449,7 +411,6 @@ _STATE = Key("str", "`present`, or `absent` to drop it.", default="present")
 _APPLICATION = {
     "databases": Variable(
         "list",
-        Scope.CLUSTER,
         "The [application's databases](../guides/databases.md). One that is not listed is left alone.",
         application_readers.databases,
         default=[],
@@ -461,20 +422,16 @@ _APPLICATION = {
             "locale": Key("str", "`LC_COLLATE` and `LC_CTYPE` of a new database. It is generated on every node."),
             "state": _STATE,
         },
-        uniform=True,
     ),
     "packages": Variable(
         "list",
-        Scope.CLUSTER,
         "Further packages for every node, such as `postgresql-15-postgis-3`. The major version in a name follows "
         "`postgresql_version`, so an upgrade installs them for the new version. One that is not listed is left alone.",
-        readers.packages,
+        readers.keywords,
         default=[],
-        uniform=True,
     ),
     "users": Variable(
         "list",
-        Scope.CLUSTER,
         "The [application's roles](../guides/databases.md). One that is not listed is left alone.",
         application_readers.users,
         default=[],
@@ -494,11 +451,9 @@ _APPLICATION = {
             ),
             "state": _STATE,
         },
-        uniform=True,
     ),
     "sizing": Variable(
         "str",
-        Scope.CLUSTER,
         "When memory, WAL and parallelism settings are [sized from the smallest node](../guides/settings.md#sizing).",
         spellings.keyword,
         default="new",
@@ -507,22 +462,18 @@ _APPLICATION = {
             "always": "In every deploy, also of an existing cluster. `shared_buffers` then needs a rolling restart.",
             "never": "Not at all. Sized settings are removed.",
         },
-        uniform=True,
     ),
     "memory": Variable(
         "str",
-        Scope.CLUSTER,
         "The memory to size PostgreSQL for, such as `8GB`, if it must not count on all of a node's.",
         sizes.size,
         default="",
-        uniform=True,
     ),
 }
 
 _PROXIES = {
     "haproxy": Variable(
         "dict",
-        Scope.CLUSTER,
         "Installs [HAProxy](../guides/proxies.md), with a write port and a read port. `true` selects the defaults.",
         proxy_readers.haproxy,
         default={},
@@ -533,11 +484,9 @@ _PROXIES = {
             ),
             "max_lag": Key("str", "A standby that lags more gets no reads.", default=proxy_readers.HAPROXY["max_lag"]),
         },
-        uniform=True,
     ),
     "pgbouncer": Variable(
         "dict",
-        Scope.CLUSTER,
         "Installs [PgBouncer](../guides/proxies.md#pgbouncer) for `pgha_databases`. `true` selects the defaults.",
         proxy_readers.pgbouncer,
         default={},
@@ -545,11 +494,9 @@ _PROXIES = {
             "port": Key("int", "Its port.", default=proxy_readers.PGBOUNCER["port"]),
             "settings": Key("dict", "Settings for `pgbouncer.ini`, such as `default_pool_size`.", default={}),
         },
-        uniform=True,
     ),
     "pgpool": Variable(
         "dict",
-        Scope.CLUSTER,
         "Installs [Pgpool-II](../guides/proxies.md#pgpool-ii) for `pgha_users`, and HAProxy behind it. `true` selects "
         "the defaults.",
         proxy_readers.pgpool,
@@ -558,24 +505,19 @@ _PROXIES = {
             "port": Key("int", "Its port.", default=proxy_readers.PGPOOL["port"]),
             "settings": Key("dict", "Settings for `pgpool.conf`, such as `num_init_children`.", default={}),
         },
-        uniform=True,
     ),
     "accept_hba_bypass": Variable(
         "bool",
-        Scope.CLUSTER,
         "Allow rules in `postgresql_hba` that [a proxy cannot enforce](../guides/proxies.md#who-may-connect).",
         spellings.boolean,
         default=False,
-        uniform=True,
     ),
     "proxy_vip": Variable(
         "str",
-        Scope.CLUSTER,
         "A VIP for the proxies, in the public network. keepalived moves it between the hosts of the group "
         "`pgha_proxy`; without that group, Pacemaker moves it between the nodes.",
         spellings.address,
         default="",
-        uniform=True,
     ),
 }
 
@@ -610,22 +552,19 @@ _BACKUP_KEYS = (
 _BACKUPS = {
     "backup": Variable(
         "dict",
-        Scope.CLUSTER,
         "Sets up [backups and WAL archiving](../guides/backups.md) with pgBackRest. `true` selects a repository host.",
         backup_readers.backup,
         default={},
         keys=dict(_backup_key(*row) for row in _BACKUP_KEYS),
-        uniform=True,
     ),
 }
 
 _HOST = {
     "tls": Variable(
         "dict",
-        Scope.HOST,
         "[Your own certificate](../guides/secrets.md#your-own-certificates) for a node or proxy. Each value is PEM "
         "text or the path of a file on the controller.",
-        readers.tls,
+        readers.texts,
         default={},
         keys={
             "certificate": Key("str", "The host's certificate, followed by any intermediate ones.", required=True),
@@ -635,7 +574,6 @@ _HOST = {
     ),
     "addresses": Variable(
         "dict",
-        Scope.HOST,
         "The host's own address in each network of `pgha_networks`. They must already be configured on the host.",
         readers.addresses,
         default={},
@@ -648,7 +586,6 @@ _HOST = {
     ),
     "fence_devices": Variable(
         "list",
-        Scope.HOST,
         "The devices with which another node fences this one. Required unless `pgha_replication_mode` is `strict`, or "
         "`pgha_etcd`, `pgha_watchdog` or `pgha_accept_split_brain` is set. Not on `patroni`.",
         readers.fence_devices,
@@ -670,7 +607,6 @@ _HOST = {
     ),
     "failover_priority": Variable(
         "int",
-        Scope.HOST,
         "From 0 to 100. A failover or switchover prefers the standby with the highest number, which first fetches the "
         "WAL that it lacks. A node with 0 is never promoted, but commits still wait for it.",
         spellings.integer,
@@ -679,7 +615,6 @@ _HOST = {
     ),
     "disk": Variable(
         "path",
-        Scope.HOST,
         "The empty block device for the data. A shared disk needs the same stable name on both nodes, below "
         "`/dev/disk/by-id`, `/dev/disk/by-path` or `/dev/mapper`.",
         spellings.text,
@@ -691,7 +626,6 @@ _HOST = {
 _RUN = {
     "target": Variable(
         "str",
-        Scope.RUN,
         "The node to promote, rebuild, add or remove, or to verify a backup on. `switchover`, `rebuild_standby`, "
         "`promote_cluster`, `drill` and `verify_backup` can choose one themselves. `rolling_restart` refuses it.",
         readers.node,
@@ -709,7 +643,6 @@ _RUN = {
     ),
     "accept": Variable(
         "list",
-        Scope.RUN,
         "The risks to accept. The playbook names the code when it refuses to proceed.",
         readers.risks,
         default=[],
@@ -746,7 +679,6 @@ _RUN = {
     ),
     "accept_loss": Variable(
         "str",
-        Scope.RUN,
         "The name of the target, repeated to confirm that commits which only another node has will be lost.",
         readers.node,
         default="",
@@ -754,7 +686,6 @@ _RUN = {
     ),
     "lost": Variable(
         "str",
-        Scope.RUN,
         "An unreachable standby that will never be started again.",
         readers.node,
         default="",
@@ -762,7 +693,6 @@ _RUN = {
     ),
     "log_hours": Variable(
         "int",
-        Scope.RUN,
         "How many hours of logs to collect.",
         spellings.integer,
         default=24,
@@ -770,7 +700,6 @@ _RUN = {
     ),
     "thorough": Variable(
         "bool",
-        Scope.RUN,
         "Run every task, even if the deploy record shows no change since the last deploy.",
         spellings.boolean,
         default=False,
@@ -778,7 +707,6 @@ _RUN = {
     ),
     "rebuild": Variable(
         "str",
-        Scope.RUN,
         "How to rebuild a standby.",
         spellings.keyword,
         default="cheapest",
@@ -791,7 +719,6 @@ _RUN = {
     ),
     "backup_type": Variable(
         "str",
-        Scope.RUN,
         "The type of the backup. The first, and the first after a gap in the archive, is always a full one.",
         backup_readers.backup_type,
         default="incremental",
@@ -804,7 +731,6 @@ _RUN = {
     ),
     "restore_to": Variable(
         "str",
-        Scope.RUN,
         "The [target of a restore](../runbooks/restore.md): a time with its zone, an LSN, or `latest`.",
         spellings.text,
         default="",
@@ -812,7 +738,6 @@ _RUN = {
     ),
     "restore_point": Variable(
         "str",
-        Scope.RUN,
         "The target of a restore, as the name that was given to `pg_create_restore_point()`.",
         spellings.text,
         default="",
@@ -820,7 +745,6 @@ _RUN = {
     ),
     "restore_timeline": Variable(
         "int",
-        Scope.RUN,
         "The timeline to recover along, for a target that an earlier restore has discarded. 0 is the newest.",
         spellings.integer,
         default=0,
@@ -828,7 +752,6 @@ _RUN = {
     ),
     "restart": Variable(
         "str",
-        Scope.RUN,
         "What to restart.",
         spellings.keyword,
         default="pending",
@@ -844,7 +767,6 @@ _RUN = {
     ),
     "fence_test": Variable(
         "str",
-        Scope.RUN,
         "A standby to really power off, as a test of its fence device.",
         readers.node,
         default="",
@@ -852,7 +774,6 @@ _RUN = {
     ),
     "fence_test_unproven": Variable(
         "bool",
-        Scope.RUN,
         "Allow `pgha_fence_test` with a device that cannot report which machine it controls. If it belongs to another "
         "node, that node is powered off.",
         spellings.boolean,
@@ -861,7 +782,6 @@ _RUN = {
     ),
     "verify_max_rate": Variable(
         "int",
-        Scope.RUN,
         "How fast each node reads its data, in kB/s, from 32 to 1048576; 0 for no limit. `k` and `M` are accepted.",
         readers.rate,
         default=51200,
@@ -869,7 +789,6 @@ _RUN = {
     ),
     "recover_from": Variable(
         "list",
-        Scope.RUN,
         "The hosts whose secrets are recovered. By default all.",
         spellings.words,
         default=[],
@@ -877,7 +796,6 @@ _RUN = {
     ),
     "recover_with": Variable(
         "path",
-        Scope.RUN,
         "On a standby cluster: the file that was recovered from the primary site.",
         spellings.text,
         default="",
@@ -885,7 +803,6 @@ _RUN = {
     ),
     "rotate": Variable(
         "list",
-        Scope.RUN,
         "What to replace. By default both.",
         readers.rotated,
         default=["passwords", "certificates"],
@@ -897,7 +814,6 @@ _RUN = {
     ),
     "victim": Variable(
         "str",
-        Scope.RUN,
         "The node whose changes are discarded to resolve a DRBD split brain.",
         readers.node,
         default="",
@@ -906,7 +822,6 @@ _RUN = {
     ),
     "keep_copy": Variable(
         "bool",
-        Scope.RUN,
         "Save a copy of the victim's data before discarding it.",
         spellings.boolean,
         default=True,
@@ -915,7 +830,6 @@ _RUN = {
     ),
     "status_file": Variable(
         "path",
-        Scope.RUN,
         "A file on the controller to which the status is written as JSON.",
         spellings.text,
         default="",
@@ -923,7 +837,6 @@ _RUN = {
     ),
     "status_html": Variable(
         "path",
-        Scope.RUN,
         "A file on the controller to which the status is written as an HTML page.",
         spellings.text,
         default="",
@@ -931,7 +844,6 @@ _RUN = {
     ),
     "maintenance": Variable(
         "str",
-        Scope.RUN,
         "Whether to pause or resume automatic failover. Booleans, `pause` and `resume` are accepted too.",
         readers.switch,
         default="",
@@ -940,7 +852,6 @@ _RUN = {
     ),
     "confirm": Variable(
         "str",
-        Scope.RUN,
         "The name of the cluster, as confirmation. Without it, the playbook asks.",
         spellings.keyword,
         default="",
@@ -948,7 +859,6 @@ _RUN = {
     ),
     "drill_faults": Variable(
         "list",
-        Scope.RUN,
         "The faults of a drill, in order. By default, all that the cluster's fencing or etcd allows.",
         readers.risks,
         default=[],
@@ -966,7 +876,6 @@ _RUN = {
     ),
     "drill_hold": Variable(
         "bool",
-        Scope.RUN,
         "On a standby cluster, leave the test copy writable until the next run.",
         spellings.boolean,
         default=False,
@@ -974,7 +883,6 @@ _RUN = {
     ),
     "source_control_data": Variable(
         "path",
-        Scope.RUN,
         "A file on the controller with the output of `LC_ALL=C pg_controldata` on a foreign source that has stopped.",
         spellings.text,
         default="",
@@ -982,7 +890,6 @@ _RUN = {
     ),
     "drill_client": Variable(
         "str",
-        Scope.RUN,
         "The inventory host that writes during a drill. It must be in `pgha_client_networks`, have psycopg2, and not "
         "be a database node.",
         spellings.text,
@@ -991,7 +898,6 @@ _RUN = {
     ),
     "output_directory": Variable(
         "path",
-        Scope.RUN,
         "The directory on the controller that receives the files.",
         spellings.text,
         default=".",
@@ -999,7 +905,6 @@ _RUN = {
     ),
     "status_query": Variable(
         "str",
-        Scope.RUN,
         "A JMESPath expression that selects a value from the status JSON, for scripts.",
         spellings.text,
         default="",
@@ -1007,7 +912,6 @@ _RUN = {
     ),
     "playbook_options": Variable(
         "str",
-        Scope.RUN,
         "Options to include in every `ansible-playbook` command that a message suggests, such as `--ask-vault-pass`. "
         "Usually set in the inventory.",
         readers.command_line,
@@ -1015,7 +919,10 @@ _RUN = {
     ),
 }
 
-VARIABLES: Mapping[str, Variable] = {**_CLUSTER, **_APPLICATION, **_PROXIES, **_BACKUPS, **_HOST, **_RUN}
+_SCOPES = {Scope.CLUSTER: _CLUSTER | _APPLICATION | _PROXIES | _BACKUPS, Scope.HOST: _HOST, Scope.RUN: _RUN}
+VARIABLES: Mapping[str, Variable] = {
+    name: replace(variable, scope=scope) for scope, table in _SCOPES.items() for name, variable in table.items()
+}
 """By name, without the prefix."""
 
 INVENTORY = frozenset(name for name, variable in VARIABLES.items() if variable.scope is not Scope.RUN)

@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ..common.text.ip import address, comparable, network
-from ..model.inventory import Inventory, Problem, addresses_of, mapping
+from ..model.inventory import Inventory, Problem, addresses_of, among, mapping
 from ..model.replication import SLOT_PREFIX, slot_name
 from ..postgres.config import packages
 from ..stacks.base import Stack
@@ -77,11 +77,9 @@ def _duplicates(servers: Sequence[Mapping[str, Any]], virtual: Any, proxy_vip: A
     named = [
         (f"{server.get('name')}: pgha_addresses.{name}", text)
         for server in servers
-        if isinstance(server.get("addresses"), Mapping)
-        for name, text in server["addresses"].items()
+        for name, text in addresses_of(server).items()
     ]
-    if isinstance(virtual, Mapping):
-        named += [(f"pgha_virtual_addresses.{kind}", text) for kind, text in virtual.items()]
+    named += [(f"pgha_virtual_addresses.{kind}", text) for kind, text in mapping(virtual).items()]
     if proxy_vip:
         named.append(("pgha_proxy_vip", proxy_vip))
     for where, text in named:
@@ -104,19 +102,12 @@ def _names(servers: Sequence[Mapping[str, Any]]) -> Iterator[Problem]:
             yield Problem(second, f"differs from {first} only in case, dots or hyphens; rename one of them")
 
 
-def _choice(values: Mapping[str, Any], name: str) -> Iterator[Problem]:
-    """Check a keyword against the choices in the schema."""
-    allowed = VARIABLES[name].allowed
-    if values[name] not in allowed:
-        yield Problem(f"pgha_{name}", f"{values[name]!r} is unknown; valid values are {', '.join(allowed)}")
-
-
 def _mode(mode: Any, stack: Stack) -> Iterator[Problem]:
     where, rules = "pgha_replication_mode", stack.inventory_rules
     if isinstance(mode, str) and mode in rules.refused_modes:
         yield Problem(where, f"{mode} is refused on the stack {stack.name}: {rules.refused_modes[mode]}")
-    elif mode not in rules.modes:
-        yield Problem(where, f"{mode!r} is unknown; valid values are {', '.join(rules.modes)}")
+    else:
+        yield from among(where, [mode], rules.modes)
 
 
 def _ping_targets(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
@@ -137,14 +128,14 @@ def _cluster_variables(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     cluster = values["cluster_name"]
     if not isinstance(cluster, str) or not re.fullmatch(r"[a-z][a-z0-9-]{0,31}", cluster):
         yield Problem("pgha_cluster_name", f"{cluster!r} is not a valid name; use up to 32 {NAME_RULE}")
-    yield from _choice(values, "stack")
+    yield from among("pgha_stack", [values["stack"]], VARIABLES["stack"].allowed)
     if not isinstance(values["firewall"], bool):
         yield Problem("pgha_firewall", f"{values['firewall']!r} is neither true nor false")
     names, primary = [node.get("name") for node in inventory.nodes], values["primary"]
     if as_in_inventory(primary, names) not in names:
         yield Problem("pgha_primary", f"{primary!r} is not a node in pgha_database ({', '.join(map(str, names))})")
     yield from _mode(values["replication_mode"], stack)
-    yield from _choice(values, "storage")
+    yield from among("pgha_storage", [values["storage"]], VARIABLES["storage"].allowed)
     if values["storage"] == "shared" and not stack.inventory_rules.has_shared_disk(inventory):
         yield Problem("pgha_storage", f"shared is for the stack drbd; on {values['stack']} each node has its own disk")
     if values["patroni"] and not stack.capabilities.lease:

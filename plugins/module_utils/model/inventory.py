@@ -10,7 +10,7 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -19,6 +19,8 @@ Host = Mapping[str, Any]
 
 # Management comes first, because the witness is needed exactly when the public network is cut.
 WITNESS_NETWORKS = ("management", "public", "replication")
+PORTS = range(1024, 65536)
+"""The ports that a variable may choose."""
 
 
 @dataclass(frozen=True)
@@ -70,6 +72,19 @@ class Inventory:
 def mapping(value: Any) -> Mapping[str, Any]:
     """Return a mapping unchanged, and an empty one for a value of the wrong type, which another check reports."""
     return value if isinstance(value, Mapping) else {}
+
+
+def is_number_in(value: Any, allowed: range) -> bool:
+    """Return whether a value is a whole number in a range. A boolean is none."""
+    # A range would be searched element by element for one of Ansible's subclasses of int.
+    return isinstance(value, int) and not isinstance(value, bool) and int(value) in allowed
+
+
+def among(where: str, words: Iterable[Any], allowed: Sequence[str]) -> Iterator[Problem]:
+    """Report each keyword that is not allowed."""
+    for word in words:
+        if word not in allowed:
+            yield Problem(where, f"{word!r} is unknown; valid values are {', '.join(allowed)}")
 
 
 def addresses_of(host: Host) -> Mapping[str, Any]:

@@ -14,8 +14,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...common.text.sizes import size_in_bytes
-from ...model.inventory import Inventory, Problem, mapping
-from ..network.node_service_rules import PORTS, TAKEN
+from ...model.inventory import PORTS, Inventory, Problem, is_number_in, mapping
+from ..network.node_service_rules import TAKEN
 from ..schema import VARIABLES
 from . import calendar_events
 from .readers import AUTO, NEVER
@@ -68,7 +68,7 @@ def _keys(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if backup["verify_directory"] and not _PATH.fullmatch(str(backup["verify_directory"])):
         yield "verify_directory", "must be an absolute path"
     for key, allowed in RANGES.items():
-        if isinstance(backup[key], bool) or not isinstance(backup[key], int) or backup[key] not in allowed:
+        if not is_number_in(backup[key], allowed):
             yield key, f"{backup[key]!r} is not a number from {allowed[0]} to {allowed[-1]}"
     if not isinstance(backup["encrypt"], bool):
         yield "encrypt", "is neither true nor false"

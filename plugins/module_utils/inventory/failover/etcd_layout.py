@@ -12,12 +12,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...etcd.membership import SIZE
-from ...model.inventory import Host, Inventory, Problem, witness_network
+from ...model.inventory import PORTS, Host, Inventory, Problem, is_number_in, witness_network
 from ...stacks.base import Stack
 from ..readers import ETCD_DEFAULTS
 
 WHERE = "pgha_etcd"
-PORTS = range(1024, 65536)
 
 
 def etcd_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
@@ -32,7 +31,7 @@ def etcd_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     for key, port in chosen.items():
         if key not in ETCD_DEFAULTS:
             yield Problem(f"{WHERE}.{key}", f"is unknown; valid keys are {', '.join(ETCD_DEFAULTS)}")
-        elif not isinstance(port, int) or port not in PORTS:
+        elif not is_number_in(port, PORTS):
             yield Problem(f"{WHERE}.{key}", f"{port!r} is not a port from {PORTS[0]} to {PORTS[-1]}")
         elif users := [name for name, number in used.items() if number == port]:
             yield Problem(f"{WHERE}.{key}", f"{port} is used by {users[0]}")

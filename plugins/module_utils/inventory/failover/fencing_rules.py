@@ -17,7 +17,7 @@ from ...common.errors import PghaError
 from ...common.text.ip import address, comparable
 from ...fencing.check import addressed
 from ...fencing.device import IPMI_PASSWORD_BYTES, IPMITOOL_AGENTS, SCSI_AGENT, device_of
-from ...model.inventory import Problem
+from ...model.inventory import Problem, is_number_in
 from ..variables import with_key_defaults
 
 VERIFIED_METHOD = "onoff"
@@ -34,7 +34,7 @@ def _device(server: str, where: str, device: Any) -> Iterator[Problem]:
         yield Problem(where, "options and secrets must be mappings")
         return
     level = device["level"]
-    if isinstance(level, bool) or not isinstance(level, int) or not 1 <= level <= 9:
+    if not is_number_in(level, range(1, 10)):
         yield Problem(where, f"the level {level!r} is not a number from 1 to 9")
         return
     try:
@@ -68,12 +68,16 @@ def devices(server: Mapping[str, Any]) -> Iterator[Problem]:
         yield from _device(str(server.get("name")), where, device)
 
 
+def _well_formed(server: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    listed = server.get("fence_devices")
+    return [device for device in listed if isinstance(device, Mapping)] if isinstance(listed, list) else []
+
+
 def fence_devices(servers: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, Mapping[str, Any], Mapping[str, Any]]]:
     """Return the node name, the device and its options for each well-formed device."""
     for server in servers:
-        listed = server.get("fence_devices")
-        for device in listed if isinstance(listed, list) else ():
-            if isinstance(device, Mapping) and isinstance(device.get("options"), Mapping):
+        for device in _well_formed(server):
+            if isinstance(device.get("options"), Mapping):
                 yield str(server.get("name")), device, device["options"]
 
 
@@ -100,14 +104,9 @@ def shared_devices(servers: Sequence[Mapping[str, Any]]) -> Iterator[Problem]:
             yield Problem(where, f"{what} is the fence device of {plugs[key]}: it cannot power off {server} too{more}")
 
 
-def _reserving(server: Mapping[str, Any]) -> tuple[list[Mapping[str, Any]], list[Mapping[str, Any]]]:
+def _reserving(server: Mapping[str, Any]) -> tuple[list[dict[str, Any]], list[dict[str, Any]]]:
     """Return a node's SCSI reservation devices, and its other fence devices."""
-    listed = server.get("fence_devices")
-    devices: list[Mapping[str, Any]] = [
-        with_key_defaults("fence_devices", one)
-        for one in (listed if isinstance(listed, list) else ())
-        if isinstance(one, Mapping)
-    ]
+    devices = [with_key_defaults("fence_devices", one) for one in _well_formed(server)]
     reserving = [one for one in devices if one.get("agent") == SCSI_AGENT]
     return reserving, [one for one in devices if one not in reserving]
 

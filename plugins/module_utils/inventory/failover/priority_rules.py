@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...common.text import spellings
-from ...model.inventory import Inventory, Problem
+from ...model.inventory import Inventory, Problem, is_number_in
 from ...stacks.base import Stack
 from ..variables import default_of
 
@@ -24,7 +24,7 @@ def priority_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
     for node in inventory.nodes:
         written, where = node.get("failover_priority"), f"{node.get('name')}: {VARIABLE}"
         priorities.append(priority := default if spellings.is_empty(written) else spellings.integer(written))
-        if isinstance(priority, bool) or not isinstance(priority, int) or not 0 <= priority <= HIGHEST:
+        if not is_number_in(priority, range(HIGHEST + 1)):
             yield Problem(where, f"{written!r} is not a whole number from 0 to {HIGHEST}")
         elif priority != default and not stack.inventory_rules.has_priorities:
             yield Problem(where, f"has no effect on the stack {stack.name}; remove it")

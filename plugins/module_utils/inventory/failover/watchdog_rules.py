@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...model.inventory import Inventory, Problem
+from ...model.inventory import Inventory, Problem, is_number_in
 from ...stacks.base import Stack
 from ..schema import VARIABLES
 
@@ -30,7 +30,7 @@ def _values(watchdog: Mapping[str, Any]) -> Iterator[Problem]:
     if not isinstance(module := watchdog["module"], str) or not re.fullmatch(r"(\w[\w-]*)?", module, re.ASCII):
         yield Problem(f"{WHERE}.module", f"{module!r} is not a kernel module such as iTCO_wdt or softdog")
     seconds = watchdog.get("timeout_seconds", TIMEOUTS[0])
-    if not isinstance(seconds, int) or seconds not in TIMEOUTS:
+    if not is_number_in(seconds, TIMEOUTS):
         yield Problem(f"{WHERE}.timeout_seconds", f"{seconds!r} is not a number from {TIMEOUTS[0]} to {TIMEOUTS[-1]}")
 
 

@@ -12,11 +12,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...common.text.ip import network
-from ...model.inventory import Problem
+from ...model.inventory import PORTS, Problem, among
 from ...node.config import EXPORTER_PORTS
 from ..schema import VARIABLES
 
-PORTS = range(1024, 65536)
 TAKEN = {5432: "PostgreSQL", 7788: "DRBD", **dict.fromkeys(EXPORTER_PORTS.values(), "an exporter")}
 
 
@@ -36,5 +35,4 @@ def node_services(values: Mapping[str, Any]) -> Iterator[Problem]:
             yield Problem("pgha_monitors", f"{one!r} is not an IP address or a network such as 10.0.0.0/24")
     if not isinstance(values["monitoring"], bool):
         yield Problem("pgha_monitoring", f"{values['monitoring']!r} is neither true nor false")
-    if values["rejoin"] not in (allowed := VARIABLES["rejoin"].allowed):
-        yield Problem("pgha_rejoin", f"{values['rejoin']!r} is unknown; valid values are {', '.join(allowed)}")
+    yield from among("pgha_rejoin", [values["rejoin"]], VARIABLES["rejoin"].allowed)

@@ -15,7 +15,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ...common.text.sizes import size_in_bytes
-from ...model.inventory import Problem, mapping
+from ...model.inventory import Problem, among, is_number_in, mapping
 from ...postgres.config import locales
 from ...postgres.config.sizing import MIN_MEMORY
 from ...postgres.contents import grants
@@ -55,12 +55,6 @@ def _names(where: str, *names: Any) -> Iterator[Problem]:
             yield Problem(where, f"{_harmless(name)!r} is not a valid name; use {NAME_RULE}")
 
 
-def _among(where: str, words: list[Any], allowed: tuple[str, ...]) -> Iterator[Problem]:
-    for word in words:
-        if word not in allowed:
-            yield Problem(where, f"{word!r} is unknown; valid values are {', '.join(allowed)}")
-
-
 def _dropped(entries: list[dict[str, Any]]) -> list[Any]:
     return [one.get("name") for one in entries if one["state"] == "absent"]
 
@@ -71,7 +65,7 @@ def _common(variable: str, entries: list[dict[str, Any]], own: re.Pattern[str]) 
         where = f"pgha_{variable}[{_harmless(name or number)}]"
         yield from _names(f"{where}.name", name)
         yield from unknown_keys(where, entry, VARIABLES[variable].keys)
-        yield from _among(f"{where}.state", [entry["state"]], STATES)
+        yield from among(f"{where}.state", [entry["state"]], STATES)
         if own.fullmatch(str(name)):
             yield Problem(where, "belongs to PostgreSQL or to the cluster itself; use another name")
         if name in names[:number]:
@@ -96,10 +90,10 @@ def _grant(where: str, grant: Any, dropped_databases: list[Any]) -> Iterator[Pro
     yield from _names(
         where, grant["database"], grant["schema"], *(str(name).removesuffix(".*") for name in grant["objects"] or [""])
     )
-    yield from _among(f"{where}.state", [grant["state"]], STATES)
-    yield from _among(f"{where}.type", [grant["type"]], TYPES)
+    yield from among(f"{where}.state", [grant["state"]], STATES)
+    yield from among(f"{where}.type", [grant["type"]], TYPES)
     if grant["type"] in TYPES:
-        yield from _among(f"{where}.privileges", grant["privileges"], PRIVILEGES[grant["type"]])
+        yield from among(f"{where}.privileges", grant["privileges"], PRIVILEGES[grant["type"]])
     if grant["type"] == "function" and grant["objects"] != ["ALL_IN_SCHEMA"]:
         yield Problem(f"{where}.objects", "single functions are not supported; remove it to grant on all in the schema")
     if grant["database"] in dropped_databases:
@@ -115,15 +109,15 @@ def _public(where: str, entry: Mapping[str, Any]) -> Iterator[Problem]:
 
 def _user(entry: Mapping[str, Any], dropped_databases: list[Any]) -> Iterator[Problem]:
     where = _where("users", entry)
-    yield from _among(f"{where}.keep_unlisted", entry["keep_unlisted"], COMPLETE)
+    yield from among(f"{where}.keep_unlisted", entry["keep_unlisted"], COMPLETE)
     if entry.get("name") == PUBLIC:
         yield from _public(where, entry)
-    yield from _among(f"{where}.attributes", entry["attributes"], ATTRIBUTES)
+    yield from among(f"{where}.attributes", entry["attributes"], ATTRIBUTES)
     yield from _names(f"{where}.member_of", *entry["member_of"])
     for grant in entry["privileges"] if entry["state"] == "present" else ():
         yield from _grant(f"{where}.privileges", grant, dropped_databases)
     limit = entry.get("connection_limit", -1)
-    if isinstance(limit, bool) or not isinstance(limit, int) or not -1 <= limit < 2**31:
+    if not is_number_in(limit, range(-1, 2**31)):
         yield Problem(f"{where}.connection_limit", f"{limit!r} is neither a number of connections nor -1")
     password = entry.get("password", "unchanged")
     if not isinstance(password, str):
@@ -152,6 +146,6 @@ def application_problems(values: Mapping[str, Any]) -> Iterator[Problem]:
         yield from _user(entry, _dropped(databases))
         for group in (name for name in entry["member_of"] if name in _dropped(users) and entry["state"] == "present"):
             yield Problem(f"{_where('users', entry)}.member_of", f"{_harmless(group)} is absent in pgha_users")
-    yield from _among("pgha_sizing", [values["sizing"]], VARIABLES["sizing"].allowed)
+    yield from among("pgha_sizing", [values["sizing"]], VARIABLES["sizing"].allowed)
     if values["memory"] and (size_in_bytes(values["memory"]) or 0) < MIN_MEMORY:
         yield Problem("pgha_memory", f"{values['memory']!r} is not a size of at least 256MB, such as 8GB")

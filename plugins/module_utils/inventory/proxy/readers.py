@@ -8,44 +8,32 @@ Pure. This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from ...common.text import sizes, spellings
-from ..readers import fields
+from ..readers import feature, fields, texts
 
 HAPROXY: Mapping[str, Any] = {"write_port": 5000, "read_port": 5001, "max_lag": "16MB"}
 PGBOUNCER: Mapping[str, Any] = {"port": 6432, "settings": {}}
 PGPOOL: Mapping[str, Any] = {"port": 9999, "settings": {}}
 
 
-def _switched(value: Any, defaults: Mapping[str, Any], **readers: Callable[[Any], Any]) -> Any:
-    """Read a boolean, or a mapping that turns the proxy on; an empty mapping if it is off."""
-    if isinstance(switched := spellings.boolean(value), bool):
-        return dict(defaults) if switched else {}
-    found = fields(value, **readers)
-    return {**defaults, **found} if found and isinstance(found, Mapping) else found
-
-
-def _settings(value: Any) -> Any:
-    return spellings.mapping(value, spellings.text)
-
-
 def _pgbouncer_settings(value: Any) -> Any:
     numbers = dict.fromkeys(("default_pool_size", "max_prepared_statements"), spellings.integer)
-    return fields(_settings(value), pool_mode=spellings.keyword, **numbers)
+    return fields(texts(value), pool_mode=spellings.keyword, **numbers)
 
 
 def haproxy(value: Any) -> Any:
     """Read the settings of HAProxy."""
-    return _switched(value, HAPROXY, write_port=spellings.integer, read_port=spellings.integer, max_lag=sizes.size)
+    return feature(value, HAPROXY, write_port=spellings.integer, read_port=spellings.integer, max_lag=sizes.size)
 
 
 def pgbouncer(value: Any) -> Any:
     """Read the settings of PgBouncer."""
-    return _switched(value, PGBOUNCER, port=spellings.integer, settings=_pgbouncer_settings)
+    return feature(value, PGBOUNCER, port=spellings.integer, settings=_pgbouncer_settings)
 
 
 def pgpool(value: Any) -> Any:
     """Read the settings of Pgpool-II."""
-    return _switched(value, PGPOOL, port=spellings.integer, settings=_settings)
+    return feature(value, PGPOOL, port=spellings.integer, settings=texts)

@@ -14,12 +14,12 @@ from typing import Any
 
 from ...common.text import spellings
 from ...common.text.sizes import size_in_bytes
-from ...model.inventory import Inventory, Problem, mapping
+from ...model.inventory import PORTS, Inventory, Problem, among, is_number_in, mapping
 from ...postgres.config.sizing import CONNECTIONS
 from ...proxy import pgbouncer
 from ...proxy.pgpool import MAX_PASSWORD_BYTES
 from ...stacks.base import Stack
-from ..network.node_service_rules import PORTS, TAKEN
+from ..network.node_service_rules import TAKEN
 from ..network.rules import Subnets, vip_in
 from ..postgresql.application_rules import unknown_keys
 from ..schema import VARIABLES
@@ -56,8 +56,8 @@ def _settings(name: str, settings: Any) -> Iterator[Problem]:
             yield Problem(f"{where}.{key}", "is managed by the cluster; remove it")
         elif not isinstance(value, str | int | float) or not str(value).isprintable():
             yield Problem(f"{where}.{key}", "must be a number, a boolean or one line of text")
-        elif (name, key) == ("pgbouncer", "pool_mode") and value not in pgbouncer.MODES:
-            yield Problem(f"{where}.{key}", f"{value!r} is unknown; valid values are {', '.join(pgbouncer.MODES)}")
+        elif (name, key) == ("pgbouncer", "pool_mode"):
+            yield from among(f"{where}.{key}", [value], pgbouncer.MODES)
 
 
 def _ports(inventory: Inventory, proxies: Mapping[str, Any]) -> Iterator[Problem]:
@@ -73,7 +73,7 @@ def _ports(inventory: Inventory, proxies: Mapping[str, Any]) -> Iterator[Problem
     for name, settings in proxies.items():
         for key in (key for key in VARIABLES[name].keys if key.endswith("port")):
             where, port = f"pgha_{name}.{key}", settings[key]
-            if isinstance(port, bool) or not isinstance(port, int) or port not in PORTS:
+            if not is_number_in(port, PORTS):
                 yield Problem(where, f"{port!r} is not a port from {PORTS[0]} to {PORTS[-1]}")
             elif str(port) in taken:
                 yield Problem(where, f"{port} is already used by {taken[str(port)]}")

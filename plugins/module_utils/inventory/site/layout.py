@@ -14,7 +14,7 @@ from typing import Any
 
 from ...common.text import spellings
 from ...common.text.ip import address, comparable, network
-from ...model.inventory import Inventory, Problem, addresses_of
+from ...model.inventory import Inventory, Problem, addresses_of, is_number_in
 from ...model.site import site_slot
 from ...site.config import CLUSTER, POSTGRESQL, REPOSITORY
 from ...stacks.base import Stack
@@ -50,7 +50,7 @@ def _hosts(where: str, given: Mapping[str, Any], inventory: Inventory) -> Iterat
             yield Problem(f"{where}.hosts", f"{host!r} is not an IP address{names}; a port belongs in the key port")
         elif comparable(host) in own or hosts.count(host) > 1:
             yield Problem(f"{where}.hosts", f"{host} is listed twice, or is a node of this cluster")
-    if not isinstance(port := given.get("port", 1), int) or isinstance(port, bool) or port not in range(1, 65536):
+    if not is_number_in(port := given.get("port", 1), range(1, 65536)):
         yield Problem(f"{where}.port", f"{port!r} is not a port")
     if any(network(one) is None for one in given.get("networks", ())):
         yield Problem(f"{where}.networks", "must be a list of networks such as 10.0.0.0/24")

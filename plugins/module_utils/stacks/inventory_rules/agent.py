@@ -14,11 +14,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import ClassVar
 
 from ...common.timeouts import Profile
-from ...model.inventory import Host, Inventory, Problem, addresses_of, witness_network
+from ...model.inventory import PORTS, Host, Inventory, Problem, addresses_of, witness_network
 from .base import InventoryRules
 
 QNETD_PORT = 5403
-RELAY_PORTS = range(1024, 65536)
 
 
 def _fencing_problems(inventory: Inventory, *, can_use_etcd: bool) -> Iterator[Problem]:
@@ -124,8 +123,8 @@ class VoteRules(AgentRules):
             return
         witness, port = inventory.witnesses[0], inventory.values["relay_port"]
         # Before 2.19, ansible-core turns a templated number into a string.
-        if not str(port).isdecimal() or int(port) not in RELAY_PORTS:
-            yield Problem("pgha_relay_port", f"{port!r} is not a port from {RELAY_PORTS[0]} to {RELAY_PORTS[-1]}")
+        if not str(port).isdecimal() or int(port) not in PORTS:
+            yield Problem("pgha_relay_port", f"{port!r} is not a port from {PORTS[0]} to {PORTS[-1]}")
         elif int(port) == QNETD_PORT:
             yield Problem("pgha_relay_port", f"{port} is reserved for corosync-qnetd; use another port")
         network = witness_network(witness, inventory.nodes)

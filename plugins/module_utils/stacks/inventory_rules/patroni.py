@@ -13,13 +13,12 @@ from typing import Any, ClassVar
 
 from ...common.errors import PghaError
 from ...common.timeouts import DEFAULT, Profile, tolerance_of
-from ...model.inventory import Host, Inventory, Problem
+from ...model.inventory import PORTS, Host, Inventory, Problem, is_number_in
 from ...patroni import settings
 from .base import InventoryRules
 
 WHERE = "pgha_patroni"
 KEYS = (*settings.RANGES, "failsafe_mode", "port", "zookeeper")
-PORTS = range(1024, 65536)
 NO_FENCING = "is not used by the stack patroni, where a primary that loses its lease demotes itself; remove it"
 
 
@@ -44,7 +43,7 @@ def _values(chosen: Mapping[str, Any], inventory: Inventory) -> Iterator[Problem
         yield Problem(f"{WHERE}.{key}", f"is unknown; valid keys are {', '.join(KEYS)}")
     for key, valid in {**settings.RANGES, "port": PORTS}.items():
         value = chosen.get(key, valid[0])
-        if isinstance(value, bool) or not isinstance(value, int) or value not in valid:
+        if not is_number_in(value, valid):
             yield Problem(f"{WHERE}.{key}", f"{value!r} is not a number from {valid[0]} to {valid[-1]}")
     if not isinstance(chosen.get("failsafe_mode", True), bool):
         yield Problem(f"{WHERE}.failsafe_mode", f"{chosen['failsafe_mode']!r} is neither true nor false")
