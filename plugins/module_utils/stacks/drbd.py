@@ -20,7 +20,7 @@ from ..model.manager import Member
 from . import disk_findings, disk_preconditions, pacemaker_cib
 from .advice import PACEMAKER
 from .disk_replication import fence_constraint, with_disk_roles
-from .inventory_rules.drbd import DrbdRules
+from .inventory_rules.corosync import DrbdRules
 from .manager_report import ManagerReportStack, best_report
 from .node_facts import Facts
 from .pacemaker_cib import Cib

@@ -8,7 +8,6 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -83,14 +82,9 @@ def by_pacemaker(observed: pacemaker.Observed | None) -> Cluster | None:
     return of_pacemaker(observed.monitor, attributes, properties)
 
 
-def by_agent(view: Mapping[str, Any]) -> Cluster | None:
-    """Convert pgha-agent's state; None if it is not running."""
-    return of_agent(view) if view["cluster_running"] else None
-
-
 def ask(manager: str, run: Runner) -> Cluster | None:
     """Query the cluster manager, ``pacemaker`` or ``agent``; None if it is not running."""
-    return by_agent(crm_keys(agent.look(run))) if manager == "agent" else by_pacemaker(pacemaker.read_state(run))
+    return of_agent(crm_keys(agent.look(run))) if manager == "agent" else by_pacemaker(pacemaker.read_state(run))
 
 
 def look(run: Runner, devices: list[dict[str, Any]], own: str, cluster: Cluster | None) -> dict[str, Any]:

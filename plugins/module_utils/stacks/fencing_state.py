@@ -97,8 +97,10 @@ def of_pacemaker(
     )
 
 
-def of_agent(view: Mapping[str, Any]) -> Cluster:
-    """Convert the result of the module agent_info."""
+def of_agent(view: Mapping[str, Any]) -> Cluster | None:
+    """Convert the result of the module agent_info; None if pgha-agent is not running."""
+    if not view["cluster_running"]:
+        return None
     servers = frozenset(node["name"] for node in view["nodes"])
     online = frozenset(node["name"] for node in view["nodes"] if node["online"])
     return Cluster(

@@ -19,10 +19,11 @@ from shutil import which
 from typing import Any
 
 from ..common.runner import Runner, output_of
-from ..common.system.systemd import show
+from ..common.system.systemd import ACTIVE, properties_of, show
 from ..fencing import watchdog
 from ..migrations.resource_agent import last_synchronous_standby
 from ..model.codes import Code
+from ..model.service import Role
 from ..node import config
 from ..node.monitoring.backup_watch import local_state
 from ..node.state import inspection, snapshot
@@ -34,7 +35,8 @@ from ..storage.drbd import state as drbd
 from ..storage.shared_disk.gateway import SharedDisk
 from ..upgrade.places import JOURNAL
 from . import drift, fence_probe, managers
-from .systemd_service import PROPERTIES, service_of
+
+UNIT_PROPERTIES = ("LoadState", "ActiveState", "User", "Group")
 
 
 def addresses(runner: Runner) -> list[str]:
@@ -59,9 +61,27 @@ def unheard(runner: Runner, port: int, own: list[str]) -> list[str]:
     return [address for address in own if not {address, "*", "::" if ":" in address else "0.0.0.0"} & set(ends)]
 
 
+def service_of(unit: str, shown: str, *, mounted: bool) -> dict[str, Any]:
+    """Return the facts of a unit that replaces PostgreSQL. It is the primary if it runs with its file system mounted.
+
+    :param shown: the output of ``systemctl show``.
+    :param mounted: whether something is mounted on its directory.
+    """
+    properties = properties_of(unit, shown, UNIT_PROPERTIES)
+    running = properties["ActiveState"] in ACTIVE
+    if properties["LoadState"] != "loaded":
+        role = "none"
+    elif running:
+        role = "primary" if mounted else Role.UNMANAGED.value
+    else:
+        role = "stopped"
+    owner = {"user": properties["User"], "group": properties["Group"]}
+    return {"unit": unit, "role": role, "running": running, "state": properties["ActiveState"], **owner}
+
+
 def unit(given: dict[str, Any], runner: Runner) -> dict[str, Any]:
     """Return the facts of a systemd unit and its mount point."""
-    shown = show(runner, f"{given['unit']}.service", PROPERTIES)
+    shown = show(runner, f"{given['unit']}.service", UNIT_PROPERTIES)
     return service_of(given["unit"], shown, mounted=os.path.ismount(given["directory"]))
 
 

@@ -17,14 +17,14 @@ from ..pacemaker import state as pacemaker
 from ..patroni import report as patroni
 from . import etcd, fence_probe
 from .crm_keys import crm_keys
-from .fencing_state import Cluster
+from .fencing_state import Cluster, of_agent
 
 
 def look(kind: str, name: str, runner: Runner) -> tuple[dict[str, Any], Cluster | None, pacemaker.Observed | None]:
     """Return the report of the cluster manager, its view for the fence checks, and Pacemaker's full state."""
     if kind == "agent":
         report = crm_keys(agent.look(runner, name))
-        return report, fence_probe.by_agent(report), None
+        return report, of_agent(report), None
     if kind == "patroni":
         found = patroni.look(name)
         store = {"zookeeper": found.zookeeper, **({"etcd": {"members": found.etcd}} if found.etcd else {})}

@@ -20,7 +20,7 @@ from ..model.service import Role
 from ..ocf.core.attributes import CURRENT, PRIORITY
 from . import pacemaker_cib
 from .advice import PACEMAKER
-from .inventory_rules.pacemaker import PacemakerRules
+from .inventory_rules.corosync import PacemakerRules
 from .manager_report import ManagerReportStack
 from .node_facts import Facts
 

@@ -11,9 +11,11 @@ from ansible_collections.pgha.cluster.plugins.module_utils.inventory.variables i
 from ansible_collections.pgha.cluster.plugins.module_utils.model.inventory import Inventory
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.inventory_rules.agent import AgentRules
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.inventory_rules.base import InventoryRules
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.inventory_rules.corosync import CorosyncRules
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.inventory_rules.drbd import DrbdRules
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.inventory_rules.pacemaker import PacemakerRules
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.inventory_rules.corosync import (
+    CorosyncRules,
+    DrbdRules,
+    PacemakerRules,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.registry import STACKS
 
 each_stack = pytest.mark.parametrize("stack", STACKS.values(), ids=list(STACKS))

@@ -16,7 +16,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.operations.reload imp
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.rolling_restart import Scope, restart_order
 from ansible_collections.pgha.cluster.plugins.module_utils.operations.switchover import choose
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.disk_replication import with_disk_roles
-from ansible_collections.pgha.cluster.plugins.module_utils.stacks.systemd_service import service_of
+from ansible_collections.pgha.cluster.plugins.module_utils.stacks.gather import service_of
 from ansible_collections.pgha.cluster.plugins.module_utils.storage.shared_disk.model import DiskView, FileSystem
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, discover, status
 from ansible_collections.pgha.cluster.tests.support.servers.drbd import MEMBER
