@@ -28,15 +28,11 @@ def deliver(hook: str, target: str, event: Data, sendmail: str = SENDMAIL) -> No
     :param hook: ``command``, ``webhook`` or ``mail``.
     """
     if hook == "command":
-        _command(target, event)
+        _run(shlex.split(target), json.dumps(event) + "\n", COMMAND_SECONDS)
     elif hook == "webhook":
         _post(target, event)
     else:
         _run([sendmail, "-t", "-i"], mail_of(target, event), MAIL_SECONDS)
-
-
-def _command(command: str, event: Data) -> None:
-    _run(shlex.split(command), json.dumps(event) + "\n", COMMAND_SECONDS)
 
 
 def _run(argv: list[str], text: str, seconds: float) -> None:

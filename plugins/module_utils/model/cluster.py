@@ -222,6 +222,11 @@ class ClusterState:
         """The systemd units that the cluster runs in place of PostgreSQL."""
         return sorted({node.service.unit for node in self.nodes if node.service.unit})
 
+    @property
+    def restart_pending(self) -> dict[str, list[str]]:
+        """What takes effect at the next restart, for each node that needs one."""
+        return {node.name: list(node.settings.restart_pending) for node in self.nodes if node.settings.restart_pending}
+
     def node(self, name: str) -> NodeState | None:
         """Return the node of that name."""
         return next((node for node in self.nodes if node.name == name), None)

@@ -11,12 +11,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from ..common.text.sizes import rounded_size
 from ..model.backups import BackupState, age
 from ..model.cluster import ClusterState
 from ..model.codes import Code
 from ..model.findings import Finding
 from . import vitals
-from .units import size
 
 
 def state_of(cluster: ClusterState) -> BackupState | None:
@@ -65,7 +65,7 @@ def lines(cluster: ClusterState) -> list[str]:
         return []
     latest = "none" if state.backup_age is None else f"{state.label}, {age(state.backup_age)} old"
     verified = "never" if state.verified_age is None else f"{age(state.verified_age)} ago"
-    return [f"backup: {latest}; verified: {verified}; archive lag: {size(state.lag_bytes)}"]
+    return [f"backup: {latest}; verified: {verified}; archive lag: {rounded_size(state.lag_bytes)}"]
 
 
 def as_json(cluster: ClusterState) -> dict[str, object] | None:

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ..common.text.sizes import rounded_size
 from ..model.cluster import ClusterState
 from ..model.codes import Code
 from ..model.findings import Finding
 from ..model.vitals import is_nearly_full
-from .units import size
 
 FREE_SPACE = 'docs/runbooks/status.md, "A disk is full", lists what can be deleted'
 
@@ -40,9 +40,10 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     for node in cluster.nodes:
         for usage in node.data.file_systems:
             if is_nearly_full(usage.total_bytes, usage.free_bytes):
+                free, total = rounded_size(usage.free_bytes), rounded_size(usage.total_bytes)
                 yield Finding(
                     Code.DISK_NEARLY_FULL,
-                    f"the file system of {usage.directory} on {node.name} is nearly full: {size(usage.free_bytes)} of "
-                    f"{size(usage.total_bytes)} are left, and PostgreSQL stops when it runs out of space",
+                    f"the file system of {usage.directory} on {node.name} is nearly full: {free} of {total} are left, "
+                    "and PostgreSQL stops when it runs out of space",
                     FREE_SPACE,
                 )

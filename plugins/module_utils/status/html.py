@@ -22,11 +22,7 @@ def as_html(status: Status, when: str) -> str:
     :param when: the time of the status, for display.
     """
     cluster = status.cluster
-    pending = [
-        f"{one.name}: {', '.join(one.settings.restart_pending)}"
-        for one in cluster.nodes
-        if one.settings.restart_pending
-    ]
+    pending = [f"{name}: {', '.join(settings)}" for name, settings in cluster.restart_pending.items()]
     return page(
         f"Status of {cluster.config.name}",
         tag("p", f"As of {when}. This page does not update itself.", class_="soft"),

@@ -73,9 +73,7 @@ def as_json(status: Status) -> dict[str, object]:
         "backup": backups.as_json(cluster),
         "standby_cluster": site.as_json(cluster),
         "failures": list(cluster.manager.failures),
-        "restart_pending": {
-            node.name: list(node.settings.restart_pending) for node in cluster.nodes if node.settings.restart_pending
-        },
+        "restart_pending": cluster.restart_pending,
         "problems": problems(status.findings),
         "next": actions(status.findings),
         "warnings": warnings(status.findings),

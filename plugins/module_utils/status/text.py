@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ..common.text.sizes import rounded_size
 from ..common.verdict import Value
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
@@ -18,7 +19,6 @@ from ..model.replication import Replica
 from . import backups, site
 from .fencing import check_of
 from .report import Health, Status
-from .units import size
 from .vips import vips_of
 
 COLUMNS = ("node", "membership", "role", "timeline", "LSN", "lag", "sync state", "fencing")
@@ -64,7 +64,7 @@ def row(cluster: ClusterState, node: NodeState) -> tuple[str, ...]:
         node.role.value,
         str(node.data.timeline or "-"),
         node.data.lsn or "-",
-        "-" if replica.lag_bytes is None else f"{size(behind)}, {replica.lag_seconds or 0:.1f} s",
+        "-" if replica.lag_bytes is None else f"{rounded_size(behind)}, {replica.lag_seconds or 0:.1f} s",
         replica.sync_state or "-",
         "lease" if cluster.capabilities.lease else "verified" if fencing is Value.SAFE else fencing.value,
     )
@@ -112,7 +112,7 @@ def _commands(status: Status) -> Iterator[str]:
         yield play("fence_check")
     if status.health is Health.OK:
         yield play("switchover")
-    if any(node.settings.restart_pending for node in cluster.nodes):
+    if cluster.restart_pending:
         yield play("rolling_restart")
     elif status.health is Health.OK and not cluster.units:
         yield (
@@ -133,8 +133,7 @@ def lines(status: Status) -> list[str]:
     out += _section("Problems", problems(status.findings))
     out += _section("What to do", actions(status.findings))
     out += _section("Warnings", warnings(status.findings))
-    for node in cluster.nodes:
-        if pending := node.settings.restart_pending:
-            out += ["", f"Pending restart on {node.name}: {', '.join(pending)}"]
+    for name, pending in cluster.restart_pending.items():
+        out += ["", f"Pending restart on {name}: {', '.join(pending)}"]
     out += _section("Failed resource actions", cluster.manager.failures)
     return [*out, "", "Commands", *(f"  {command}" for command in _commands(status))]

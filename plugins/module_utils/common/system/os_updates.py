@@ -13,7 +13,7 @@ import re
 from pathlib import Path
 
 from ..errors import PghaError
-from ..runner import Runner
+from ..runner import Runner, output_of
 
 PACKAGE_DATABASE = Path("/var/lib/dpkg/status")
 _INSTALL = re.compile(r"^Inst (\S+) (?:\[(\S+)\] )?\((\S+)", re.MULTILINE)
@@ -37,10 +37,7 @@ def pending(simulated: str) -> list[str]:
 def upgradable(runner: Runner) -> list[str]:
     """Return the packages that an upgrade without removals would install."""
     argv = ["apt-get", "--simulate", "--with-new-pkgs", "upgrade"]
-    done = runner(argv, timeout=300)
-    if done.rc != 0:
-        raise PghaError("apt cannot compute the updates.", ran=argv, said=done.stderr)
-    return pending(done.stdout)
+    return pending(output_of(argv, "apt cannot compute the updates.", timeout=300, runner=runner))
 
 
 def started_at(proc: Path = Path("/proc")) -> float:

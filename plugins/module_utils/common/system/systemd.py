@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import ParseError, PghaError
-from ..runner import Runner
+from ..runner import Runner, output_of
 from ..wait import listens, wait_until
 
 ACTIVE = ("active", "reloading", "refreshing")
@@ -88,12 +88,8 @@ class Unit:
 def show(run: Runner, unit: str, names: Iterable[str]) -> str:
     """Return the output of ``systemctl show`` for some properties of a unit."""
     argv = ["systemctl", "show", f"--property={','.join(names)}", unit]
-    done = run(argv, timeout=SHOW_SECONDS)
-    if done.rc != 0:
-        raise PghaError(
-            f"Could not query the systemd unit {unit.removesuffix('.service')}.", ran=argv, said=done.stderr
-        )
-    return done.stdout
+    failure = f"Could not query the systemd unit {unit.removesuffix('.service')}."
+    return output_of(argv, failure, timeout=SHOW_SECONDS, runner=run)
 
 
 def read_unit(run: Runner, unit: str) -> Unit:
@@ -158,9 +154,7 @@ def apply_steps(runner: Runner, name: str, steps: list[str]) -> None:
     hint = f"check `journalctl -u {name} -n 50`, then run this again"
     for step in steps:
         argv = ["systemctl", step, *([] if step == "daemon-reload" else [name])]
-        done = runner(argv, timeout=START_SECONDS)
-        if done.rc != 0:
-            raise PghaError(f"systemctl {step} failed for {name}.", ran=argv, said=done.stderr, next_step=hint)
+        output_of(argv, f"systemctl {step} failed for {name}.", timeout=START_SECONDS, runner=runner, next_step=hint)
     if {"start", "restart", "reload"} & set(steps) and not read_unit(runner, name).active:
         raise PghaError(f"{name} exited immediately after it was started.", next_step=hint)
 

@@ -17,10 +17,10 @@ import threading
 import time
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Protocol
 
 from ..errors import PghaError
-from ..runner import Runner
+from ..runner import Runner, output_of
 
 IP_SECONDS = 5.0
 ANNOUNCEMENT_PAUSES = (0.0, 0.2, 0.8, 1.0, 1.0)
@@ -155,8 +155,4 @@ class InterfaceVips:
         threading.Thread(target=announce, args=(ip, interface), name="announce", daemon=True).start()
 
     def _ip(self, *arguments: str) -> str:
-        argv = ["ip", *arguments]
-        done: Any = self._runner(argv, timeout=IP_SECONDS)
-        if done.rc != 0:
-            raise PghaError("A VIP could not be changed.", ran=argv, said=done.stderr)
-        return str(done.stdout)
+        return output_of(["ip", *arguments], "A VIP could not be changed.", timeout=IP_SECONDS, runner=self._runner)

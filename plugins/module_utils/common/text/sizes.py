@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sizes as people type them. The programs on the nodes use this too, so it imports nothing from Ansible.
+"""Sizes as people type and read them. The programs on the nodes use this too, so it imports nothing from Ansible.
 
 This module util is private to the collection.
 """
@@ -28,3 +28,13 @@ def size(value: Any) -> Any:
         return value
     power = max(one for one in range(5) if number % 1024**one == 0) if number else 0
     return f"{number // 1024**power}{('B', 'kB', 'MB', 'GB', 'TB')[power]}"
+
+
+def rounded_size(count: int) -> str:
+    """Format a number of bytes for the operator."""
+    amount = float(count)
+    for unit in ("B", "kB", "MB", "GB"):
+        if abs(amount) < 1024 or unit == "GB":
+            break
+        amount /= 1024
+    return f"{amount:.0f} {unit}"

@@ -9,8 +9,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from ansible_collections.pgha.cluster.plugins.module_utils.common.text.sizes import rounded_size
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
-from ansible_collections.pgha.cluster.plugins.module_utils.status.units import size
 from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, status
 from hypothesis import given
 from hypothesis import strategies as st
@@ -225,11 +225,9 @@ def test_a_stopped_cluster_manager_is_named() -> None:
     assert mentions(status([primary("n1"), alone], EXPECTED), "Pacemaker is not running on n2")
 
 
-@pytest.mark.parametrize(
-    ("count", "text"), [(None, "-"), (0, "0 B"), (2048, "2 kB"), (5 << 20, "5 MB"), (1 << 41, "2048 GB")]
-)
-def test_sizes(count: int | None, text: str) -> None:
-    assert size(count) == text
+@pytest.mark.parametrize(("count", "text"), [(0, "0 B"), (2048, "2 kB"), (5 << 20, "5 MB"), (1 << 41, "2048 GB")])
+def test_sizes(count: int, text: str) -> None:
+    assert rounded_size(count) == text
 
 
 situations = st.lists(
