@@ -129,11 +129,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
 
 
 ARGUMENTS: dict[str, Any] = {
-    "which": {
-        "type": "str",
-        "choices": ["pending", "updates", "all", "corosync", "os_updates", "reboot"],
-        "default": "pending",
-    },
+    "which": {"type": "str", "choices": [scope.value for scope in Scope], "default": "pending"},
     "hosts": {"type": "dict", "default": {}},
     "proxies": {"type": "list", "elements": "str", "default": []},
     "target": {"type": "str", "default": ""},

@@ -36,13 +36,12 @@ from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
-from ..module_utils.model.config import ClusterConfig
 from ..module_utils.stacks.registry import read_discovered
 
 
 def decide(params: dict[str, Any]) -> dict[str, Any]:
     """Return the result for validated parameters."""
-    cluster = read_discovered(params["servers"], ClusterConfig())
+    cluster = read_discovered(params["servers"])
     missing = [node.name for node in cluster.nodes if not node.reached]
     if missing or cluster.primary is None:
         reason = f"Unreachable: {', '.join(missing)}." if missing else "There is not exactly one primary."

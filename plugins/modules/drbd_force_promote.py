@@ -54,9 +54,7 @@ barred_for:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.pacemaker.cib import read
@@ -103,16 +101,15 @@ def work(params: dict[str, Any], drbd: Drbd, pacemaker: Pacemaker, check_mode: b
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "resource": {"type": "str", "default": "pgha"},
-            "clone": {"type": "str", "required": True},
-            "node": {"type": "str", "required": True},
-        },
-        supports_check_mode=True,
+    arguments = {
+        "resource": {"type": "str", "default": "pgha"},
+        "clone": {"type": "str", "required": True},
+        "node": {"type": "str", "required": True},
+    }
+    run_module(
+        arguments,
+        lambda module: work(module.params, Drbd(run, module.params["resource"]), Pacemaker(run), module.check_mode),
     )
-    drbd = Drbd(run, module.params["resource"])
-    finish(module, lambda: work(module.params, drbd, Pacemaker(run), module.check_mode))
 
 
 if __name__ == "__main__":

@@ -99,9 +99,7 @@ copied_bytes:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.runner import run
 from ..module_utils.storage.drbd.change import STATES, ResourceState, reached, steps
 from ..module_utils.storage.drbd.disk import Disk
@@ -154,17 +152,15 @@ def work(params: dict[str, Any], gateway: Gateway, disk: Disk | None, check_mode
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "resource": {"type": "str", "default": "pgha"},
-            "state": {"type": "str", "required": True, "choices": list(STATES)},
-            "keep_copy": {"type": "path", "default": ""},
-            "wait": {"type": "int", "default": 240},
-        },
-        supports_check_mode=True,
+    arguments = {
+        "resource": {"type": "str", "default": "pgha"},
+        "state": {"type": "str", "required": True, "choices": list(STATES)},
+        "keep_copy": {"type": "path", "default": ""},
+        "wait": {"type": "int", "default": 240},
+    }
+    run_module(
+        arguments, lambda module: work(module.params, Gateway(run, module.params["resource"]), None, module.check_mode)
     )
-    gateway = Gateway(run, module.params["resource"])
-    finish(module, lambda: work(module.params, gateway, None, module.check_mode))
 
 
 if __name__ == "__main__":

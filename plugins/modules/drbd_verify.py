@@ -74,9 +74,7 @@ resource:
 
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import run
 from ..module_utils.storage.drbd.gateway import Gateway
@@ -120,15 +118,10 @@ def work(params: dict[str, Any], gateway: Gateway, check_mode: bool) -> dict[str
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "resource": {"type": "str", "default": "pgha"},
-            "wait": {"type": "int", "default": 86400},
-        },
-        supports_check_mode=True,
+    arguments = {"resource": {"type": "str", "default": "pgha"}, "wait": {"type": "int", "default": 86400}}
+    run_module(
+        arguments, lambda module: work(module.params, Gateway(run, module.params["resource"]), module.check_mode)
     )
-    gateway = Gateway(run, module.params["resource"])
-    finish(module, lambda: work(module.params, gateway, module.check_mode))
 
 
 if __name__ == "__main__":

@@ -51,9 +51,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.runner import Runner, output_of, run
 from ..module_utils.common.system.systemd import show
@@ -147,19 +145,17 @@ def work(fault: str, node: config.NodeConfig, runner: Runner, published: Path = 
     return {"changed": True}
 
 
+def _inject(fault: str, addresses: list[str]) -> dict[str, Any]:
+    return isolate(addresses, config.load(), run) if fault == "isolate" else work(fault, config.load(), run)
+
+
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "fault": {"type": "str", "choices": ["kill", "hang", "stall", "isolate"], "required": True},
-            "addresses": {"type": "list", "elements": "str", "default": []},
-        }
-    )
-    fault, addresses = module.params["fault"], module.params["addresses"]
-    finish(
-        module,
-        lambda: isolate(addresses, config.load(), run) if fault == "isolate" else work(fault, config.load(), run),
-    )
+    arguments = {
+        "fault": {"type": "str", "choices": ["kill", "hang", "stall", "isolate"], "required": True},
+        "addresses": {"type": "list", "elements": "str", "default": []},
+    }
+    run_module(arguments, lambda module: _inject(**module.params), supports_check_mode=False)
 
 
 if __name__ == "__main__":

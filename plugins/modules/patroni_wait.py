@@ -48,9 +48,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.wait import poll_until
 from ..module_utils.patroni.gateway import Gateway
@@ -99,19 +97,16 @@ def work(gateway: Gateway, store: Store, until: str, timeout: float) -> dict[str
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "until": {"type": "str", "choices": ["primary", "standby", "leader", "configured"], "required": True},
-            "timeout": {"type": "float", "default": 300},
-        },
-        supports_check_mode=True,
-    )
+    arguments = {
+        "until": {"type": "str", "choices": ["primary", "standby", "leader", "configured"], "required": True},
+        "timeout": {"type": "float", "default": 300},
+    }
 
-    def wait() -> dict[str, Any]:
+    def wait(params: dict[str, Any]) -> dict[str, Any]:
         gateway = Gateway.load()
-        return work(gateway, Store(gateway), module.params["until"], module.params["timeout"])
+        return work(gateway, Store(gateway), params["until"], params["timeout"])
 
-    finish(module, wait)
+    run_module(arguments, lambda module: wait(module.params))
 
 
 if __name__ == "__main__":

@@ -57,9 +57,7 @@ def work(module: AnsibleModule) -> dict[str, Any]:
             f"This version of resource-agents is not supported: {'; '.join(found)}.",
             next_step="install another version of the package resource-agents, or a newer release of pgha.cluster",
         )
-    for problem in found:
-        module.warn(problem)
-    return {"changed": False, "missing": found}
+    return {"changed": False, "missing": found, "warnings": found}
 
 
 def main() -> None:

@@ -141,7 +141,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.common.boundary import finish
+from ..module_utils.common.boundary import run_module
 from ..module_utils.common.deploy.certificates import KeyPair
 from ..module_utils.common.deploy.placement import account_commands, change_of
 from ..module_utils.common.deploy.releases import install_code
@@ -286,18 +286,15 @@ def main() -> None:
         "warning": {"type": "str"},
         "only_if": only_if,
     }
-    module = AnsibleModule(
-        argument_spec={
-            "account": {"type": "dict", "options": account},
-            "programs": {"type": "dict"},
-            # No secret, but too long for the output.
-            "sources": {"type": "str", "no_log": True},
-            "files": {"type": "list", "elements": "dict", "default": [], "options": file},
-            "services": {"type": "list", "elements": "dict", "default": [], "options": service},
-        },
-        supports_check_mode=True,
-    )
-    finish(module, Placement(module).work)
+    arguments = {
+        "account": {"type": "dict", "options": account},
+        "programs": {"type": "dict"},
+        # No secret, but too long for the output.
+        "sources": {"type": "str", "no_log": True},
+        "files": {"type": "list", "elements": "dict", "default": [], "options": file},
+        "services": {"type": "list", "elements": "dict", "default": [], "options": service},
+    }
+    run_module(arguments, lambda module: Placement(module).work())
 
 
 if __name__ == "__main__":
