@@ -5,18 +5,15 @@
 
 from __future__ import annotations
 
-import functools
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.common.errors import PghaError
 from ..module_utils.common.text.endpoint import endpoint
 from ..module_utils.corosync.render import sections
 from ..module_utils.postgres import session
 from ..module_utils.postgres.config import conf_file, hba_file
 from ..module_utils.postgres.config.sizing import CONNECTIONS, cluster_settings
+from ..plugin_utils.filter_errors import filter_errors
 
 
 def hba_entries(written: Any) -> dict[str, list[str]]:
@@ -26,17 +23,6 @@ def hba_entries(written: Any) -> dict[str, list[str]]:
         "local": [str(entry) for entry in found if entry.type == "local"],
         "host": [str(entry) for entry in found if entry.type != "local"],
     }
-
-
-def _as_filter(serialise: Callable[..., Any]) -> Callable[..., Any]:
-    @functools.wraps(serialise)
-    def run(*arguments: Any, **options: Any) -> Any:
-        try:
-            return serialise(*arguments, **options)
-        except PghaError as error:
-            raise AnsibleFilterError(error.message) from None
-
-    return run
 
 
 def session_options(version: str | int, superuser: bool = True, password: bool = False) -> str:
@@ -63,13 +49,14 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
+        as_filter = filter_errors()
         return {
-            "corosync_sections": _as_filter(sections),
+            "corosync_sections": as_filter(sections),
             "endpoint": endpoint,
-            "hba_entries": _as_filter(hba_entries),
-            "hba_name": _as_filter(hba_file.token),
-            "pgpass": _as_filter(conf_file.render_pgpass),
-            "postgresql_conf": _as_filter(conf_file.render_settings),
+            "hba_entries": as_filter(hba_entries),
+            "hba_name": as_filter(hba_file.token),
+            "pgpass": as_filter(conf_file.render_pgpass),
+            "postgresql_conf": as_filter(conf_file.render_settings),
             "session_options": session_options,
             "sized_settings": sized_settings,
         }

@@ -46,21 +46,6 @@ def cluster_topology(
         )
 
 
-def discovered(hostvars: Any, database: list[str], stack: str) -> list[dict[str, Any]]:
-    """Return the discovered state of each node, for the ``cluster_*`` modules."""
-    return discovered_of(hostvars, database, stack)
-
-
-def observed(hostvars: Any, database: list[str], stack: str) -> list[dict[str, Any]]:
-    """Return the state that each node reported for the status."""
-    return observed_of(hostvars, database, stack)
-
-
-def node_ids(hostvars: Any, database: list[str], stack: str) -> dict[str, int]:
-    """Return the existing Corosync node IDs."""
-    return known_ids(hostvars, database, stack)
-
-
 def disks(hostvars: Any, names: list[str], variable: str) -> list[dict[str, Any]]:
     """Return each node's result of the module drbd_device, in the form that drbd_check takes."""
     return [{"name": name, "device": (hostvars[name].get(variable) or {}).get("server") or {}} for name in names]
@@ -123,9 +108,9 @@ class FilterModule:
         return {
             "servers": servers,
             "topology": cluster_topology,
-            "discovered": discovered,
-            "observed": observed,
-            "node_ids": node_ids,
+            "discovered": discovered_of,
+            "observed": observed_of,
+            "node_ids": known_ids,
             "disks": disks,
             "since": since,
             "_probed": probed,

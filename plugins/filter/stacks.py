@@ -52,12 +52,6 @@ def vrrp_instances(
         return plan.instances(name, servers, addresses, virtual, int(first))
 
 
-def interface_of(facts: Mapping[str, Any], address: str) -> str:
-    """Return the interface of a host that has an address."""
-    with filter_errors():
-        return plan.interface_of(facts, address)
-
-
 class FilterModule:
     """The filters of this file."""
 
@@ -70,5 +64,5 @@ class FilterModule:
             "safety_constraints": safety_constraints,
             "export_primitives": primitives,
             "vrrp_instances": vrrp_instances,
-            "interface_of": interface_of,
+            "interface_of": filter_errors()(plan.interface_of),
         }
