@@ -11,8 +11,6 @@ import hashlib
 import hmac
 import json
 import os
-import re
-from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -23,10 +21,10 @@ from ansible.release import __version__
 
 from ..module_utils.inventory.schema import INVENTORY, PREFIX
 from ..module_utils.inventory.variables import canonical
+from ..plugin_utils.variable_references import CONTAINERS, references
 
 HERE = Path(__file__).resolve().parents[2]
-WORD = re.compile(r"[A-Za-z_]\w*")
-MAGIC = frozenset({"ansible_facts", "environment", "groups", "hostvars", "omit", "pgha_config", "vars"})
+MAGIC = CONTAINERS | {"environment", "omit", "pgha_config"}
 """Variables that contain all others, or that change with every run."""
 PARTS = ("playbooks", "plugins", "roles")
 DERIVED = ("pgha_topology", "pgha_secrets")
@@ -64,16 +62,6 @@ def names() -> list[str]:
     return sorted(found)
 
 
-def written(given: Any, variables: Mapping[str, Any]) -> dict[str, str]:
-    """Return an untemplated value, with all variables that it refers to directly or indirectly."""
-    found, pending = {"": str(given)}, [str(given)]
-    while pending:
-        for name in set(WORD.findall(pending.pop())) & (variables.keys() - found.keys() - MAGIC):
-            found[name] = str(variables[name])
-            pending.append(found[name])
-    return found
-
-
 def _json(value: Any) -> bytes:
     return json.dumps(value, sort_keys=True, default=str).encode()
 
@@ -102,4 +90,4 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         try:
             return json.loads(json.dumps(self._templar.template(given)))
         except (AnsibleError, TypeError):
-            return written(given, variables)
+            return references(given, variables, MAGIC)

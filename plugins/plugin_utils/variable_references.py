@@ -25,6 +25,8 @@ ROLES = Path(__file__).resolve().parents[2] / "roles"
 GROUPS = ("pgha_database", "pgha_vote", "pgha_proxy", "pgha_backup")
 DERIVATION = re.compile(r"(?m)^(?: *(?=\w+: (?:>-\n)?.*\bpgha_(?:config|secrets|timeouts|topology)\b))?(?!pgha_)(\w+):")
 """A variable of a whole play, or a role's argument that comes from the resolved configuration."""
+WORD = re.compile(r"[A-Za-z_]\w*")
+CONTAINERS = frozenset({"ansible_facts", "groups", "hostvars", "vars"})
 MISSING = re.compile(r"'([\w.-]+)' is undefined|has no attribute '([\w.-]+)'")
 
 
@@ -62,21 +64,26 @@ def _comes_later(missing: str, template: str) -> bool:
     return own or missing.startswith("ansible_") or "ansible_facts" in template or _is_role_variable(missing)
 
 
+def references(given: Any, variables: Mapping[str, Any], skipped: frozenset[str]) -> dict[str, str]:
+    """Return an untemplated value, with all variables that it refers to directly or indirectly."""
+    found, pending = {"": str(given)}, [str(given)]
+    while pending:
+        for name in set(WORD.findall(pending.pop())) & (variables.keys() - found.keys() - skipped):
+            found[name] = str(variables[name])
+            pending.append(found[name])
+    return found
+
+
 def _with_references(template: str, variables: Mapping[str, Any]) -> str:
     """Return a template followed by the text of every variable that it refers to, directly or not."""
-    texts, seen = [template], {"ansible_facts", "hostvars", "groups", "vars"}
-    for text in texts:
-        names = set(re.findall(r"[A-Za-z_]\w*", text)) & variables.keys() - seen
-        seen |= names
-        texts += [str(variables[name]) for name in names]
-    return "\n".join(texts)
+    return "\n".join(references(template, variables, CONTAINERS).values())
 
 
 def is_late(value: Any, variables: Mapping[str, Any]) -> bool:
     """Return whether a value may change once facts are gathered and roles are loaded, even if it has a default."""
     templates = [leaf for _where, leaf in written.leaves("", value) if isinstance(leaf, str) and "{" in leaf]
     text = _with_references("\n".join(templates), variables)
-    names = set(re.findall(r"[A-Za-z_]\w*", text))
+    names = set(WORD.findall(text))
     return bool(names & {"ansible_facts", "pgha_config"}) or any(
         _comes_later(name, "") for name in names - variables.keys()
     )

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.action import deploy_record
+from ansible_collections.pgha.cluster.plugins.plugin_utils.variable_references import references
 from ansible_collections.pgha.cluster.tests.support.local.rendering import evaluate, show
 
 CASES: list[tuple[dict[str, Any], bool]] = [
@@ -42,10 +43,10 @@ def test_an_untemplated_value_includes_the_variables_it_refers_to() -> None:
         "hostvars": 1,
         "other": 2,
     }
-    before = deploy_record.written(result["rule"], result)
+    before = references(result["rule"], result, deploy_record.MAGIC)
     assert set(before) == {"", "mine", "hers"}
-    assert deploy_record.written(result["rule"], {**result, "other": 3, "hostvars": 2}) == before
-    assert deploy_record.written(result["rule"], {**result, "hers": "10.0.0.2"}) != before
+    assert references(result["rule"], {**result, "other": 3, "hostvars": 2}, deploy_record.MAGIC) == before
+    assert references(result["rule"], {**result, "hers": "10.0.0.2"}, deploy_record.MAGIC) != before
 
 
 def test_a_changed_collection_changes_the_inputs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
