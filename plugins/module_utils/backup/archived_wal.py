@@ -15,10 +15,7 @@ from pathlib import Path
 from ..postgres.model import Lsn
 from ..postgres.rebuild.plan import Source
 from ..postgres.wal.wal_files import segment_on
-from .pgbackrest import Archive, PgBackRest, PgBackRestError
-
-NOT_ARCHIVED = 1
-"""The exit status of archive-get for a file that the repository does not have."""
+from .pgbackrest import Archive, PgBackRest
 
 
 @dataclass(frozen=True)
@@ -49,10 +46,4 @@ class ArchivedWal:
 
     def fetch(self, name: str, path: Path) -> bool:
         """Copy a segment; return False if it is not archived."""
-        try:
-            self.tool.must("archive-get", "--no-archive-async", name, str(path))
-        except PgBackRestError as failed:
-            if failed.code != NOT_ARCHIVED:
-                raise
-            return False
-        return True
+        return self.tool.fetch(name, path, "--no-archive-async")

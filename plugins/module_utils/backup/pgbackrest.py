@@ -34,6 +34,8 @@ LOCKED = 50
 """The exit status of a command that did not get its lock, and so has done nothing. pgBackRest does not wait for one."""
 LOCK_SECONDS = 45.0
 """The archiver takes its lock for each batch of WAL. That of a dead node ends on the repository host after 30 s."""
+NOT_ARCHIVED = 1
+"""The exit status of archive-get for a file that the repository does not have."""
 NODE_ANNOTATION = "pgha-damaged-node"
 _WARNING = re.compile(r"(?m)^[-\d:. ]*(?:P\d+ +)?WARN: (.*)$")
 _PERCENT = re.compile(r" (\d+)(?:\.\d+)?%\)")
@@ -148,6 +150,16 @@ class PgBackRest:
             )
         if process.returncode != 0:
             raise _failure(argv, process.returncode, "\n".join(said))
+
+    def fetch(self, name: str, path: Path, option: str) -> bool:
+        """Copy a WAL segment; return False if it is not archived."""
+        try:
+            self.must("archive-get", option, name, str(path))
+        except PgBackRestError as failed:
+            if failed.code != NOT_ARCHIVED:
+                raise
+            return False
+        return True
 
     def catalog(self, version: int | None = None) -> Catalog:
         """Return the backups of a major version; by default of the current one."""

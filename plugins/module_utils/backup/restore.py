@@ -40,7 +40,7 @@ from .scratch import NotReachedError, Scratch
 from .staging import move_wal, refuse_obstacles, staged, wal_directory_of
 from .target import LATEST, UNTOUCHED, Target, shown
 
-STOPPING, SWAPPED, STARTED = "stopping", "swapped", "started"
+STOPPING, SWAPPED = "stopping", "swapped"
 ARCHIVE_SECONDS = 120.0
 _LAST_COMMIT = re.compile("last completed transaction was at log time (.*)")
 

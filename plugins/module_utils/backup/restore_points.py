@@ -16,7 +16,7 @@ from pathlib import Path
 from ..postgres.model import History, Lsn
 from ..postgres.wal.wal_files import segment_on
 from .catalog import BackupSet
-from .pgbackrest import PgBackRest, PgBackRestError, Progress
+from .pgbackrest import PgBackRest, Progress
 
 PAGE_BYTES, HEADER_BYTES, LONG_HEADER_BYTES = 8192, 24, 40
 _RECORD = re.compile(rb"(?s)\x70\x00\x00\x00.{4}\xff\x48.{8}([^\x00]{0,63})\x00")
@@ -53,11 +53,7 @@ def between(
             name = segment_on(history, Lsn(position), size)
             progress(f"searching for the restore point: {name}")
             copy.unlink(missing_ok=True)
-            try:
-                tool.must("archive-get", f"--pg1-path={data}", name, str(copy))
-            except PgBackRestError as error:
-                if error.code != 1:
-                    raise
+            if not tool.fetch(name, copy, f"--pg1-path={data}"):
                 return
             found, before = in_segment(copy.read_bytes(), before)
             yield from (point for offset, point in found if position + offset > first.stop.value)

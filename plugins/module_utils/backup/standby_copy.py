@@ -53,7 +53,6 @@ def from_repository(config: BackupConfig, origin: Mapping[str, str], log: TextIO
     backup = planned.backups[0]
     if planned.system_identifier != origin["system_identifier"]:
         raise PghaError("The backups in the repository are not of the primary's database.")
-
     if backup.damaged:
         raise PghaError(f"{backup.label} has pages with bad checksums.", next_step="use pgha_rebuild=clone")
 

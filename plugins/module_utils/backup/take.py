@@ -58,10 +58,8 @@ def _record_node(config: BackupConfig, tool: PgBackRest, backups: Sequence[Backu
 
 def _backup(config: BackupConfig, tool: PgBackRest, kind: str, progress: Progress) -> str:
     began = time.monotonic()
-    words, source = (
-        ["backup", f"--type={TYPES[kind]}", "--no-expire-auto"],
-        "a standby" if config.standbys else "the primary",
-    )
+    words = ["backup", f"--type={TYPES[kind]}", "--no-expire-auto"]
+    source = "a standby" if config.standbys else "the primary"
     try:
         tool.copy([*words, *["--backup-standby"] * config.standbys], f"{kind} backup", progress)
     except PgBackRestError as error:

@@ -9,7 +9,6 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import contextlib
-import os
 import shutil
 from collections.abc import Iterable
 from pathlib import Path
@@ -48,16 +47,11 @@ def mounts_of(directories: Iterable[Path]) -> dict[Path, Path]:
 
 def file_systems(data_directory: Path) -> list[dict[str, Any]]:
     """Return each file system that holds data, WAL or a tablespace, once. Missing directories are skipped."""
-    found: dict[int, dict[str, Any]] = {}
-    for path in data_places(data_directory):
-        # An empty data directory has no pg_wal yet. PostgreSQL itself reports a tablespace whose disk is missing.
+    found = []
+    # An empty data directory has no pg_wal yet. PostgreSQL itself reports a tablespace whose disk is missing.
+    for path in mounts_of(data_places(data_directory)).values():
         with contextlib.suppress(OSError):
-            device, usage = path.stat().st_dev, os.statvfs(path)
-            one = {
-                "directory": str(path.resolve()),
-                "bytes": usage.f_blocks * usage.f_frsize,
-                # Blocks reserved for root do not count.
-                "free_bytes": usage.f_bavail * usage.f_frsize,
-            }
-            found.setdefault(device, one)
-    return list(found.values())
+            # Blocks reserved for root do not count as free.
+            usage = shutil.disk_usage(path)
+            found.append({"directory": str(path.resolve()), "bytes": usage.total, "free_bytes": usage.free})
+    return found

@@ -143,6 +143,7 @@ def stopped(control: Control | None, version: int | None, *, exists: bool) -> di
         "lag_bytes": None,
         "lag_seconds": None,
         "age_seconds": time.time() - control.checkpoint_time if control else None,
+        # Only the primary knows this: see its list of replicas.
         "sync_state": None,
         "streaming": False,
         "upstream": None,
@@ -187,20 +188,13 @@ def running(control: Control | None, results: list[list[dict[str, Any]]]) -> dic
         "lag_bytes": row["replay_lag_bytes"] if standby else None,
         "lag_seconds": row["lag_seconds"] if standby else None,
         "age_seconds": row["age_seconds"],
-        # Only the primary knows this: see its list of replicas.
-        "sync_state": None,
         "streaming": row["receiver"] == "streaming",
         "upstream": row["upstream"],
         "synchronous_standby_names": settings.get("synchronous_standby_names"),
         "settings": settings,
         "replicas": replicas,
         "slots": slots,
-        "longest_transaction_seconds": pending["longest_transaction_seconds"],
-        "backups": pending["backups"],
-        "restart_pending": list(pending["restart_pending"]),
-        "restart_lowers": list(pending["restart_lowers"]),
-        "reload_pending": pending["reload_pending"],
-        "archive_waits": pending["archive_waits"],
+        **pending,
         # After a long clone the standby accepts connections well before it has replayed the WAL written since.
         "problem": REPLAYS if standby and row["replays"] and row["receiver"] != "streaming" else "",
     }

@@ -10,15 +10,13 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Mapping
-from dataclasses import dataclass, field
-from functools import total_ordering
+from dataclasses import dataclass
 from typing import Any
 
 from ..common.errors import ParseError
 
 
-@total_ordering
-@dataclass(frozen=True)
+@dataclass(frozen=True, order=True)
 class Lsn:
     """A position in the WAL, as a byte offset."""
 
@@ -34,9 +32,6 @@ class Lsn:
             return cls((int(high, 16) << 32) + int(low, 16))
         except ValueError:
             raise ParseError(f"{text!r} is not an LSN", where="an LSN such as 16/B374D848") from None
-
-    def __lt__(self, other: Lsn) -> bool:
-        return self.value < other.value
 
     def segment_start(self, segment_bytes: int) -> Lsn:
         """Return the start of the WAL segment that contains this position."""
@@ -156,7 +151,7 @@ class History:
     """A timeline and the switch points of its ancestors, oldest first."""
 
     timeline: int
-    switches: tuple[TimelineSwitch, ...] = field(default=())
+    switches: tuple[TimelineSwitch, ...] = ()
 
     def switch_point(self, timeline: int) -> Position | None:
         """Return where an ancestor timeline ended; None if the timeline is not an ancestor."""

@@ -26,7 +26,6 @@ from ..postgres.local.processes import Processes
 from ..postgres.model import State
 from ..postgres.rebuild import standby
 from ..postgres.rebuild.rewind import RewindRefusedError
-from ..postgres.shutdown import text_of
 from ..runtime.progress import ProgressFile
 from ..runtime.site_state import Phase, SiteState
 from . import compatibility, divergence, received, text_indexes, traits, writable_copy
@@ -153,8 +152,8 @@ def _wait_until_it_follows(config: SiteConfig, server: Standby) -> None:
 
 def _replaying(data: Path) -> str:
     """Return the title of the startup process, which shows its progress before connections are accepted."""
-    titles = (text_of(Path(f"/proc/{pid}/cmdline")) for pid in Processes(data).all())
-    return next((title for title in titles if "startup recovering" in title), "")
+    processes = Processes(data)
+    return next((title for title in map(processes.title, processes.all()) if "startup recovering" in title), "")
 
 
 def _end_drill(config: SiteConfig, host: str, *, force: bool) -> tuple[str, bool]:

@@ -21,7 +21,7 @@ from ..common.runner import output_of, run
 from ..common.wait import wait_until
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
-from ..postgres.gateway import CHECKPOINT_SECONDS, checkpoint
+from ..postgres.gateway import CHECKPOINT_SECONDS
 from ..postgres.model import Control, State
 from ..postgres.rebuild.clone import links
 from ..postgres.shutdown import Shutdown
@@ -148,11 +148,6 @@ def stop(places: Places, standbys: list[str]) -> None:
         return not shutdown.runs()
 
     wait_until(stopped, time.monotonic() + CHECKPOINT_SECONDS, "PostgreSQL has shut down", 0.02)
-
-
-def flush(places: Places) -> None:
-    """Write the dirty buffers while the clients still work. On a standby this is a restartpoint."""
-    checkpoint(places.login)
 
 
 def stop_primary(old: Places, standbys: list[str]) -> str:

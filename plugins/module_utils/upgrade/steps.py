@@ -21,7 +21,7 @@ from ..common.errors import PghaError
 from ..common.files import write_atomically
 from ..common.runner import output_of
 from ..common.system.users import OWNER, as_owner
-from ..postgres import pgdata
+from ..postgres import gateway, pgdata
 from ..postgres.config import start_guard
 from . import catalogs, link, standby, switch
 from .places import JOURNAL, Places, Upgrade
@@ -84,7 +84,8 @@ class Node:
         if self.role == STANDBY:
             as_owner(link.undo, self.upgrade)
         if self.role != PASSIVE:
-            as_owner(link.flush, self.upgrade.old)
+            # The shutdown then has little to write. On a standby this is a restartpoint.
+            as_owner(gateway.checkpoint, self.upgrade.old.login)
 
     def link(self) -> dict[str, Any]:
         """Stop and upgrade the primary; return its last ``checkpoint``, and ``warnings``."""

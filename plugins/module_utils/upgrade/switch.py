@@ -29,13 +29,10 @@ def repoint_file(upgrade: Upgrade, path: Path) -> None:
 
 def copy_configuration(upgrade: Upgrade) -> None:
     """Give the new version the configuration of the old one, with the operator's own files."""
-    shutil.copytree(upgrade.old.config, upgrade.new.config, symlinks=True, dirs_exist_ok=True, ignore=_drafts)
+    drafts = shutil.ignore_patterns(".*")
+    shutil.copytree(upgrade.old.config, upgrade.new.config, symlinks=True, dirs_exist_ok=True, ignore=drafts)
     for path in upgrade.new.config.rglob("*.conf"):
         repoint_file(upgrade, path)
-
-
-def _drafts(_directory: str, names: list[str]) -> list[str]:
-    return [name for name in names if name.startswith(".")]
 
 
 def _old_wal(upgrade: Upgrade, directory: Path) -> Path:

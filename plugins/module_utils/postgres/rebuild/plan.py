@@ -18,7 +18,7 @@ import enum
 from dataclasses import dataclass, replace
 
 from ...common.errors import PghaError
-from ..model import Backup, Control, History, Lsn, Position, State
+from ..model import HALF_REWOUND, Backup, Control, History, Lsn, Position, State
 
 # States of a primary that did not shut down cleanly.
 CRASHED_PRIMARY = frozenset({State.PRIMARY, State.CRASH_RECOVERY, State.STARTING, State.STOPPING})
@@ -192,10 +192,10 @@ def _refuse_clone(target: Target, source: Source, reason: str, replace_foreign: 
 
 def _refuse_low_space(target: Target, source: Source) -> None:
     # With tablespaces the size is spread over several disks, so only ENOSPC during the copy is reliable.
-    known = source.size_bytes is not None and target.free_bytes is not None and not source.tablespaces
-    if known and source.size_bytes and target.free_bytes is not None and target.free_bytes < source.size_bytes:
+    needed, free = source.size_bytes, target.free_bytes
+    if needed and free is not None and free < needed and not source.tablespaces:
         raise PghaError(
-            f"Not enough disk space for the clone: it needs {source.size_bytes} bytes, {target.free_bytes} are free.",
+            f"Not enough disk space for the clone: it needs {needed} bytes, {free} are free.",
             expected="space for a second copy, because the old data directory is kept during the clone",
             next_step="remove the *.pgha-old-<time> directories that earlier clones left next to the data directory, "
             "or move the old data directory to another disk",
@@ -208,7 +208,7 @@ def _assess_data(target: Target, source: Source) -> CloneStep:
     if control is None or position is None:
         return CloneStep(Decision.CLONE, "the control data cannot be read")
     if target.half_rewound:
-        return CloneStep(Decision.CLONE, "pg_rewind was interrupted, so the data directory is inconsistent")
+        return CloneStep(Decision.CLONE, HALF_REWOUND)
     if target.history is not None and not source.history.shares_history(target.history):
         return CloneStep(
             Decision.CLONE, f"the history of its timeline {target.history.timeline} differs from the primary's"
