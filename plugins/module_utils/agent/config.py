@@ -19,6 +19,7 @@ from typing import Any
 
 from ..common.agent_timing import STANDARD_KEYS, STORED_KEYS, stored_timing
 from ..common.errors import PghaError
+from ..common.settings_file import known_fields
 from ..common.timeouts import DEFAULT, Explicit, derive, tolerance_of
 from ..etcd.gateway import Gateway
 from .core.model import Timing
@@ -111,7 +112,7 @@ class Config:
         return self.stack == "keepalived"
 
 
-class _InvalidError(Exception):
+class _InvalidError(PghaError):
     """One value is invalid. The text completes a sentence that starts with the key."""
 
 
@@ -126,6 +127,7 @@ def _of(kind: type, what: str) -> Callable[[Any], Any]:
 
 
 _text, _boolean, _integer = _of(str, "a string"), _of(bool, "true or false"), _of(int, "an integer")
+_list, _mapping = _of(list, "a list"), _of(Mapping, "a mapping")
 
 
 def _number(value: Any) -> int:
@@ -160,12 +162,7 @@ def _endpoint(value: Any) -> Endpoint:
 
 
 def _each(read: Callable[[Any], Any]) -> Callable[[Any], tuple[Any, ...]]:
-    def read_all(value: Any) -> tuple[Any, ...]:
-        if not isinstance(value, list):
-            raise _InvalidError("must be a list")
-        return tuple(read(item) for item in value)
-
-    return read_all
+    return lambda value: tuple(read(item) for item in _list(value))
 
 
 def _secret(value: Any) -> str:
@@ -189,9 +186,7 @@ def _address(value: Any) -> Address:
 
 
 def _hooks(value: Any) -> Hooks:
-    if not isinstance(value, Mapping):
-        raise _InvalidError("must be a mapping")
-    return Hooks(**{key.name: _text(value[key.name]) for key in fields(Hooks) if key.name in value})
+    return Hooks(**{name: _text(target) for name, target in known_fields(Hooks, _mapping(value)).items()})
 
 
 def _etcd(value: Any) -> Gateway:
@@ -204,24 +199,12 @@ def _etcd(value: Any) -> Gateway:
 
 
 def _timing(value: Any) -> dict[str, float]:
-    if not isinstance(value, Mapping):
-        raise _InvalidError("must be a mapping")
-    for name, seconds in value.items():
+    for name, seconds in _mapping(value).items():
         if name not in STORED_KEYS and name not in STANDARD_KEYS:
             raise _InvalidError(f"has the unknown key {name!r}; the keys are " + ", ".join(sorted(STORED_KEYS)))
         if isinstance(seconds, bool) or not isinstance(seconds, int | float) or seconds <= 0:
             raise _InvalidError(f"needs a number of seconds above 0 for {name!r}")
-    try:
-        return stored_timing({name: float(seconds) for name, seconds in value.items()})
-    except PghaError as error:
-        raise _InvalidError(error.message) from error
-
-
-def _tolerance(value: Any) -> float:
-    try:
-        return tolerance_of(value)
-    except PghaError as error:
-        raise _InvalidError(error.message) from error
+    return stored_timing({name: float(seconds) for name, seconds in value.items()})
 
 
 def _maybe(read: Callable[[Any], Any]) -> Callable[[Any], Any]:
@@ -244,7 +227,7 @@ _READ: dict[str, Callable[[Any], Any]] = {
     "etcd": _maybe(_etcd),
     "cluster": _text,
     "lag_limit_bytes": _number,
-    "tolerance": _tolerance,
+    "tolerance": tolerance_of,
     "timing": _timing,
 }
 _REQUIRED = tuple(one.name for one in fields(Config) if one.default is MISSING and one.default_factory is MISSING)
@@ -259,13 +242,12 @@ def config_of(data: Any, where: str = PATH) -> Config:
         if name in data:
             try:
                 values[name] = read(data[name])
-            except _InvalidError as error:
+            except PghaError as error:
                 errors.append(f"{name} {error}")
     if not errors:
         explicit = Explicit(agent=values.pop("timing", {}))
         derived = derive(values.pop("tolerance", DEFAULT), explicit)
-        timing = Timing.from_stored(derived.agent)
-        config = Config(**values, timing=timing)
+        config = Config(**values, timing=Timing.from_stored(derived.agent))
         if not config.uses_vrrp:
             # A witness host lets only one side of a partition continue, so there is no fence race.
             config = replace(config, timing=replace(config.timing, fence_delay=0.0))

@@ -107,7 +107,7 @@ def kill(config: Mapping[str, Any]) -> None:
 def terminate_blockers(config: Mapping[str, Any]) -> None:
     """Terminate the queries that block a promotion. The agent's own role may not terminate a superuser's."""
     connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER}
-    with contextlib.closing(Session(**connection, application_name="pgha-agent-hand")) as session:
+    with Session(**connection, application_name="pgha-agent-hand") as session:
         session.ask(TERMINATE_BLOCKERS)
 
 
@@ -122,7 +122,7 @@ def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
     It gets its own unit because it may run archive_command, which must not see the agent's private /tmp.
     """
     connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
-    with contextlib.closing(Session(**connection, application_name="pgha-agent-hand")) as session:
+    with Session(**connection, application_name="pgha-agent-hand") as session:
         spared, first = senders(session, str(config["peer"]))
     if not spared:
         return

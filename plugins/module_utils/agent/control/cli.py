@@ -11,16 +11,12 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import argparse
+import functools
 import json
 import os
 import sys
 
 from . import client
-
-# Importing typing would take a third of a short command's run time. mypy treats this name as true.
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 DENIED, NO_RESPONSE = 3, 4
 """Exit codes besides 1 (refused) and 2 (usage error or timeout). ``check`` uses the Nagios plugin codes."""
@@ -117,19 +113,12 @@ def _run(options: argparse.Namespace) -> int:
     return 0
 
 
-def _status(options: argparse.Namespace) -> int:
-    from .text import status_text  # noqa: PLC0415
+def _show(options: argparse.Namespace) -> int:
+    from .text import status_text, why_text  # noqa: PLC0415
 
-    status = client.ask(options.run_directory, "status")
-    _print(json.dumps(status, indent=2) if options.json else status_text(status))
-    return 0
-
-
-def _why(options: argparse.Namespace) -> int:
-    from .text import why_text  # noqa: PLC0415
-
-    answer = client.ask(options.run_directory, "events")
-    _print(json.dumps(answer, indent=2) if options.json else why_text(answer))
+    request, text_of = ("status", status_text) if options.verb == "status" else ("events", why_text)
+    answer = client.ask(options.run_directory, request)
+    _print(json.dumps(answer, indent=2) if options.json else text_of(answer))
     return 0
 
 
@@ -167,10 +156,8 @@ def _check(options: argparse.Namespace) -> int:
 def _track(options: argparse.Namespace) -> int:
     from .operation import OperationTracker  # noqa: PLC0415
 
-    def ask(verb: str, **more: object) -> dict[str, Any]:
-        return client.ask(options.run_directory, verb, **more)
-
-    tracker = OperationTracker(ask, (lambda _line: None) if options.json else (_print))
+    ask = functools.partial(client.ask, options.run_directory)
+    tracker = OperationTracker(ask, (lambda _line: None) if options.json else _print)
     more = {"seen_off": True} if getattr(options, "peer_is_off", False) else {}
     status = tracker.track(options.verb, options.timeout, **more)
     if options.json:
@@ -188,9 +175,9 @@ def _simple_request(options: argparse.Namespace) -> int:
 
 _VERBS = {
     "run": _run,
-    "status": _status,
+    "status": _show,
     "check": _check,
-    "why": _why,
+    "why": _show,
     "switchover": _track,
     "failover": _track,
 }

@@ -44,22 +44,18 @@ def check(
     }
     subjects = [name for name in SUBJECTS if name not in ("all", "write")] if subject == "all" else [subject]
     found = [checks[name]() for name in subjects]
-    worst = next(level for level in WORST_FIRST if level in {level for level, _text in found})
+    worst = min((level for level, _text in found), key=WORST_FIRST.index)
     # A pager shows one line, so list only the findings of the worst level.
     text = "; ".join(text for level, text in found if level == worst)
-    return worst, f"PGHA {subject} {LEVEL_NAMES[worst]} - {text} | {perfdata(status, limits)}"
+    values = perfdata(status["lag_bytes"], limits, redundant=status["redundant"], primary=status["write"])
+    silence = f"silence={status['peer_state']['silent_for']:.3f}s;;;0;"
+    return worst, f"PGHA {subject} {LEVEL_NAMES[worst]} - {text} | {values} {silence}"
 
 
-def perfdata(status: dict[str, Any], limits: tuple[int, int]) -> str:
-    """Return the performance data. An unknown value is U, by the plugin conventions."""
-    lag = status["lag_bytes"]
-    values = [
-        f"lag={'U' if lag is None else f'{lag}B'};{limits[0]};{limits[1]};0;",
-        f"redundant={int(status['redundant'])};;;0;1",
-        f"primary={int(status['write'])};;;0;1",
-        f"silence={status['peer_state']['silent_for']:.3f}s;;;0;",
-    ]
-    return " ".join(values)
+def perfdata(lag: int | None, limits: tuple[int, int], *, redundant: bool, primary: bool) -> str:
+    """Return the performance data that ``pgha check`` has too. An unknown value is U, by the plugin conventions."""
+    behind = "U" if lag is None else f"{lag}B"
+    return f"lag={behind};{limits[0]};{limits[1]};0; redundant={int(redundant)};;;0;1 primary={int(primary)};;;0;1"
 
 
 def _agent(status: dict[str, Any]) -> Finding:

@@ -18,11 +18,9 @@ from pathlib import Path
 from ...common.errors import PghaError
 from ...common.runner import Runner
 from ...postgres.local.ping import Answer, ping_tcp
-from ..config import Config
+from ..config import Config, Endpoint
 from ..core.model import Witness
 from .sessions import HELPER
-
-Endpoint = tuple[str, int]
 
 TCP_PING_SECONDS = 0.5
 RELAY_SECONDS = 1.5

@@ -13,7 +13,7 @@ import ipaddress
 import socket
 from collections.abc import Sequence
 
-Endpoint = tuple[str, int]
+from ..config import Endpoint
 
 DATAGRAM_BYTES = 4096
 MAX_BATCH = 32

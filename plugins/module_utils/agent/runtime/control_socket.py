@@ -58,8 +58,7 @@ class ControlSocket:
         self._read_verbs, self._write_verbs = read_verbs, write_verbs
         self.path = run_directory / NAME
         # Remove the socket of a killed agent. systemd runs only one at a time.
-        with contextlib.suppress(FileNotFoundError):
-            self.path.unlink()
+        self.path.unlink(missing_ok=True)
         self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
         before = os.umask(0o777 & ~MODE)
         try:
@@ -153,5 +152,4 @@ class ControlSocket:
         for opened in list(self._clients):
             self.drop(opened)
         self.listener.close()
-        with contextlib.suppress(FileNotFoundError):
-            self.path.unlink()
+        self.path.unlink(missing_ok=True)

@@ -16,7 +16,6 @@ import re
 import time
 from collections import deque
 from collections.abc import Callable
-from dataclasses import dataclass, field
 from typing import Any
 
 from ...runtime.journal import INFO, WARNING
@@ -37,31 +36,6 @@ ALERT_ACTIONS = {
     Action.PROMOTE,
 }
 """Actions that raise an alert."""
-
-
-@dataclass(frozen=True)
-class Event:
-    """One logged event.
-
-    :ivar number: a sequence number; a reader requests the events after the last one it has.
-    :ivar time: Unix time, for display.
-    :ivar at: monotonic time, for durations.
-    :ivar kind: a stable keyword.
-    :ivar alert: the event is passed to the alert hooks.
-    """
-
-    number: int
-    time: float
-    at: float
-    kind: str
-    text: str
-    alert: bool = False
-    more: dict[str, Any] = field(default_factory=dict)
-
-    def as_data(self) -> dict[str, Any]:
-        """Return plain data."""
-        head = {"number": self.number, "time": round(self.time, 3), "at": round(self.at, 4), "kind": self.kind}
-        return head | {"text": self.text, "alert": self.alert} | self.more
 
 
 def format_line(kind: str, text: str, more: dict[str, Any]) -> str:
@@ -90,6 +64,7 @@ class EventLog:
 
     :param write: writes a line to the journal.
     :param alert: passes an event to the hooks without blocking.
+    :ivar number: the sequence number of the last event; a reader requests the events after the last one it has.
     """
 
     def __init__(
@@ -101,19 +76,24 @@ class EventLog:
         wall: Callable[[], float] = time.time,
     ) -> None:
         self._write, self._alert, self._clock, self._wall = write, alert, clock, wall
-        self._kept: deque[Event] = deque(maxlen=MAX_EVENTS)
+        self._kept: deque[dict[str, Any]] = deque(maxlen=MAX_EVENTS)
         self._last: tuple[Action, str, Proof | None] | None = None
         self.number = 0
         self.decided_at = clock()
 
     def log(self, kind: str, text: str, *, level: int = INFO, alert: bool = False, **more: Any) -> None:
-        """Log an event."""
+        """Log an event. Its key ``time`` is Unix time, for display; ``at`` is monotonic time, for durations.
+
+        :param kind: a stable keyword.
+        :param alert: the event is passed to the alert hooks.
+        """
         self.number += 1
-        event = Event(self.number, self._wall(), self._clock(), kind, text, alert, more)
+        stamp = {"number": self.number, "time": round(self._wall(), 3), "at": round(self._clock(), 4)}
+        event = {**stamp, "kind": kind, "text": text, "alert": alert, **more}
         self._kept.append(event)
         self._write(level, format_line(kind, text, more))
         if alert:
-            self._alert(event.as_data())
+            self._alert(event)
 
     def decided(self, decision: Decision, observation: Observation | None) -> None:
         """Log a decision if it differs from the previous one."""
@@ -135,7 +115,7 @@ class EventLog:
 
     def since(self, number: int = 0) -> list[dict[str, Any]]:
         """Return the kept events that come after this sequence number."""
-        return [event.as_data() for event in self._kept if event.number > number]
+        return [event for event in self._kept if event["number"] > number]
 
 
 def _peer_lost(observation: Observation) -> bool:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import Any, Protocol
 
 from ...common.errors import PghaError
@@ -24,13 +25,11 @@ from ..core.model import Action, FenceStatus, Role
 from ..core.state import holds_write_vip
 from ..peer.transport import Transport
 from . import report
+from .control_socket import Answer, Verb
 from .events import EventLog
 
 REQUEST_SECONDS = 60.0
 COMMANDS = {"init": "init_primary", "join": "join", "leave": "leave"}
-
-Answer = dict[str, Any]
-Verb = Callable[[dict[str, Any]], Answer]
 
 
 class FactSource(Protocol):
@@ -85,7 +84,7 @@ class Handlers:
             ),
             "forget": self._forget,
             "cancel": lambda _request: self._clear_request("it was cancelled"),
-            **{verb: self._command(name) for verb, name in COMMANDS.items()},
+            **{verb: partial(self._command, name) for verb, name in COMMANDS.items()},
         }
 
     @property
@@ -220,17 +219,15 @@ class Handlers:
         before = self._engine.record
         self._engine.forget(stop=request.get("stop") is True)
         text = f"the operator discarded the role {before.role.value} in term {before.term}"
-        self._event_log.log("commanded", text, alert=True, command="forget")
+        return self._commanded("forget", text, alert=True)
+
+    def _command(self, name: str, _request: dict[str, Any]) -> Answer:
+        if name != "leave":
+            site_state.refuse_start()
+        self._engine.command(name, self._clock())
+        return self._commanded(name, f"executed the command {name}")
+
+    def _commanded(self, name: str, text: str, *, alert: bool = False) -> Answer:
+        self._event_log.log("commanded", text, alert=alert, command=name)
         self.changed += 1
         return {"role": self._engine.record.role.value, "reign": self._engine.record.term}
-
-    def _command(self, name: str) -> Verb:
-        def execute(_request: dict[str, Any]) -> Answer:
-            if name != "leave":
-                site_state.refuse_start()
-            self._engine.command(name, self._clock())
-            self._event_log.log("commanded", f"executed the command {name}", command=name)
-            self.changed += 1
-            return {"role": self._engine.record.role.value, "reign": self._engine.record.term}
-
-        return execute

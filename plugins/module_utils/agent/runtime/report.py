@@ -93,13 +93,11 @@ def of_etcd(facts: dict[str, Any], o: Observation) -> dict[str, Any]:
 
 def of_peer(peer_state: PeerState | None, o: Observation, silent_for: float) -> dict[str, Any]:
     """Return the peer's last heartbeat and its age."""
-    message = (
-        non_default_fields(peer_state) | {"role": peer_state.role.value, "postgres": peer_state.postgres.value}
-        if peer_state
-        else {}
-    )
-    fresh = peer_state is not None and silent_for <= o.timing.message_max_age
-    return {"fresh": fresh, "silent_for": round(silent_for, 3), "heard": message if peer_state else None}
+    heard = None
+    if peer_state is not None:
+        heard = non_default_fields(peer_state) | {"role": peer_state.role.value, "postgres": peer_state.postgres.value}
+    fresh = heard is not None and silent_for <= o.timing.message_max_age
+    return {"fresh": fresh, "silent_for": round(silent_for, 3), "heard": heard}
 
 
 def of_decision(decision: Decision, seconds: float) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...agent.control.nagios import CRITICAL, LEVEL_NAMES, OK, UNKNOWN, WARNING
+from ...agent.control.nagios import CRITICAL, LEVEL_NAMES, OK, UNKNOWN, WARNING, perfdata
 from ...model.codes import Severity
 from ..rejoin import plan
 from ..state.snapshot import PRIMARY, STOPPED, Snapshot
@@ -68,10 +68,6 @@ def check(state: Snapshot | None, warning: int, critical: int, *, streaming: boo
     site = state.vitals.site_view
     well = f"follows {site.source}" if site.phase.unmanaged else "the cluster is redundant"
     text = text or f"{state.name} is {state.role or 'passive'}, and {well}"
-    values = [
-        f"lag={'U' if lag is None else f'{lag}B'};{warning};{critical};0;",
-        f"redundant={int(state.redundant)};;;0;1",
-        f"primary={int(state.role == 'primary')};;;0;1",
-    ]
+    values = perfdata(lag, (warning, critical), redundant=state.redundant, primary=state.role == PRIMARY)
     # A bar would start the performance data.
-    return worst, f"PGHA {LEVEL_NAMES[worst]} - {text.replace('|', '/')} | {' '.join(values)}"
+    return worst, f"PGHA {LEVEL_NAMES[worst]} - {text.replace('|', '/')} | {values}"
