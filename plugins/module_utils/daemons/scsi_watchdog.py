@@ -12,8 +12,6 @@ brief storage outage must not reboot every node. A disk without a reservation fe
 
 At start it also writes the key and device files that fence_scsi needs on this node.
 
-The fencing role installs this file as a stand-alone script: it may use only the standard library and sg_persist.
-
 This module util is private to the collection.
 """
 
@@ -22,13 +20,13 @@ from __future__ import annotations
 import contextlib
 import logging
 import re
-import subprocess
-import sys
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..common.errors import PghaError
+from ..common.runner import run
 from ..runtime.sd_notify import keep_alive
 
 LOG = logging.getLogger("pgha-disk-watch")
@@ -77,13 +75,11 @@ def query(disk: str) -> Registrations | None:
     state = []
     for what in ("keys", "reservation"):
         try:
-            done = subprocess.run(
-                read_argv(disk, what), capture_output=True, text=True, timeout=ANSWER_SECONDS, check=False
-            )
-        except (OSError, subprocess.TimeoutExpired):
+            done = run(read_argv(disk, what), timeout=ANSWER_SECONDS)
+        except (PghaError, OSError):
             return None
         # If the path to the disk fails during a query, sg_persist exits with 0 and reports no keys.
-        if done.returncode != 0 or "transport:" in done.stderr:
+        if done.rc != 0 or "transport:" in done.stderr:
             return None
         state.append(done.stdout)
     return registrations(*state)
@@ -133,13 +129,6 @@ class Watch:
             LOG.warning("rebooting: this node has been fenced from the disk")
             self._reboot()
 
-    def run(self) -> None:
-        """Poll until killed."""
-        while True:
-            keep_alive()
-            self.once()
-            time.sleep(POLL_SECONDS)
-
 
 def main(arguments: Sequence[str]) -> int:
     """Run until killed; the exit status is 2 for invalid arguments."""
@@ -149,9 +138,8 @@ def main(arguments: Sequence[str]) -> int:
         return 2
     disk, key = arguments
     prepare_fence_agent(disk, key)
-    Watch(key, lambda: query(disk), restart).run()
-    return 0
-
-
-if __name__ == "__main__":
-    raise SystemExit(main(sys.argv[1:]))
+    watch = Watch(key, lambda: query(disk), restart)
+    while True:
+        keep_alive()
+        watch.once()
+        time.sleep(POLL_SECONDS)

@@ -21,7 +21,7 @@ from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import write_atomically
-from ..common.runner import Runner
+from ..common.runner import Runner, output_of
 from ..common.system.systemd import properties_of, show
 from ..common.wait import wait_until
 from ..postgres import pgdata
@@ -77,10 +77,8 @@ class Removal:
     done: list[str] = field(default_factory=list)
 
     def _run(self, *argv: str) -> None:
-        result = self.runner(argv, timeout=STOP_SECONDS)
-        if result.rc != 0:
-            step = "fix the reported error, and run remove_cluster.yml again"
-            raise PghaError(f"{argv[0]} failed.", ran=list(argv), said=result.stderr or result.stdout, next_step=step)
+        step = "fix the reported error, and run remove_cluster.yml again"
+        output_of(argv, f"{argv[0]} failed.", timeout=STOP_SECONDS, runner=self.runner, next_step=step)
 
     def _disable(self, units: Iterable[str]) -> None:
         names = ("ActiveState", "UnitFileState")
@@ -145,7 +143,7 @@ class Removal:
 
     def _ask(self, instance: Instance, statement: str, *values: object) -> list[tuple[object, ...]]:
         login: dict[str, Any] = {"host": "/var/run/postgresql", "port": instance.port, "user": SUPERUSER}
-        with contextlib.closing(Session(owner=SUPERUSER, **login)) as session:
+        with Session(owner=SUPERUSER, **login) as session:
             return list(session.ask(statement, values, seconds=STOP_SECONDS))
 
     def _accepts_writes(self, instance: Instance) -> bool:

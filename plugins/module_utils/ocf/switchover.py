@@ -264,7 +264,11 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
             if not gateway.is_member(options.primary):
                 # The old primary is dead and cannot end maintenance mode.
                 window.close()
-            raise _promotion_refused(unproven) from unproven
+            raise PghaError(
+                f"Not promoted: {unproven.message}",
+                expected="the old primary's shutdown checkpoint as the last WAL record",
+                next_step="Pacemaker now chooses the primary; run the status playbook",
+            ) from unproven
         clock.end_phase("promotion")
         with suppress(PghaError):
             wait_until(
@@ -279,14 +283,6 @@ def run_candidate(options: Options, run: Runner) -> dict[str, int]:
     _wait_for_old_primary(options, gateway)
     window.close()
     return clock.phases
-
-
-def _promotion_refused(unproven: PghaError) -> PghaError:
-    return PghaError(
-        f"Not promoted: {unproven.message}",
-        expected="the old primary's shutdown checkpoint as the last WAL record",
-        next_step="Pacemaker now chooses the primary; run the status playbook",
-    )
 
 
 def _wait_for_shutdown(options: Options, candidate: Candidate, peer: Session) -> None:

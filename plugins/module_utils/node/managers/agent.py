@@ -17,6 +17,7 @@ from typing import Any
 
 from ...agent.control import client, facts
 from ...agent.control.gateway import STATE
+from ...agent.control.nagios import STALE_SECONDS
 from ...agent.control.operation import DONE, OperationTracker
 from ...common.errors import PghaError
 from ...common.wait import wait_until
@@ -28,8 +29,6 @@ from ..rejoin.plan import Situation
 from ..state.snapshot import PRIMARY, STANDBY, ManagerView
 from .base import Manager, Switchover, shut_down, systemctl
 
-STALE_SECONDS = 5.0
-"""A working main loop ticks several times a second."""
 PAUSED_SECONDS, SWITCHOVER_SECONDS = 100.0, 900.0
 _FENCING = {"off": "fenced", "failed": "failed"}
 

@@ -87,9 +87,6 @@ class PacemakerManager(Manager):
         doubt = operator.doubt(operator.read(self._settings)) if locked or resuming else ""
         return view, situation_of(root, view, self._config, locked=locked, doubt=doubt, resuming=resuming)
 
-    def _must(self, *argv: str) -> None:
-        output_of(argv, f"{argv[0]} failed.", timeout=SETTLE_SECONDS, runner=self._run)
-
     def is_paused(self) -> bool:
         """Return whether the whole cluster is in maintenance mode."""
         return in_maintenance(cib.read(self._gateway.query_cib()))
@@ -100,7 +97,8 @@ class PacemakerManager(Manager):
             raise PghaError("A switchover is in progress.", next_step="run this again when it has finished")
         # With the name of the set: otherwise it could change that of an expired switchover, which has no effect.
         where = ("--type=crm_config", "--set-name=cib-bootstrap-options", "--name=maintenance-mode")
-        self._must("crm_attribute", *where, "--update=true" if paused else "--delete")
+        argv = ("crm_attribute", *where, "--update=true" if paused else "--delete")
+        output_of(argv, "crm_attribute failed.", timeout=SETTLE_SECONDS, runner=self._run)
         if paused:
             return "The cluster is in maintenance mode: there is no failover until 'pgha resume'."
         return "Maintenance mode of the cluster is off."

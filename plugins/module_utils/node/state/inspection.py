@@ -26,10 +26,7 @@ from . import snapshot, vitals
 
 def _of_server(config: NodeConfig, *, running: bool) -> Vitals:
     if running:
-        with (
-            contextlib.suppress(PghaError),
-            contextlib.closing(Session(owner=SUPERUSER, **config.login(SUPERUSER))) as session,
-        ):
+        with contextlib.suppress(PghaError), Session(owner=SUPERUSER, **config.login(SUPERUSER)) as session:
             return vitals.of_server(config, session.ask)
     return vitals.of_server(config, None)
 

@@ -29,6 +29,7 @@ from ...model.findings import Finding
 from ...model.vitals import Vitals
 from ...postgres.contents import damage
 from ...postgres.disk_space import mounts_of
+from ...postgres.local.ping import SSL_REQUEST
 from ...postgres.rebuild.clone import links
 from ..config import PATH, RUN_DIRECTORY, NodeConfig
 from ..monitoring.events import Event, Kind
@@ -37,7 +38,6 @@ from . import site_view
 INTERVAL_SECONDS = 15.0
 ANSWER_SECONDS = 3.0
 DEPLOY_SECONDS = 3600.0
-SSL_REQUEST = struct.pack("!II", 8, 80877103)
 CANCEL_NOTHING = struct.pack("!IIii", 16, 80877102, -1, -1)
 SERVER = """
 SELECT pg_is_in_recovery(), CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
