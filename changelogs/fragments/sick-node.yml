@@ -8,6 +8,9 @@ minor_changes:
   - The drill has the fault ``hang``, and runs it by default where the stack detects it.
   - The lab's command ``server`` makes disks, processes, links, memory and clocks sick, and ``make bench-faults`` measures the outages.
   - For the standby's write probe, the replication role may connect from the nodes to the database ``postgres``. ``pgha-agent`` has ``CAP_KILL``.
+  - >-
+    Corosync sends packets of at most 1280 bytes, so a link that drops larger ones no longer stalls the cluster. If a link between your nodes has a
+    smaller MTU, set ``totem.knet_mtu`` in ``corosync_settings`` before the deploy.
 bugfixes:
   - A plain ``kill`` of the postmaster no longer leaves it refusing connections for ever.
   - A full disk under the state directory no longer prevents a failover.

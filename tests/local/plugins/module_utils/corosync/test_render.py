@@ -93,6 +93,7 @@ def test_corosync_runs_with_ordinary_yaml_through_the_template(tmp_path: Path) -
         "quorum.last_man_standing": "1",
         "quorum.auto_tie_breaker_node": "1 2",
         "system.sched_rr": "no",
+        "totem.knet_mtu": "1280",
         "totem.interface.0.knet_link_priority": "2",
         "totem.interface.1.knet_link_priority": "1",
     }
