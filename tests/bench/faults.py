@@ -38,6 +38,7 @@ from ansible_collections.pgha.cluster.tests.support.failures.sickness import (
 from ansible_collections.pgha.cluster.tests.support.local.listener import Listener
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
 from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
+from ansible_collections.pgha.cluster.tests.support.servers.lab import Server, wait_until
 
 RESULTS, PAGE = PROJECT / "tests" / "bench" / "results" / "faults.jsonl", PROJECT / "docs" / "fault-matrix.md"
 GENERATED = "<!-- make bench-faults writes the rest of this page. -->"
@@ -83,9 +84,15 @@ def deployed(stack: str, layout: str) -> Iterator[tuple[Application, Listener]]:
         yield application, alerts
 
 
+def _ailments(server: Server) -> object:
+    return json.loads(server.ssh("pgha status --json").stdout).get("vitals", {}).get("ailments")
+
+
 def measure(application: Application, alerts: Listener, stack: str, name: str, role: str) -> Cell:
     """Run one fault."""
     cluster, fault, healed, lost = application.cluster, FAULTS[name], None, None
+    # An alert is not repeated while its problem lasts.
+    wait_until(lambda: not any(map(_ailments, cluster.servers())), HEAL_SECONDS, "the last fault is no longer reported")
     primary, traffic = cluster.primary(), cluster.traffic("fault")
     vars(traffic).update(fault.clients)
     with traffic:
