@@ -27,7 +27,7 @@ from ..config import NodeConfig
 
 SEARCH_SECONDS = 4.0
 SLOW_COMMIT_SECONDS, COMMIT_SAMPLES = 0.1, 20
-UNIT = re.compile(r"(?m)::/system.slice/(pgha-[\w-]+|pacemaker|corosync[\w-]*|patroni|keepalived)\.service$")
+UNIT = re.compile(r"(?m):([^:\n]*)/system.slice/(pgha-[\w-]+|pacemaker|corosync[\w-]*|patroni|keepalived)\.service$")
 AUXILIARY = re.compile(r"postgres: (?:\S+: )?(checkpointer|background writer|wal(?:writer|sender|receiver)|startup)")
 
 
@@ -40,6 +40,14 @@ def _is_suspended(pid: str) -> bool:
         return False
 
 
+def cluster_unit(groups: str, of_init: str) -> str:
+    """Return the cluster's service that a process belongs to, given its /proc/<pid>/cgroup and that of process 1.
+
+    A container may see its groups under a prefix, and a host sees those of its containers.
+    """
+    return next((unit for root, unit in UNIT.findall(groups) if f":{root}/init.scope" in of_init), "")
+
+
 def suspended_processes(postgres: Processes) -> Iterator[str]:
     """Describe each process of PostgreSQL or of the cluster that has had a SIGSTOP."""
     for pid in (int(one.name) for one in os.scandir("/proc") if one.name.isdigit() and _is_suspended(one.name)):
@@ -47,8 +55,8 @@ def suspended_processes(postgres: Processes) -> Iterator[str]:
             title = postgres.title(pid)
             other = "backend" if title.startswith("postgres: ") else "postmaster"
             yield f"PostgreSQL's {found[1] if (found := AUXILIARY.match(title)) else other} (process {pid})"
-        elif unit := UNIT.search(text_of(Path(f"/proc/{pid}/cgroup")).replace("name=systemd", "")):
-            yield f"{unit[1]} (process {pid})"
+        elif unit := cluster_unit(text_of(Path(f"/proc/{pid}/cgroup")), text_of(Path("/proc/1/cgroup"))):
+            yield f"{unit} (process {pid})"
 
 
 class Ailments:

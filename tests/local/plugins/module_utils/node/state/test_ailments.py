@@ -9,7 +9,11 @@ import time
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.node.config import NodeConfig
-from ansible_collections.pgha.cluster.plugins.module_utils.node.state.ailments import Ailments, suspended_processes
+from ansible_collections.pgha.cluster.plugins.module_utils.node.state.ailments import (
+    Ailments,
+    cluster_unit,
+    suspended_processes,
+)
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local import disk_probe
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.poll import Row, WalSender
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
@@ -44,6 +48,19 @@ def test_a_suspended_process():
         name = f"PostgreSQL's checkpointer (process {pid})"
         wait_until(lambda: name in suspended_processes(Processes(server.data)), 30, "it is named")
         os.kill(pid, signal.SIGCONT)
+
+
+@pytest.mark.parametrize(
+    ("group", "of_init", "unit"),
+    [
+        ("0::/system.slice/pgha-guard.service", "0::/init.scope", "pgha-guard"),
+        ("9:name=systemd:/ct/system.slice/patroni.service", "9:name=systemd:/ct/init.scope", "patroni"),
+        ("0::/ct/system.slice/pacemaker.service", "0::/init.scope", ""),
+        ("0::/system.slice/cron.service", "0::/init.scope", ""),
+    ],
+)
+def test_the_unit_of_a_process_on_a_host_and_in_a_container(group, of_init, unit):
+    assert cluster_unit(f"10:cpu:/\n{group}\n", f"10:cpu:/\n{of_init}\n") == unit
 
 
 @pytest.mark.parametrize(("waits", "slow"), [([0.001, 0.4] * 10, True), ([0.001] * 19 + [4], False)])
