@@ -14,6 +14,7 @@
     - playbooks/refuse.yml
     - playbooks/validate.yml
     - playbooks/*status.yml
+    - playbooks/tasks/reach.yml
     - playbooks/tasks/require_python.yml
     - "*/_resolve.*"
     - playbooks/tasks/find_primary.yml
