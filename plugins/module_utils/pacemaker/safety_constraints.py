@@ -11,6 +11,7 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 from collections.abc import Collection
 from dataclasses import dataclass
+from typing import TypeAlias
 
 PRIMARY_VIPS = ("write", "replication")
 """The kinds of VIP that move with the primary."""
@@ -83,7 +84,7 @@ class Order:
         return element.get("kind", "Mandatory") == "Mandatory"
 
 
-Constraint = Ban | Colocation | Order
+Constraint: TypeAlias = Ban | Colocation | Order
 """As a string, each is in crmsh syntax. Its name is its id in the CIB."""
 
 
