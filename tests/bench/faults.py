@@ -84,15 +84,15 @@ def deployed(stack: str, layout: str) -> Iterator[tuple[Application, Listener]]:
         yield application, alerts
 
 
-def _ailments(server: Server) -> object:
-    return json.loads(server.ssh("pgha status --json").stdout).get("vitals", {}).get("ailments")
+def _is_well(server: Server) -> bool:
+    return server.published().get("vitals", {}).get("ailments") == {}
 
 
 def measure(application: Application, alerts: Listener, stack: str, name: str, role: str) -> Cell:
     """Run one fault."""
     cluster, fault, healed, lost = application.cluster, FAULTS[name], None, None
     # An alert is not repeated while its problem lasts.
-    wait_until(lambda: not any(map(_ailments, cluster.servers())), HEAL_SECONDS, "the last fault is no longer reported")
+    wait_until(lambda: all(map(_is_well, cluster.servers())), HEAL_SECONDS, "the last fault is no longer reported")
     primary, traffic = cluster.primary(), cluster.traffic("fault")
     vars(traffic).update(fault.clients)
     with traffic:

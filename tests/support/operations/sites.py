@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import re
 import tempfile
 import time
@@ -34,8 +33,7 @@ def describe(cluster: ExampleCluster) -> dict[str, Any]:
 
 def site_of(server: Server) -> dict[str, Any]:
     """Return what a node's health endpoint says about the other site."""
-    answer = server.ssh("pgha status --json")
-    return json.loads(answer.stdout)["vitals"]["site"] if answer.rc == 0 else {}
+    return server.published().get("vitals", {}).get("site", {})
 
 
 def must_follow(standby: ExampleCluster, source: ExampleCluster, primary: Server | None = None) -> None:

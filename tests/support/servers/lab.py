@@ -194,6 +194,11 @@ class Server:
         self.power_on()
         self.wait_booted()
 
+    def published(self) -> dict[str, Any]:
+        """Return what ``pgha status --json`` says on it; empty without a current state."""
+        answer = self.ssh("pgha status --json", timeout=15)
+        return dict(json.loads(answer.stdout)) if answer.rc == 0 else {}
+
     def sicken(self, *words: str) -> None:
         """Begin a fault, such as ``disk hung /var``."""
         self._do("server", *words)

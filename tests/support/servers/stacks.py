@@ -325,8 +325,7 @@ class Patroni(Stack):
 
     def unsettled(self, servers: Sequence[Server], primary: Server) -> str:
         """ZooKeeper must have a synchronous standby on record."""
-        answer = primary.ssh("pgha status --json", timeout=15).stdout
-        manager = json.loads(answer or "{}").get("manager", {})
+        manager = primary.published().get("manager", {})
         return "" if manager.get("candidates") and manager["role"] == "primary" else f"Patroni reports {manager}"
 
     def settle(self, servers: Sequence[Server]) -> None:
