@@ -81,6 +81,10 @@ def deployed(stack: str, layout: str) -> Iterator[tuple[Application, Listener]]:
         wal = {"postgresql_wal_directory": "/wal/main"} if layout == WAL_DISK else {}
         cluster.declare("faults", {"pgha_hooks": {"webhook": alerts.address}, **wal})
         must_deploy_and_start(application)
+        if layout == MACHINES:
+            # It would saturate an emulated node. The writer and the reader remain.
+            application.stop()
+            application.ask("CHECKPOINT")
         yield application, alerts
 
 
@@ -166,6 +170,8 @@ def main() -> None:
                     if cell.healed is None:
                         break
                 else:
+                    if layout == MACHINES:
+                        application.resume()
                     application.must_be_intact()
     PAGE.write_text(page(), encoding="utf-8")
     print(f"The tables are in {PAGE}.")
