@@ -25,7 +25,12 @@ options:
     suboptions:
       name: {description: Its name., type: str, required: true}
       password: {description: Its password. An empty one removes it., type: str}
-      attributes: {description: Such as V(NOSUPERUSER). Others are kept., type: list, elements: str, default: [LOGIN]}
+      attributes:
+        description: Such as V(NOSUPERUSER). An expiry date, a connection limit and V(NOINHERIT) are always removed.
+        type: list
+        elements: str
+        default: [LOGIN]
+      job: {description: It gets the privileges for this., type: str, choices: [replication, rewind, monitor, agent]}
   steps:
     description: What to run after that, in order.
     type: list
@@ -60,20 +65,25 @@ import hashlib
 import hmac
 import re
 import unicodedata
-from collections.abc import Callable
+from collections.abc import Iterator
 from typing import Any
 
 from ..module_utils.common.boundary import run_module
 from ..module_utils.common.errors import PghaError
+from ..module_utils.postgres.contents.own_roles import GRANTS, Ask
 from ..module_utils.postgres.gateway import SUPERUSER, Session
 from ..module_utils.postgres.session import PASSWORD, options
 
 SECONDS = 3600.0
-"""A commit may wait for a synchronous standby that is still starting."""
+"""A commit may wait for a synchronous standby that is still catching up."""
 ATTRIBUTES = ("LOGIN", "REPLICATION", "SUPERUSER", "CREATEDB", "CREATEROLE")
+UNRESTRICTED = ("VALID UNTIL 'infinity'", "CONNECTION LIMIT -1", "INHERIT")
 ROLE = """SELECT quote_ident(name), oid IS NOT NULL, rolpassword, rolcanlogin, rolreplication, rolsuper, rolcreatedb,
-rolcreaterole FROM CAST(%s AS text) AS name LEFT JOIN pg_authid ON rolname = name::name"""
-Ask = Callable[..., list[Any]]
+rolcreaterole, ARRAY[rolvaliduntil < 'infinity', rolconnlimit >= 0, NOT rolinherit]
+FROM CAST(%s AS text) AS name LEFT JOIN pg_authid ON rolname = name::name"""
+WITHOUT_STANDBY = """SELECT set_config('synchronous_commit', 'local', false)
+WHERE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum'))"""
+"""The standby may be unable to connect until this very commit is visible."""
 
 
 def has_password(stored: str, password: str) -> bool:
@@ -87,19 +97,35 @@ def has_password(stored: str, password: str) -> bool:
 
 
 def _role_statement(ask: Ask, role: dict[str, Any]) -> str:
-    [(name, exists, stored, *flags)] = ask(ROLE, (role["name"],))
+    [(name, exists, stored, *flags, restricted)] = ask(ROLE, (role["name"],))
     has = {attribute if flag else f"NO{attribute}" for attribute, flag in zip(ATTRIBUTES, flags, strict=True)}
     clauses = [attribute for attribute in role["attributes"] if attribute not in has]
+    clauses += [clause for clause, needed in zip(UNRESTRICTED, restricted, strict=True) if needed]
     if role["password"] is not None and not has_password(stored or "", role["password"]):
         clauses.append("PASSWORD %(password)s")
     words = ["ALTER" if exists else "CREATE", "ROLE", name.replace("%", "%%"), *clauses]
     return " ".join(words) if clauses or not exists else ""
 
 
+def _grant_steps(role: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    name = role["name"].replace('"', '""').replace("%", "%%")
+    for grant in GRANTS.get(role.get("job") or "", ()):
+        # From PostgreSQL 16 on, a membership keeps the INHERIT that the role had when it was granted.
+        renew = "" if grant.kind else f'REVOKE {grant} FROM "{name}"; '
+        yield {
+            "name": f"{grant} for {role['name']}",
+            "databases": ["postgres"],
+            "sql": f'{renew}GRANT {grant} TO "{name}"',
+            "unless": grant.by_name,
+            "parameters": {"role": role["name"], "name": grant.name},
+        }
+
+
 def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Run the statements that are needed."""
     changes, found = [], []
-    steps = [(step, database) for step in params["steps"] for database in step["databases"]]
+    grants = [step for role in params["roles"] for step in _grant_steps(role)]
+    steps = [(step, database) for step in (*grants, *params["steps"]) for database in step["databases"]]
     login = {"host": params["socket_directory"], "port": params["port"], "options": options(PASSWORD)}
     with contextlib.ExitStack() as stack:
 
@@ -113,6 +139,7 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
         def apply(what: str, database: str, statement: str, values: dict[str, Any]) -> None:
             changes.append(f"{what}\n")
             if not check_mode:
+                ask_in(database)(WITHOUT_STANDBY)
                 ask_in(database)(statement, values or None)
 
         for role in params["roles"]:
@@ -121,7 +148,7 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
         for step, database in steps:
             try:
                 [row] = ask_in(database)(step["unless"], step["parameters"] or None)
-                found.append({"database": database, "row": list(row)})
+                found += [{"database": database, "row": list(row)}] * (step not in grants)
             except PghaError:
                 # Check mode has not created the role or the database that the query needs.
                 if not check_mode:
@@ -136,7 +163,12 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
 def main() -> None:
     """Entry point."""
     text, words = {"type": "str", "required": True}, {"type": "list", "elements": "str"}
-    role = {"name": text, "password": {"type": "str", "no_log": True}, "attributes": {**words, "default": ["LOGIN"]}}
+    role = {
+        "name": text,
+        "password": {"type": "str", "no_log": True},
+        "attributes": {**words, "default": ["LOGIN"]},
+        "job": {"type": "str", "choices": list(GRANTS)},
+    }
     step = {
         **dict.fromkeys(("name", "sql", "unless"), text),
         "databases": {**words, "default": ["postgres"]},

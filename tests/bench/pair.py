@@ -16,6 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import yaml
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents.own_roles import GRANTS
 from ansible_collections.pgha.cluster.tests.bench import raw
 from ansible_collections.pgha.cluster.tests.bench.figures import MEGABYTE
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT, Playbooks
@@ -60,14 +61,10 @@ END $$;
 """
 
 
-def role_settings() -> dict[str, Any]:
-    """Return the role postgresql's settings that affect a rewind: WAL retention and the rewind user's functions."""
-    text = {name: (PROJECT / f"roles/postgresql/vars/{name}.yml").read_text("utf-8") for name in ("main", "debian")}
-    return {
-        "wal_keep_size": os.environ.get("PGHA_BENCH_WAL_KEEP")
-        or yaml.safe_load(text["debian"])["__postgresql_settings"]["wal_keep_size"],
-        "functions": yaml.safe_load(text["main"])["__postgresql_rewind_functions"],
-    }
+def wal_keep_size() -> str:
+    """Return that of the role postgresql, which affects a rewind."""
+    settings = yaml.safe_load((PROJECT / "roles/postgresql/vars/debian.yml").read_text("utf-8"))
+    return os.environ.get("PGHA_BENCH_WAL_KEEP") or settings["__postgresql_settings"]["wal_keep_size"]
 
 
 def result_of(output: str) -> dict[str, Any]:
@@ -106,7 +103,7 @@ class Pair:
         for server in servers:
             server.must(self._settings(server))
         self.start(primary)
-        functions = ", ".join(role_settings()["functions"])
+        functions = ", ".join(grant.name for grant in GRANTS["rewind"] if grant.kind == "FUNCTION")
         names = {"replication": REPLICATION, "rewind": REWIND, "functions": functions}
         self.sql(primary, PREPARE.format(password=self.cluster.password, **names))
         standby.must(f"rm -rf {self.data}")
@@ -124,7 +121,7 @@ class Pair:
         lines = [
             "listen_addresses = '*'",
             "wal_log_hints = on",
-            f"wal_keep_size = {role_settings()['wal_keep_size']}",
+            f"wal_keep_size = {wal_keep_size()}",
             f"primary_conninfo = '{conninfo}'",
             f"primary_slot_name = '{self.slot(server)}'",
             # The number of recycled WAL files depends on earlier writes, and they would be copied.

@@ -10,26 +10,25 @@
     port: "{{ failover_agent_postgresql_port }}"
     roles:
       # It has no password: only the agent's own user can log in, over the Unix socket.
-      - {name: "{{ __failover_agent_role }}", attributes: [LOGIN, REPLICATION, NOSUPERUSER, NOCREATEDB, NOCREATEROLE]}
+      - {name: "{{ __failover_agent_role }}", job: agent, attributes: [LOGIN, REPLICATION, NOSUPERUSER, NOCREATEDB, NOCREATEROLE]}
     steps:
-      - name: the privileges of pgha-agent
-        sql: >-
-          GRANT pg_monitor, pg_checkpoint TO {{ __failover_agent_role }};
-          GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer), pg_reload_conf() TO {{ __failover_agent_role }};
-          GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO {{ __failover_agent_role }}
-        unless: >-
-          SELECT pg_has_role(%(role)s, 'pg_monitor', 'MEMBER') AND pg_has_role(%(role)s, 'pg_checkpoint', 'MEMBER')
-          AND has_function_privilege(%(role)s, 'pg_promote(boolean, integer)', 'EXECUTE')
-          AND has_function_privilege(%(role)s, 'pg_reload_conf()', 'EXECUTE')
-          AND has_parameter_privilege(%(role)s, 'synchronous_standby_names', 'ALTER SYSTEM')
-        parameters: {role: "{{ __failover_agent_role }}"}
       - name: the database of pgha-agent
         sql: CREATE DATABASE {{ __failover_agent_database }} ENCODING 'UTF8'
         unless: SELECT EXISTS (SELECT FROM pg_database WHERE datname = '{{ __failover_agent_database }}')
+      - name: the access to that database
+        sql: >-
+          ALTER DATABASE {{ __failover_agent_database }} ALLOW_CONNECTIONS true CONNECTION LIMIT -1;
+          GRANT CONNECT ON DATABASE {{ __failover_agent_database }} TO {{ __failover_agent_role }}
+        unless: >-
+          SELECT datallowconn AND datconnlimit < 0 AND has_database_privilege('{{ __failover_agent_role }}', oid, 'CONNECT')
+          FROM pg_database WHERE datname = '{{ __failover_agent_database }}'
       - name: the schema of the write probe
         databases: ["{{ __failover_agent_database }}"]
         sql: "{{ __failover_agent_sql }}\nCOMMENT ON SCHEMA pgha IS '{{ __failover_agent_sql | hash('sha256') }}';"
-        unless: SELECT obj_description(to_regnamespace('pgha'), 'pg_namespace') = '{{ __failover_agent_sql | hash('sha256') }}'
+        unless: >-
+          SELECT obj_description(to_regnamespace('pgha'), 'pg_namespace') = '{{ __failover_agent_sql | hash('sha256') }}'
+          AND has_schema_privilege('{{ __failover_agent_role }}', to_regnamespace('pgha'), 'USAGE')
+          AND has_function_privilege('{{ __failover_agent_role }}', to_regprocedure('pgha.beat(text)'), 'EXECUTE')
   become: true
   become_user: postgres
   vars:

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.pgha.cluster.tests.bench import rebuild
 from ansible_collections.pgha.cluster.tests.bench.figures import CLONE, GIGABYTE, MEGABYTE
-from ansible_collections.pgha.cluster.tests.bench.pair import Pair, result_of, role_settings
+from ansible_collections.pgha.cluster.tests.bench.pair import Pair, result_of, wal_keep_size
 from ansible_collections.pgha.cluster.tests.support.servers.cluster import Cluster
 from ansible_collections.pgha.cluster.tests.support.servers.lab import Server
 
@@ -96,8 +96,6 @@ def test_the_answer_of_a_module_is_read_from_what_ansible_prints() -> None:
 
 def test_the_pair_keeps_as_much_wal_as_the_role_does(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("PGHA_BENCH_WAL_KEEP", raising=False)
-    found = role_settings()
-    assert found["wal_keep_size"].endswith("MB")
-    assert "pg_catalog.pg_read_binary_file(text,bigint,bigint,boolean)" in found["functions"]
+    assert wal_keep_size().endswith("MB")
     monkeypatch.setenv("PGHA_BENCH_WAL_KEEP", "64MB")
-    assert role_settings()["wal_keep_size"] == "64MB"
+    assert wal_keep_size() == "64MB"

@@ -15,6 +15,7 @@ SELECT r FROM pg_authid r WHERE rolname LIKE 'pgha%' ORDER BY oid;
 SELECT m.roleid, m.member FROM pg_auth_members m JOIN pg_authid r ON r.oid = m.member WHERE rolname LIKE 'pgha%'
 ORDER BY 1, 2;
 SELECT oid, proacl FROM pg_proc WHERE proacl IS NOT NULL ORDER BY oid;
+SELECT datacl, datallowconn, datconnlimit FROM pg_database WHERE datname IN ('postgres', 'pgha') ORDER BY datname;
 """
 
 
