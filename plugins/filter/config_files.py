@@ -10,6 +10,7 @@ from typing import Any
 
 from ..module_utils.common.text.endpoint import endpoint
 from ..module_utils.corosync.render import sections
+from ..module_utils.inventory.postgresql.process_limits import limit_lines
 from ..module_utils.postgres import session
 from ..module_utils.postgres.config import conf_file, hba_file
 from ..module_utils.postgres.config.sizing import CONNECTIONS, cluster_settings
@@ -51,6 +52,8 @@ class FilterModule:
         """Return the filters by name."""
         as_filter = filter_errors()
         return {
+            "_ident_lines": as_filter(hba_file.ident_lines),
+            "_limit_lines": as_filter(limit_lines),
             "corosync_sections": as_filter(sections),
             "endpoint": endpoint,
             "hba_entries": as_filter(hba_entries),

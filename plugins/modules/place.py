@@ -67,9 +67,10 @@ options:
       state:
         description:
           - What the path is. V(touched) is a file that another program writes, and is never read or replaced.
+          - V(private) is a data directory. It is not created, and its group may keep read access.
           - V(certificate) is the pair C(<path>.key), which gets the mode, and C(<path>.crt).
         type: str
-        choices: [file, directory, touched, certificate, absent]
+        choices: [file, directory, private, touched, certificate, absent]
         default: file
       block:
         description: The content is a marked block among the lines of others. A new one goes to this end of the file.
@@ -260,7 +261,7 @@ def main() -> None:
         "content": {"type": "str", "no_log": True},
         "state": {
             "type": "str",
-            "choices": ["file", "directory", "touched", "certificate", "absent"],
+            "choices": ["file", "directory", "private", "touched", "certificate", "absent"],
             "default": "file",
         },
         "block": {"type": "str", "choices": ["top", "bottom"]},

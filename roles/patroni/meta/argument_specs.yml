@@ -36,7 +36,7 @@ argument_specs:
         description: >-
           The instance: C(address) for the standbys, C(port), C(data_directory), C(bin_directory), C(config_directory),
           C(replication_user), C(rewind_user), C(socket_directories), the C(mounts) that it needs, and optionally the
-          C(session) options of a superuser's connection.
+          C(session) options of a superuser's connection, its C(ident_file), and systemd's directives for its C(limits).
       patroni_promotion_slots:
         type: list
         elements: str

@@ -11,6 +11,8 @@ postgresql_managed: true
 postgresql_taken_over: false
 postgresql_settings: {}
 postgresql_hba: []
+postgresql_ident: []
+postgresql_limits: {}
 # [{role, user}]: operating system users that log in as a differently named role over the socket.
 postgresql_socket_users: []
 postgresql_client_networks: []

@@ -53,8 +53,7 @@ argument_specs:
         description:
           - Settings that override this role's defaults. Booleans and numbers keep their type.
           - V(max_connections), V(max_worker_processes), V(max_wal_senders), V(max_prepared_transactions) and
-            V(max_locks_per_transaction) can only be raised. A standby does not start with lower values than its WAL was written
-            with, so the deploy playbook refuses them.
+            V(max_locks_per_transaction) are lowered by a rolling restart, which then restarts the primary in place.
       postgresql_hba:
         type: raw
         default: []
@@ -88,6 +87,16 @@ argument_specs:
             type: raw
             default: ""
             description: Options of the method, as a string or a mapping.
+      postgresql_ident:
+        type: raw
+        default: []
+        description: >-
+          User name maps for pg_ident.conf, each with the keys C(map), C(system_user) and C(user). The first one may need a restart.
+      postgresql_limits:
+        type: raw
+        default: {}
+        description: >-
+          The limits of PostgreSQL's processes from their next start: C(open_files), and C(locked_memory) as a size or V(unlimited).
       postgresql_socket_users:
         type: list
         elements: dict

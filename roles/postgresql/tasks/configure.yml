@@ -10,8 +10,7 @@
 - name: Write the configuration files, the passwords and the certificate
   pgha.cluster.place:
     files: >-
-      {{ __postgresql_files + (__postgresql_ident_files if postgresql_socket_users else [])
-      + ([] if postgresql_files_only else __postgresql_credentials) }}
+      {{ __postgresql_files + [__postgresql_ident_file] + ([] if postgresql_files_only else __postgresql_credentials) }}
   register: __postgresql_placed
   notify: Reload PostgreSQL
 

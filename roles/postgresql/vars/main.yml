@@ -90,6 +90,8 @@ __postgresql_passwords:
     {{ {postgresql_replication_user: postgresql_replication_password, postgresql_rewind_user: postgresql_rewind_password}
     | pgha.cluster.pgpass }}
 __postgresql_credentials:
+  - {path: "{{ postgresql_data_directory | normpath }}", state: private, owner: postgres, group: postgres, mode: "0700"}
+  - "{{ __postgresql_limits_file }}"
   # The log may contain passwords from failed statements. Also, the resource agent runs as root and chowns a missing log to postgres,
   # which could plant a symbolic link there. A file owned by root prevents that, because the directory is sticky.
   - {path: "{{ __postgresql_log }}", state: touched, group: postgres, mode: "0660"}
@@ -109,19 +111,31 @@ __postgresql_credentials:
       renew_days: "{{ postgresql_tls_renew_days }}"
       renew: "{{ postgresql_tls_renew }}"
     only_if: "{{ __postgresql_deployed }}"
-# Maps operating system users to roles for socket connections.
-__postgresql_ident_files:
-  - path: "{{ postgresql_config_directory }}/pg_ident.conf"
-    owner: postgres
-    group: postgres
-    mode: "0640"
-    content: "{{ lookup('ansible.builtin.template', 'pg_ident.conf.j2') }}"
-    backup: "{{ postgresql_taken_over }}"
+# The user name maps. Without socket users the file may be the operator's, so they are a block in it.
+__postgresql_maps: "{{ postgresql_ident | pgha.cluster._ident_lines }}"
+__postgresql_ident_file:
+  path: "{{ postgresql_config_directory }}/pg_ident.conf"
+  owner: postgres
+  group: postgres
+  mode: "0640"
+  content: "{{ lookup('ansible.builtin.template', 'pg_ident.conf.j2') if postgresql_socket_users else __postgresql_maps | join('\n') }}"
+  block: "{{ none if postgresql_socket_users else 'bottom' }}"
+  backup: "{{ postgresql_taken_over and postgresql_socket_users | length > 0 }}"
 
 # By default PostgreSQL reads the file in the data directory, which a clone overwrites. Changing the setting needs a restart, so it is
-# set only if there are socket users.
+# set only if there is a map.
 __postgresql_ident:
-  ident_file: "{{ postgresql_config_directory }}/pg_ident.conf"
+  ident_file: "{{ __postgresql_ident_file.path }}"
+
+__postgresql_limits: "{{ postgresql_limits | pgha.cluster._limit_lines }}"
+__postgresql_limits_file:
+  path: /etc/security/limits.d/pgha-postgresql.conf
+  state: "{{ 'file' if __postgresql_limits.pam else 'absent' }}"
+  mode: "0644"
+  content: "{{ (['# Managed by pgha.cluster.'] + __postgresql_limits.pam + ['']) | join('\n') if __postgresql_limits.pam else none }}"
+
+# For each unit that starts PostgreSQL. Before a tablespace is mounted, recovery would recreate its files, with holes, under the mount point.
+__postgresql_mounts: "{{ [postgresql_data_directory, postgresql_wal_directory] | select | list + postgresql_tablespace_directories }}"
 
 # The module options that locate this PostgreSQL instance.
 __postgresql_place:
@@ -138,7 +152,7 @@ __postgresql_wanted: >-
   {{ __postgresql_settings | combine(__postgresql_archive_by_command if postgresql_archive_command
   else __postgresql_archive if postgresql_archive_directory else {},
   __postgresql_slot_settings if __postgresql_syncs_slots else {},
-  __postgresql_ident if postgresql_socket_users else {}, postgresql_settings) }}
+  __postgresql_ident if postgresql_socket_users or __postgresql_maps else {}, postgresql_settings) }}
 
 # Validates a settings file without starting a server. The role's defaults are known to be consistent; custom settings need the full
 # check on a temporary cluster. postgres runs as root only if -C is its first option.
@@ -148,12 +162,6 @@ __postgresql_try_settings: >-
   ~ ' -c hba_file=/dev/null -c ident_file=/dev/null' }}
 
 __postgresql_units: [postgresql.service, "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"]
-
-__postgresql_rewind_functions:
-  - pg_catalog.pg_ls_dir(text,boolean,boolean)
-  - pg_catalog.pg_stat_file(text,boolean)
-  - pg_catalog.pg_read_binary_file(text)
-  - pg_catalog.pg_read_binary_file(text,bigint,bigint,boolean)
 
 # First in conf.d, so that every other file overrides it.
 __postgresql_sizing_file: "{{ postgresql_config_directory }}/conf.d/00-pgha-sizing.conf"

@@ -26,6 +26,8 @@ VARIABLES: Mapping[str, tuple[str, ...]] = {
     "postgresql_hba": ("access",),
     "pgha_postgresql_settings": _NODES,
     "postgresql_settings": _NODES,
+    "postgresql_ident": _NODES,
+    "postgresql_limits": _NODES,
     "pgha_sizing": _NODES,
     "pgha_memory": _NODES,
     "pgha_hooks": _NODES,

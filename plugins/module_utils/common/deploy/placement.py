@@ -88,6 +88,16 @@ def _touched(spec: FileSpec) -> Change | None:
     return None if was == will else Change(spec.set_attributes, f"{was}\n".encode(), f"{will}\n".encode())
 
 
+def _private(spec: FileSpec) -> Change | None:
+    if not spec.path.is_dir():
+        return None
+    was = attributes_of(seen := spec.path.stat())
+    # PostgreSQL also accepts read access for the group.
+    if was.startswith(f"{spec.owner}:") and seen.st_mode & 0o777 in (spec.mode, spec.mode | 0o050):
+        return None
+    return Change(spec.apply, f"{was}\n".encode(), f"{spec.attributes()}\n".encode())
+
+
 def _absent(path: Path) -> Change | None:
     if not os.path.lexists(path):
         return None
@@ -99,8 +109,8 @@ def change_of(spec: FileSpec, state: str, block: str | None) -> Change | None:
     """Return what a path needs; None if it is as it should be."""
     if state == "absent":
         return _absent(spec.path)
-    if state == "touched":
-        return _touched(spec)
+    if state in ("touched", "private"):
+        return _touched(spec) if state == "touched" else _private(spec)
     return _block(spec, on_top=block == "top") if block else _file(spec)
 
 

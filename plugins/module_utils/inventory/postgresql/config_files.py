@@ -18,10 +18,11 @@ from typing import Any
 from ...common.errors import PghaError
 from ...corosync.render import sections
 from ...postgres.config.conf_file import render_settings
-from ...postgres.config.hba_file import entries, shadowed
+from ...postgres.config.hba_file import entries, ident_lines, shadowed
 from ..schema import VARIABLES
 from ..variables import canonical
 from .certificates import alternative_names
+from .process_limits import limit_lines
 
 
 def _hooks(written: Any) -> None:
@@ -45,6 +46,8 @@ SERIALISERS: dict[str, Callable[[Any], object]] = {
     ),
     "pgha_hooks": _hooks,
     "postgresql_hba": entries,
+    "postgresql_ident": ident_lines,
+    "postgresql_limits": limit_lines,
     "postgresql_tls_names": alternative_names,
     "corosync_settings": sections,
 }

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, pgha.cluster contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Serialises entries for pg_hba.conf and names for pg_ident.conf.
+"""Serialises entries for pg_hba.conf and pg_ident.conf.
 
 Pure. A string keeps pg_hba.conf's own syntax (``a,b``, ``+group``, ``@file``, ``all``, double quotes). PostgreSQL
 reports no error for a mistyped name, the entry just never matches. So anything ambiguous is refused here.
@@ -170,6 +170,40 @@ def entries(written: Any) -> list[Entry]:
             found += _entries(entry) if entry != {} else ()
         except PghaError as error:
             raise PghaError(f"postgresql_hba: entry {number}: {error.message}") from None
+    return found
+
+
+def _ident_name(value: Any) -> str:
+    """A system user's name is no list, and may be a certificate's whole subject or a regular expression."""
+    name = _string(value)
+    if not name or _CONTROL.search(name):
+        raise PghaError("is empty, or has a line break")
+    return name if re.fullmatch(r"[\w.-]+", name) else '"' + name.replace('"', '""') + '"'
+
+
+def _ident_lines(written: Any) -> Iterator[str]:
+    entry, keys = spellings.mapping(written), ("map", "system_user", "user")
+    if not isinstance(entry, Mapping) or set(entry) != set(keys):
+        raise PghaError(f"must be a mapping with the keys {', '.join(keys)}")
+    if not re.fullmatch(r"[\w.-]+", name := _string(entry["map"])) or name == "pgha":
+        raise PghaError(f"map: {name!r} is the cluster's own, or has other characters than letters, digits and _.-")
+    users, roles = spellings.sequence(entry["system_user"]), tokens_of(_names(entry["user"]))
+    if not users:
+        raise PghaError("system_user: is empty")
+    yield from (f"{name} {_ident_name(user)} {role}" for user in users for role in roles)
+
+
+def ident_lines(written: Any) -> list[str]:
+    """Read ``postgresql_ident``, and return the lines of pg_ident.conf.
+
+    :raises PghaError: names the entry that cannot be serialised.
+    """
+    found: list[str] = []
+    for number, entry in enumerate(spellings.sequence(written), 1):
+        try:
+            found += _ident_lines(entry) if entry != {} else ()
+        except PghaError as error:
+            raise PghaError(f"postgresql_ident: entry {number}: {error.message}") from None
     return found
 
 
