@@ -13,7 +13,7 @@ import os
 import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Protocol
+from typing import Any, Protocol
 
 from .errors import PghaError
 
@@ -97,3 +97,12 @@ def output_of(
     if done.rc != 0:
         raise PghaError(failure, ran=list(argv), said=done.stderr or done.stdout, next_step=next_step)
     return done.stdout
+
+
+def as_user(runner: Runner, user: str) -> Runner:
+    """Return a runner for root whose commands run as another user, without PAM."""
+
+    def run_as(argv: Sequence[str], **options: Any) -> Completed:
+        return runner(["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups", "--", *argv], **options)
+
+    return run_as

@@ -13,10 +13,9 @@ import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 from ..common.errors import PghaError
-from ..common.runner import Completed, Runner
+from ..common.runner import Runner, as_user
 from ..common.system.identity import acting_as
 from ..common.unknown import Unknown
 from ..postgres import pgdata
@@ -31,15 +30,6 @@ from . import overtaken
 from .settings import Instance, Settings
 
 
-def as_owner(runner: Runner, owner: str) -> Runner:
-    """Return a runner for the tools that parse the files of PostgreSQL's user."""
-
-    def run(argv: Any, **options: Any) -> Completed:
-        return runner(["setpriv", f"--reuid={owner}", f"--regid={owner}", "--init-groups", "--", *argv], **options)
-
-    return run
-
-
 class Monitor:
     """Queries one PostgreSQL."""
 
@@ -47,7 +37,7 @@ class Monitor:
         self, settings: Settings, instance: Instance, runner: Runner, clock: Callable[[], float] = time.monotonic
     ) -> None:
         self._settings, self._instance, self._clock = settings, instance, clock
-        self._tools, self._binaries = as_owner(runner, settings.owner), Path(settings.bin_directory)
+        self._tools, self._binaries = as_user(runner, settings.owner), Path(settings.bin_directory)
         self.processes = Processes(instance.data)
         self.link = Poller(self.connect)
         self.close = self.link.close

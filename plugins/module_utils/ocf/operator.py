@@ -13,7 +13,10 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
+from ..common.errors import PghaError
 from ..common.runner import Runner
+from ..pacemaker.gateway import Gateway
+from ..pacemaker.maintenance import MaintenanceWindow
 from ..postgres.local.processes import Processes
 from . import requests
 from .cluster import Cluster
@@ -22,7 +25,7 @@ from .core.model import Data, Record
 from .settings import PATH, Settings
 from .store import Store
 
-REFRESH_SECONDS = 10.0
+REFRESH_SECONDS, SHUTDOWN_SECONDS = 10.0, 120.0
 
 
 def installed(path: Path = PATH) -> Settings | None:
@@ -61,6 +64,23 @@ def force(settings: Settings, runner: Runner, *, check: bool = False) -> bool:
 def forget(settings: Settings, *, check: bool = False) -> bool:
     """Note that the data directory is about to be replaced or rewound; return whether that is new."""
     return Store(settings).update(decide.rebuilt, check=check)
+
+
+def restart_primary(settings: Settings, runner: Runner) -> None:
+    """Restart the primary in its term. The resource agent starts it, so that it runs in Pacemaker's service."""
+    store, window = Store(settings), MaintenanceWindow(Gateway(runner), runner, ["postgresql"])
+    if (instance := store.instance()) is None:
+        raise PghaError("Pacemaker has not started PostgreSQL on this node.")
+    processes = Processes(instance.data)
+    window.open(2 * SHUTDOWN_SECONDS)
+    try:
+        if processes.postmaster() is None or processes.is_standby():
+            raise PghaError("This node is no longer the primary.", next_step="run the status playbook")
+        store.restarting.touch()
+        processes.shut_down(SHUTDOWN_SECONDS, store.sender_pids())
+    finally:
+        window.close()
+        store.restarting.unlink(missing_ok=True)
 
 
 def doubt(record: Record) -> str:

@@ -103,9 +103,15 @@ class Resource:
 
     def _launch(self) -> None:
         from ..postgres.config.start_guard import permitted  # noqa: PLC0415  # too slow for the actions of a failover
+        from ..postgres.local.limits import lacking  # noqa: PLC0415
 
         one = self._instance
         options = f"-c config_file='{one.config}' -p {one.pgport} -k '{one.socketdir}'"
+        if self._processes.is_standby():
+            raised = lacking(
+                Path(one.config), one.data, Path(self._settings.bin_directory), self._settings.owner, self._run
+            )
+            options += "".join(f" -c {name}={value}" for name, value in raised.items())
         pg_ctl = [f"{self._settings.bin_directory}/pg_ctl", "start", "-D", one.pgdata, "-l", one.logfile, "-o", options]
         argv = ["runuser", "-u", self._settings.owner, "--", "env", "--chdir=/", *pg_ctl, "-w", "-t", str(OPEN_SECONDS)]
         # The OOM killer then chooses a backend before the postmaster, whose protection they would inherit.
@@ -138,6 +144,7 @@ class Resource:
     def _end(self, *, cleanly: bool) -> None:
         """End all processes. PGSQL.lock stays unless a primary has written its shutdown checkpoint."""
         processes, store = self._processes, self._store
+        store.restarting.unlink(missing_ok=True)
         if Path(self._settings.disk_hang_file).exists() and processes.all():
             # A process that waits for the disk cannot be killed, and two timeouts would pass before the fencing.
             raise PghaError("The disk of the data directory does not respond")
@@ -211,11 +218,20 @@ class Resource:
                 raise PghaError("PostgreSQL accepts no connection")
             time.sleep(0.5)
 
+    def _restart_primary(self) -> None:
+        """Start a primary that was shut down for that. Pacemaker promotes no other node before it has this result."""
+        self._store.restarting.unlink()
+        if self._processes.was_shut_down() and decide.may_be_primary(self._refreshed(), self._settings.name):
+            self._launch()
+            self._refreshed()
+
     def monitor(self, *, probe: bool) -> Exit:
         """Report the role.
 
         :param probe: Pacemaker does not know the state yet.
         """
+        if self._processes.postmaster() is None and self._store.restarting.exists():
+            self._restart_primary()
         if self._processes.postmaster() is None:
             return self.start() if self._store.demoted.exists() else Exit.NOT_RUNNING
         self._store.demoted.unlink(missing_ok=True)

@@ -36,6 +36,7 @@ class Store:
     :ivar hangs: exists while pgha-guard finds PostgreSQL sick, and holds the cause.
     :ivar fenced: the last node that pgha-guard has had fenced for being sick, and the cause.
     :ivar demoted: exists from a demotion until PostgreSQL is started as a standby or stopped.
+    :ivar restarting: the next monitor is to start the stopped primary again, as a primary.
     :ivar senders: the WAL senders of the cluster's standbys.
     :ivar heartbeat: when Corosync last confirmed this node's quorum.
     """
@@ -45,7 +46,7 @@ class Store:
         self._token, self._instance = self._run / "token", self._run / "instance.json"
         self.socket, self.hangs, self.demoted = self._run / "socket", self._run / "hangs", self._run / DEMOTED
         self.senders, self.heartbeat = self._run / "senders", self._run / "heartbeat"
-        self.fenced = self._run / FENCED
+        self.fenced, self.restarting = self._run / FENCED, self._run / "restarting"
         self._copy, self._node = self._run / "record.json", f"{settings.name} {settings.addresses.get(settings.name)}"
 
     def prepare(self) -> None:

@@ -10,8 +10,7 @@
         content: |
           # Managed by pgha.cluster. Only pgha-agent starts PostgreSQL.
           [Unit]
-          # If a tablespace is not mounted yet, recovery would recreate its files, with holes, under the mount point.
-          RequiresMountsFor={{ ([postgresql_data_directory, postgresql_wal_directory] | select | list + postgresql_tablespace_directories) | join(' ') }}
+          RequiresMountsFor={{ __postgresql_mounts | join(' ') }}
           [Service]
           Restart=no
           # By default systemd stops the whole unit when the OOM killer takes one backend.
@@ -21,10 +20,17 @@
             {{ postgresql_data_directory }}/postmaster.pid {{ postgresql_data_directory }}
           # Only a start that the agent has requested gets the start permit.
           ExecStartPre=/usr/local/sbin/pgha-start-permit claim {{ __common_agent_run_directory }}/start-request
+          # A standby may need higher limits than are configured.
+          EnvironmentFile=-/run/pgha-start-options
+          ExecStart=
+          ExecStart=-/usr/bin/pg_ctlcluster --skip-systemctl-redirect $PGHA_OPTIONS %i start
           ExecStartPost=-/usr/local/sbin/pgha-start-permit settle
           ExecStopPost=-/usr/local/sbin/pgha-start-permit settle
           # By default the stop times out after a minute and systemd kills all processes, including the WAL sender. No failover happens
           # during a clean shutdown, so a longer wait than this costs more than a rewind.
           Environment=PGCTLTIMEOUT=300
+          {% for line in __postgresql_limits.systemd %}
+          {{ line }}
+          {% endfor %}
     services:
       - {name: "{{ __common_agent_unit }}", start: false}

@@ -14,6 +14,8 @@ __failover_agent_sudo_commands:
   - /usr/lib/pgha/pgha-agent-hand control
   - /usr/lib/pgha/pgha-agent-hand control wait
   - /usr/lib/pgha/pgha-agent-hand follow
+  - /usr/lib/pgha/pgha-agent-hand limits
+  - /usr/lib/pgha/pgha-agent-hand promote
   - /usr/lib/pgha/pgha-agent-hand kill
   - /usr/lib/pgha/pgha-agent-hand way
   - /usr/lib/pgha/pgha-agent-hand probe

@@ -38,7 +38,7 @@ class ActionExecutor:
         """Execute an action, and raise on failure. Once preempted, nothing more is started or changed."""
         effect = PostgresAction(self._server, preempted)
         do: dict[Action, Callable[[], None]] = {
-            Action.START_PRIMARY: effect.start,
+            Action.START_PRIMARY: effect.start_primary,
             Action.START_STANDBY: effect.start_standby,
             Action.STOP: effect.stop,
             Action.OFFER: lambda: effect.offer(observation),

@@ -20,15 +20,16 @@ from ...common.runner import Completed, Runner
 from ...common.wait import poll_until
 from ...postgres.gateway import CHECKPOINT_SECONDS, QUERY_SECONDS
 from ...postgres.local import promotion, slots
-from ...postgres.local.link import Connect, Link, SqlSession, code_of
+from ...postgres.local.link import Connect, Link, SqlSession, code_of, is_timeout
+from ...postgres.local.ping import StartupResponse, ping_socket
 from ...postgres.local.processes import Processes
-from ...postgres.local.promotion import PROMOTE_RETRY_SECONDS
-from ...postgres.local.sync_proof import SyncProof, SyncProofHolder, force_reload
+from ...postgres.local.promotion import PROMOTE_RETRY_SECONDS, RECOVERING
+from ...postgres.local.sync_proof import NAMES, SyncProof, SyncProofHolder, force_reload
 from ...runtime import reserve
 from ..config import Config
 from ..core.model import Observation, Postgres
 from ..monitor.health_query import standby_names
-from ..monitor.sessions import HELPER, HELPER_SECONDS
+from ..monitor.sessions import HELPER, HELPER_SECONDS, ROLE, socket_of
 
 SYSTEMCTL = ["sudo", "-n", "/usr/bin/systemctl"]
 POLL_SECONDS = 0.02
@@ -45,13 +46,16 @@ SIGQUIT_SECONDS = 2.0
 END_SECONDS = 5.0
 PROMOTE_SECONDS = 60.0
 
-NAMES = "SELECT current_setting('synchronous_standby_names')"
 RELOAD = "SELECT pg_reload_conf()"
 RESET = "ALTER SYSTEM RESET synchronous_standby_names"
+INSUFFICIENT_PRIVILEGE = "42501"
 ALTER_SYSTEM_DISABLED = "0A000"
 """The SQLSTATE of ALTER SYSTEM with allow_alter_system = off."""
-RECOVERING = "SELECT pg_is_in_recovery()"
 POSITION = "SELECT (pg_current_wal_lsn() - '0/0')::bigint"
+
+
+class LockedOutError(PghaError):
+    """The agent's role cannot log in, or lacks a privilege."""
 
 
 class LocalPostgres:
@@ -110,6 +114,11 @@ class LocalPostgres:
         with contextlib.closing(self.connect()) as session:
             yield session
 
+    def accepts_connections(self) -> bool:
+        """Return whether PostgreSQL has finished starting."""
+        response = ping_socket(socket_of(self.settings), ROLE, "postgres", QUERY_SECONDS)
+        return response in (StartupResponse.READY, StartupResponse.REFUSED)
+
     def checkpoint(self) -> None:
         """Run a checkpoint. Errors are ignored, because they only make the shutdown slower."""
         with contextlib.suppress(PghaError), self.session() as session:
@@ -154,6 +163,13 @@ class PostgresAction:
         self._check_preempted()
         self._server.sync_proof.forget()
         self._server.run_helper("follow")
+        self.start()
+
+    def start_primary(self) -> None:
+        """Start PostgreSQL in this node's own term. It is still a standby if its promotion was interrupted."""
+        self._check_preempted()
+        with contextlib.suppress(PghaError):
+            self._server.run_helper("limits")
         self.start()
 
     def start(self) -> None:
@@ -266,11 +282,28 @@ class PostgresAction:
         reserve.release(Path(self._settings.state_directory))
         if not self._runs():
             self.start_standby()
+        try:
+            self._promote(names)
+        except LockedOutError:
+            self._check_preempted()
+            self._server.run_helper("promote")
+
+    def _notice_lockout(self, error: PghaError) -> None:
+        """Raise if PostgreSQL accepts connections, but an administrator has locked the agent's role out."""
+        code = code_of(error)
+        if code == INSUFFICIENT_PRIVILEGE or (
+            not code and not is_timeout(error) and self._server.accepts_connections()
+        ):
+            raise LockedOutError(error.message, said=error.said) from error
+
+    def _promote(self, names: str) -> None:
         with contextlib.closing(Link(self._server.connect, QUERY_SECONDS)) as session:
 
             def answers() -> bool:
-                with contextlib.suppress(PghaError):
+                try:
                     return bool(session.ask(RECOVERING))
+                except PghaError as error:
+                    self._notice_lockout(error)
                 return False
 
             self._until(answers, OPEN_SECONDS, "PostgreSQL accepts connections", CONNECT_RETRY_SECONDS)
@@ -287,8 +320,10 @@ class PostgresAction:
             def promoted() -> bool:
                 if not session.ask(RECOVERING)[0][0]:
                     return True
-                with contextlib.suppress(PghaError):
+                try:
                     promotion.request(session, lambda: self._server.run_helper("way"))
+                except PghaError as error:
+                    self._notice_lockout(error)
                 return False
 
             self._until(promoted, PROMOTE_SECONDS, "this node is promoted", PROMOTE_RETRY_SECONDS)

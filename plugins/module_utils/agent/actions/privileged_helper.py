@@ -8,6 +8,8 @@ parameters come from root-owned files, never from the caller. Operations on Post
 
 - ``control``: print the control data of a stopped PostgreSQL as JSON. With ``wait``, when a line of input arrives.
 - ``follow``: configure a stopped PostgreSQL to stream from the peer.
+- ``limits``: have the next start use the limits that a standby's WAL needs. ``follow`` includes that.
+- ``promote``: promote PostgreSQL when the agent's role has been locked out, if the state file says primary.
 - ``kill``: kill every process that works in the data directory.
 - ``way``: terminate the queries that block a promotion.
 - ``probe``: run the write probe on the peer, as the replication role.
@@ -35,21 +37,31 @@ from typing import Any
 from ...common.errors import PghaError, one_line
 from ...common.runner import Runner, run
 from ...common.settings_file import read_settings
+from ...common.system.identity import acting_as
 from ...common.system.users import OWNER, become
+from ...common.unknown import Unknown
+from ...common.wait import wait_until
 from ...fencing import gateway as fencing
 from ...fencing.check import addressed
 from ...fencing.race import OFF_FACTOR
 from ...postgres import conninfo, pgdata, shutdown
 from ...postgres.config import auto_conf
 from ...postgres.gateway import Session
-from ...postgres.local import slots
+from ...postgres.local import limits, promotion, slots
 from ...postgres.local.processes import Processes
 from ...postgres.local.promotion import TERMINATE_BLOCKERS
 from ...postgres.local.startup import prepare_standby
 from ...postgres.local.switchover import senders
+from ...postgres.local.sync_proof import NAMES, force_reload
 from ...postgres.local.upstream import set_upstream
 from ...postgres.local.upstream_probe import commit_on
 from ...postgres.model import State
+from ...runtime import records
+from ..config import Config
+from ..core.model import Role
+from ..monitor.health_query import standby_names
+from ..monitor.sessions import START_OPTIONS
+from ..state_files import load_record
 
 CONFIG, DEVICES = Path("/etc/pgha/agent.json"), Path("/etc/pgha/fence.json")
 MARKERS = Path("/run")
@@ -81,6 +93,48 @@ def follow(config: Mapping[str, Any]) -> None:
     slots.drop_while_stopped(data, str(config["peer_slot"]))
 
 
+def raise_limits(config: Mapping[str, Any], *, standby: bool) -> None:
+    """Write the options of the next start. As root, because systemd passes that file to commands of root."""
+    data, instance = Path(config["data_directory"]), str(config["unit"]).removesuffix(".service").partition("@")[2]
+    main = Path("/etc/postgresql", *instance.split("-", 1), "postgresql.conf")
+    lacking = limits.lacking(main, data, Path(config["bin_directory"]), OWNER, run) if standby else {}
+    options = " ".join(f"-o --{name}={value}" for name, value in lacking.items())
+    # A full /run must not prevent the start.
+    with contextlib.suppress(OSError):
+        records.publish(START_OPTIONS, f"PGHA_OPTIONS={options}\n")
+
+
+def _as_superuser(config: Mapping[str, Any]) -> Session:
+    connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
+    return Session(**connection, application_name="pgha-agent-hand")
+
+
+def promote(config: Mapping[str, Any]) -> None:
+    """Do what the agent would. A single session does it all, so it cannot reach a standby that is started later."""
+    with _as_superuser(config) as session:
+        stored = load_record(Path(config.get("state_directory", Config.state_directory), "record.json"))
+        if isinstance(stored, Unknown) or stored.record.role is not Role.PRIMARY:
+            raise PghaError("This node has not won the term.")
+        with contextlib.suppress(PghaError):
+            slots.create(session, [str(config["peer_slot"])])
+        names, deadline = standby_names(config["peer"]) if config["strict"] else "", time.monotonic() + END_SECONDS
+        if session.ask(promotion.RECOVERING)[0][0]:
+            with acting_as(OWNER):
+                set_synchronous(config, on=bool(names))
+            session.ask("SELECT pg_reload_conf()")
+            wait_until(lambda: session.ask(NAMES)[0][0] == names, deadline, "PostgreSQL has reloaded")
+            if names:
+                force_reload(session, lambda: None)
+
+        def promoted() -> bool:
+            if recovering := session.ask(promotion.RECOVERING)[0][0]:
+                with contextlib.suppress(PghaError):
+                    promotion.request(session, lambda: session.ask(TERMINATE_BLOCKERS))
+            return not recovering
+
+        wait_until(promoted, deadline, "PostgreSQL is promoted")
+
+
 def control(config: Mapping[str, Any], runner: Runner = run) -> dict[str, Any]:
     """Return the control data of a stopped PostgreSQL."""
     data = Path(config["data_directory"])
@@ -106,8 +160,7 @@ def kill(config: Mapping[str, Any]) -> None:
 
 def terminate_blockers(config: Mapping[str, Any]) -> None:
     """Terminate the queries that block a promotion. The agent's own role may not terminate a superuser's."""
-    connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER}
-    with Session(**connection, application_name="pgha-agent-hand") as session:
+    with _as_superuser(config) as session:
         session.ask(TERMINATE_BLOCKERS)
 
 
@@ -121,8 +174,7 @@ def expedite(config: Mapping[str, Any], runner: Runner = run) -> None:
 
     It gets its own unit because it may run archive_command, which must not see the agent's private /tmp.
     """
-    connection = {"host": config["socket_directory"], "port": config["port"], "user": OWNER, "owner": OWNER}
-    with Session(**connection, application_name="pgha-agent-hand") as session:
+    with _as_superuser(config) as session:
         spared, first = senders(session, str(config["peer"]))
     if not spared:
         return
@@ -267,9 +319,14 @@ def run_verb(arguments: Sequence[str]) -> str:
         else:
             fence(levels, arguments[1])
         return ""
-    if list(arguments) == ["expedite"]:
-        expedite(config)
+    if list(arguments) in (["expedite"], ["promote"]):
+        (expedite if arguments[0] == "expedite" else promote)(config)
         return ""
+    if list(arguments) in (["limits"], ["follow"]):
+        follows = arguments[0] == "follow"
+        raise_limits(config, standby=follows or Processes(Path(config["data_directory"])).is_standby())
+        if not follows:
+            return ""
     if list(arguments) in (["sync", "on"], ["sync", "off"]):
         become(OWNER)
         set_synchronous(config, on=arguments[1] == "on")

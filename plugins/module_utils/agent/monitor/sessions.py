@@ -18,6 +18,8 @@ DATABASE = "pgha"
 HELPER = ["sudo", "-n", "/usr/lib/pgha/pgha-agent-hand"]
 """The command line of :mod:`..actions.privileged_helper`."""
 HELPER_SECONDS = 20.0
+START_OPTIONS = Path("/run/pgha-start-options")
+"""The environment file from which PostgreSQL's unit takes further options of pg_ctlcluster."""
 
 
 def socket_of(instance: Config) -> str:

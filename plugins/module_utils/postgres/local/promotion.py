@@ -13,6 +13,7 @@ from collections.abc import Callable
 from .link import SqlSession
 
 PROMOTE_RETRY_SECONDS = 0.01
+RECOVERING = "SELECT pg_is_in_recovery()"
 BLOCKED = """EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
 AND (starts_with(wait_event, 'RecoveryConflict') OR wait_event_type IN ('Lock', 'BufferPin')))"""
 """Whether queries block WAL replay on a standby.

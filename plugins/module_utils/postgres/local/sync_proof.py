@@ -20,6 +20,7 @@ from .link import SqlSession
 from .poll import Row
 from .processes import Postmaster, Processes
 
+NAMES = "SELECT current_setting('synchronous_standby_names')"
 RELOADED = (
     "SELECT pid FROM pg_stat_activity WHERE wait_event IN ('SyncRep', 'CheckpointerMain', 'CheckpointWriteDelay')"
 )

@@ -146,6 +146,29 @@ def test_every_start_is_that_of_a_standby_whatever_alter_system_has_set(node):
     assert shown.split() == ["t", "latest", "5MB"]
 
 
+def test_a_limit_is_lowered_only_by_a_restart_in_place(node):
+    node.promote()
+    node.server.sql("ALTER SYSTEM SET max_connections = 8")
+    node.must("stop")
+    node.promote()
+    assert node.server.sql("SHOW max_connections") == "10"
+    node.store.restarting.touch()
+    node.server.stop()
+    node.must("monitor", PROMOTED)
+    assert node.server.sql("SHOW max_connections") == "8"
+
+
+@pytest.mark.parametrize("meanwhile", [supersede, lambda node: node.must("stop")], ids=["superseded", "stopped"])
+def test_a_primary_that_may_have_been_replaced_is_not_restarted_in_place(node, meanwhile):
+    """S2."""
+    node.promote()
+    node.store.restarting.touch()
+    node.server.stop()
+    meanwhile(node)
+    node.must("monitor", NOT_RUNNING)
+    assert not Processes(node.server.data).all()
+
+
 def test_a_backend_that_outlives_the_postmaster_is_killed(node):
     """K2. The lock stays, because the primary has crashed."""
     node.promote()

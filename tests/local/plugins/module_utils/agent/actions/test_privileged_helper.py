@@ -25,10 +25,13 @@ from ansible_collections.pgha.cluster.plugins.module_utils.agent.actions.privile
     verify_off,
     verify_responsive,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.core.model import Role, StateRecord
+from ansible_collections.pgha.cluster.plugins.module_utils.agent.state_files import store_record
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
 from ansible_collections.pgha.cluster.plugins.module_utils.common.runner import Completed
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.local.processes import Processes
+from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
 from tests.support.fakes.server import FakeRunner
 
@@ -48,6 +51,7 @@ def config(tmp_path: Path) -> dict[str, Any]:
         "conninfo": "host=10.0.0.12",
         "slot": "pgha_n1",
         "peer_slot": "pgha_n2",
+        "unit": "postgresql@15-unused.service",
     }
 
 
@@ -256,6 +260,7 @@ def placed(config: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPat
     for name, content in (("CONFIG", config), ("DEVICES", [])):
         (tmp_path / name).write_text(json.dumps(content))
         monkeypatch.setattr(subject, name, tmp_path / name)
+    monkeypatch.setattr(subject, "START_OPTIONS", tmp_path / "options")
     monkeypatch.setattr(subject, "become", became.append)
     return became
 
@@ -284,3 +289,22 @@ def test_a_failure_is_an_exit_status(
     assert "no fence device is configured" in capsys.readouterr().err
     monkeypatch.setattr(sys, "argv", ["hand", "control"])
     assert subject.main() == 0
+
+
+@pytest.mark.parametrize("strict", [False, True])
+def test_it_promotes_only_the_winner_of_the_term(config: dict[str, Any], tmp_path: Path, strict: bool) -> None:
+    """S1."""
+    with local_postgres() as primary:
+        server = primary.standby()
+        config |= {"data_directory": str(server.data), "socket_directory": str(server.directory), "port": server.port}
+        config |= {"state_directory": str(tmp_path), "strict": strict}
+        store_record(tmp_path / "record.json", StateRecord(role=Role.STANDBY), "")
+        with pytest.raises(PghaError, match="has not won"):
+            subject.promote(config)
+        store_record(tmp_path / "record.json", StateRecord(role=Role.PRIMARY), "")
+        subject.promote(config)
+        shown = server.sql(
+            "SELECT pg_is_in_recovery(), slot_name, current_setting('synchronous_standby_names') "
+            "FROM pg_replication_slots"
+        )
+        assert shown == "f|pgha_n2|" + '"n2"' * strict

@@ -78,7 +78,7 @@ class Harness:
 @pytest.mark.parametrize(
     ("action", "postmasters", "commands"),
     [
-        (Action.START_PRIMARY, [None, HERE], ["start"]),
+        (Action.START_PRIMARY, [None, HERE], ["limits", "start"]),
         (Action.START_STANDBY, [None, HERE], ["follow", "start"]),
         (Action.STOP, [HERE, None], ["SIGQUIT"]),
         (Action.OFFER, [HERE, None], ["SIGINT"]),
@@ -150,7 +150,18 @@ def test_sudoers_allows_exactly_the_commands_that_the_agent_runs() -> None:
         command.replace("{{ failover_agent_unit }}", Settings().unit)
         for command in yaml.safe_load(PRIVILEGES.read_text(encoding="utf-8"))["__failover_agent_sudo_commands"]
     }
-    others = ("control", "way", "probe", "expedite", "sync on", "sync off", "fence status", "fence ask")
+    others = (
+        "control",
+        "limits",
+        "promote",
+        "way",
+        "probe",
+        "expedite",
+        "sync on",
+        "sync off",
+        "fence status",
+        "fence ask",
+    )
     needed = {f"/usr/lib/pgha/pgha-agent-hand {arguments}" for arguments in others}
     for action in (Action.START_STANDBY, Action.OFFER, Action.STOP, Action.PROMOTE):
         harness = Harness(None, HERE) if action is Action.START_STANDBY else Harness(*[HERE] * 5, None)

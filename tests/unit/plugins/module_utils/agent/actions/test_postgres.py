@@ -348,3 +348,17 @@ def test_a_preempted_action_changes_nothing(begin: Callable[[PostgresAction], No
     with pytest.raises(PghaError, match="was preempted"):
         begin(harness.effect)
     assert (harness.runner.ran, harness.said) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("refused", "accepts", "asked"), [(RECOVERING, True, True), (PROMOTE, False, True), (RECOVERING, False, False)]
+)
+def test_the_helper_promotes_when_the_agents_role_is_locked_out(
+    monkeypatch: pytest.MonkeyPatch, refused: str, accepts: bool, asked: bool
+) -> None:
+    harness = Harness(HERE)
+    monkeypatch.setattr(harness.server, "accepts_connections", lambda: accepts)
+    harness.recovering, harness.refused = True, {refused: refusal("42501" if refused == PROMOTE else "")}
+    with contextlib.nullcontext() if asked else pytest.raises(PghaError, match="accepts connections"):
+        harness.effect.promote()
+    assert (f"{HELPER} promote" in harness.runner.ran) is asked

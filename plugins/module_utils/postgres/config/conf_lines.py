@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the configuration that PostgreSQL would start with, from the files.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+from . import auto_conf, start_guard
+
+MOST_NESTED = 10
+_ASSIGNMENT = re.compile(r"\s*([A-Za-z_][\w.]*)\s*=?\s*(?:'((?:[^'\\]|\\.|'')*)'|([^\s#']+))\s*(?:#.*)?")
+
+
+class Line(NamedTuple):
+    """A line that is not a comment. It has no name if it is no assignment."""
+
+    file: Path
+    number: int
+    text: str
+    name: str = ""
+    value: str = ""
+
+    @property
+    def is_ours(self) -> bool:
+        """Whether a deploy or a cluster manager writes its file."""
+        return self.file.name in ("50-pgha.conf", "00-pgha-sizing.conf") or str(self.file).startswith("/var/lib/pgha")
+
+
+def _of_file(path: Path, depth: int = 0) -> Iterator[Line]:
+    for number, text in enumerate(path.read_text(encoding="utf-8", errors="surrogateescape").split("\n"), 1):
+        if not text.partition("#")[0].strip():
+            continue
+        found = _ASSIGNMENT.fullmatch(text)
+        name, value = (found[1].lower(), found[3] or re.sub(r"['\\](.)", r"\1", found[2])) if found else ("", "")
+        if name not in ("include", "include_if_exists", "include_dir"):
+            yield Line(path, number, text, name, value)
+        elif (target := path.parent / value).name == start_guard.NAME:
+            continue
+        elif depth < MOST_NESTED and target.exists():
+            files = (
+                sorted(one for one in target.iterdir() if re.fullmatch(r"[^.].*\.conf", one.name))
+                if name == "include_dir"
+                else [target]
+            )
+            for file in files:
+                yield from () if file.is_dir() else _of_file(file, depth + 1)
+        elif name != "include_if_exists":
+            yield Line(path, number, auto_conf.assigned("", {name: str(target)}).strip(), name, str(target))
+
+
+def read(main: Path, data: Path) -> list[Line]:
+    """Return the lines in the order in which PostgreSQL reads them, without the start guard.
+
+    An include is replaced by the lines that it stands for, unless it is broken.
+
+    :raises OSError: a file cannot be read.
+    """
+    altered = data / auto_conf.NAME
+    return [*_of_file(main), *(_of_file(altered) if altered.exists() else ())]
+
+
+def in_effect(lines: Iterable[Line]) -> dict[str, Line]:
+    """Return the last line for each setting."""
+    return {line.name: line for line in lines}
