@@ -1,7 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Restarts PostgreSQL on the nodes with a pending restart, one at a time: the standbys, then a switchover, then the old primary.
-# Clients see the pause of one switchover. `updates` also restarts nodes with a minor PostgreSQL update, and installs it while
+# Clients see the pause of one switchover; to lower max_connections or a related limit, that of one restart of the primary.
+# `updates` also restarts nodes with a minor PostgreSQL update, and installs it while
 # PostgreSQL is stopped. `corosync` applies the Corosync settings that are read only at startup, and starts sbd. `os_updates` installs all
 # updates and reboots, the witness, the proxy hosts and the repository host last; `reboot` installs nothing.
 #
@@ -62,6 +63,29 @@
     - name: Show the plan
       ansible.builtin.debug:
         msg: "{{ pgha_restart_order.lines }}"
+
+- name: Lower the limits that WAL records
+  hosts: "{{ __pgha_order.first | default([]) + [__pgha_order.in_place | default('', true) or '!all'] }}"
+  serial: 1
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  vars:
+    __pgha_order: "{{ hostvars['localhost']['pgha_restart_order'] | default({}) }}"
+  tasks:
+    - name: Require every vote
+      ansible.builtin.import_tasks: tasks/require_votes.yml
+
+    - name: Restart the standby first
+      ansible.builtin.include_role:
+        name: "pgha.cluster.stack_{{ pgha_config.stack }}"
+        tasks_from: restart_standby
+      when: inventory_hostname in __pgha_order.first
+
+    - name: Restart the primary in place
+      pgha.cluster._primary_restart:
+      when: inventory_hostname == __pgha_order.in_place
 
 - name: Restart the standbys one at a time
   hosts: pgha_database

@@ -41,10 +41,11 @@ options:
       - The side effects that the operator accepts. V(long_transaction) aborts transactions that have run for more
         than 30 seconds, V(backup_running) interrupts a base backup, V(slot_left_behind) loses the user's replication
         slots, V(not_archived) leaves a gap in a failing WAL archive, and V(data_damaged) promotes a node with damage.
-        V(proxy_outage) reboots the only proxy host.
+        V(proxy_outage) reboots the only proxy host. V(rehearsal_failed) proceeds although a node may not come back.
     type: list
     elements: str
-    choices: [long_transaction, backup_running, slot_left_behind, not_archived, data_damaged, proxy_outage]
+    choices: [long_transaction, backup_running, slot_left_behind, not_archived, data_damaged, proxy_outage,
+      rehearsal_failed]
     default: []
 """
 

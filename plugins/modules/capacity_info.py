@@ -49,10 +49,8 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.common.boundary import run_module
+from ..module_utils.common.system.hardware import MEMORY_LIMITS, memory_bytes
 from ..module_utils.postgres.config.sizing import parse
-
-LIMITS = (Path("/sys/fs/cgroup/memory.max"), Path("/sys/fs/cgroup/memory/memory.limit_in_bytes"))
-"""Of cgroups v2 and v1, as a container sees its own."""
 
 
 def _text(path: Path) -> str:
@@ -66,12 +64,10 @@ def _disk(storage: Path) -> int:
     return shutil.disk_usage(next(one for one in (storage, *storage.parents) if one.exists())).total
 
 
-def work(storage: Path, settings_file: Path, limits: tuple[Path, ...] = LIMITS) -> dict[str, Any]:
+def work(storage: Path, settings_file: Path, limits: tuple[Path, ...] = MEMORY_LIMITS) -> dict[str, Any]:
     """Read the node."""
-    physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    allowed = [int(text) for path in limits if (text := _text(path).strip()).isdecimal()]
     capacity = {
-        "memory": min([physical, *allowed]),
+        "memory": memory_bytes(limits),
         "cores": len(os.sched_getaffinity(0)),
         "disk": _disk(storage),
         "settings": parse(_text(settings_file)),

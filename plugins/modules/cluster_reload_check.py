@@ -71,7 +71,7 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
             next_step=f"{SEE_STATUS}; deploy.yml creates a cluster and add_standby.yml adds a node to one",
         )
     names = {node.name for node in cluster.nodes}
-    refuse_lowered(cluster, names)
+    refuse_lowered(cluster)
     refuse_too_few(cluster, names)
     pending = pending_restarts(cluster)
     listed = [f"{name} is pending a restart on {', '.join(nodes)}" for name, nodes in pending.items()]

@@ -74,6 +74,17 @@ hosts:
   type: list
   elements: str
   version_added: 0.3.0
+in_place:
+  description: The primary, if it restarts without a switchover before all these, to lower a limit; otherwise empty.
+  returned: success
+  type: str
+  version_added: 0.4.0
+first:
+  description: The standbys that restart before that.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.4.0
 lines:
   description: What will happen, as text.
   returned: success
@@ -94,7 +105,10 @@ from ..module_utils.stacks.registry import read_discovered
 def _lines(order: Order, restarts: str) -> list[str]:
     if not order.needed:
         return [reason.message for reason in order.verdict.reasons]
-    lines = [f"{name} {restarts} as a standby." for name in order.standbys]
+    lines = [f"{name} {restarts} as a standby." for name in order.first]
+    if order.in_place:
+        lines.append(f"{order.in_place} restarts as the primary, to lower a limit. Clients are disconnected.")
+    lines += [f"{name} {restarts} as a standby." for name in order.standbys]
     if order.primary:
         lines += [
             f"A standby takes over from {order.primary} (currently {order.target}).",
@@ -124,6 +138,8 @@ def decide(params: dict[str, Any]) -> dict[str, Any]:
         "primary": order.primary,
         "target": order.target,
         "hosts": list(order.hosts),
+        "in_place": order.in_place,
+        "first": list(order.first),
         "lines": _lines(order, "reboots" if scope.reboots else "restarts"),
     }
 

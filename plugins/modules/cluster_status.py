@@ -132,6 +132,10 @@ report:
           description: The WAL that it has received and not replayed.
           type: int
           version_added: 0.3.0
+        promotion_replay_seconds:
+          description: An estimate of how long a promotion would replay that WAL; null if it is unknown.
+          type: float
+          version_added: 0.4.0
         lag_seconds:
           description: Its lag behind the primary in seconds, or null.
           type: float

@@ -57,6 +57,9 @@
 - paths: ["*/sickness*", plugins/module_utils/postgres/local/*, "*/node/state/ailments.py", "*/runtime/reserve.py"]
   run: [journey-sick_pacemaker, journey-sick_cloud]
 
+- paths: ["*rehearsal*", "*limits.py", "*/own_roles.py", "*/node/repairs.py", plugins/modules/_primary_restart.py]
+  run: [journey-changed_pacemaker, journey-changed_cloud]
+
 # Stacks.
 - paths: [roles/stack_pacemaker/*, "*/stacks/pacemaker*", plugins/module_utils/ocf/*, "plugins/modules/*pgsql_*", plugins/modules/crm_*]
   run: [journey-minimal, journey-three_nodes, pacemaker, pacemaker-trixie]

@@ -40,6 +40,8 @@ JOURNEYS = (
     "pacemaker_upgrade",
     "sick_pacemaker",
     "sick_cloud",
+    "changed_pacemaker",
+    "changed_cloud",
     *TWO_SITES,
 )
 """Those that are not in rotation run in `make test-all`, and when a change affects them."""

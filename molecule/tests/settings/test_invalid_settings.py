@@ -40,37 +40,6 @@ def test_an_invalid_configuration_replaces_no_file(
 
 
 @full_only
-def test_deploy_refuses_a_setting_that_a_standby_could_not_start_with(clients: Cluster) -> None:
-    before = [server.must("cat /etc/postgresql/*/main/conf.d/50-pgha.conf") for server in clients.servers()]
-    result = clients.playbooks.run("deploy", pgha_postgresql_settings={"max_connections": "150"})
-    assert result.rc != 0
-    assert f"max_connections = 150 on {' and '.join(server.name for server in clients.servers())}" in result.output
-    assert "set it back in pgha_postgresql_settings" in result.output
-    assert not result.changed
-    assert [server.must("cat /etc/postgresql/*/main/conf.d/50-pgha.conf") for server in clients.servers()] == before
-
-
-@full_only
-def test_rolling_restart_refuses_a_setting_that_a_standby_could_not_start_with(clients: Cluster) -> None:
-    """The setting is written by hand, to test what the nodes report and the refusal."""
-    try:
-        for server in clients.servers():
-            server.must(
-                "d=$(echo /etc/postgresql/*/main/conf.d); echo 'max_connections = 150' > $d/99-test.conf && "
-                "cd / && runuser -u postgres -- psql -XAtqc 'SELECT pg_reload_conf()'"
-            )
-        refused = clients.playbooks.run("rolling_restart")
-        assert refused.rc != 0
-        assert "max_connections would be lower" in refused.output
-    finally:
-        for server in clients.servers():
-            server.must(
-                "rm /etc/postgresql/*/main/conf.d/99-test.conf && "
-                "cd / && runuser -u postgres -- psql -XAtqc 'SELECT pg_reload_conf()'"
-            )
-
-
-@full_only
 def test_a_failing_archive_is_reported_and_blocks_a_switchover(clients: Cluster) -> None:
     primary = clients.primary()
     fill = "SELECT pg_create_restore_point('archive'); SELECT pg_switch_wal()"

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.pacemaker.maintenance import WINDOW
@@ -25,25 +24,9 @@ def standby_mode(cluster: Cluster) -> contextlib.AbstractContextManager[None]:
     return standby_told(cluster, "crm node standby {} && crm_resource --wait", "crm node online {}")
 
 
-@contextlib.contextmanager
-def asynchronous_standby(cluster: Cluster) -> Iterator[None]:
-    """A primary on which the operator has switched synchronous replication off."""
-    primary, standby = cluster.primary(), cluster.other(cluster.primary())
-    try:
-        cluster.must_sql(primary, "ALTER SYSTEM SET synchronous_standby_names = ''")
-        cluster.must_sql(primary, "SELECT pg_reload_conf()")
-        wait_until(lambda: f"{standby.name} streaming async" in cluster.standbys(primary), 30, "it is asynchronous")
-        yield
-    finally:
-        cluster.must_sql(primary, "ALTER SYSTEM RESET synchronous_standby_names")
-        cluster.must_sql(primary, "SELECT pg_reload_conf()")
-        cluster.wait_healthy()
-
-
 REFUSALS: dict[str, tuple[State, str, list[str]]] = {
     "the standby is out of service": (standby_mode, "", ["is not a running standby"]),
     "the standby is in maintenance": (in_maintenance, "", ["as maintenance"]),
-    "the standby is asynchronous": (asynchronous_standby, "", ["is not a synchronous standby (async)"]),
 }
 
 

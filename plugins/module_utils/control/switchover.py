@@ -10,16 +10,14 @@ from __future__ import annotations
 
 import contextlib
 import logging
-import time
 from collections.abc import Mapping
 from typing import Any
 
 from ..common.errors import UNCHANGED, PghaError
 from ..common.runner import run
-from ..common.wait import poll_until
 from ..model.config import ClusterConfig, Mode
 from ..node import config
-from ..node.managers.base import PROMOTE_SECONDS, Manager, Switchover, manager_of
+from ..node.managers.base import Manager, Switchover, manager_of, wait_until_redundant
 from ..node.state.snapshot import STANDBY
 from ..operations.reasons import refuse_operation
 from ..operations.switchover import ACCEPTABLE, Plan, plan_switchover
@@ -59,20 +57,6 @@ def plan(settings: Settings, answers: Mapping[str, dict[str, Any]], request: Map
     return found
 
 
-def _wait_until_redundant(manager: Manager, target: str, *, streaming: bool) -> None:
-    def redundant() -> bool:
-        with contextlib.suppress(PghaError):
-            view = manager.read()[0]
-            return view.primary == target and bool(view.candidates) and (view.role == STANDBY or not streaming)
-        return False
-
-    def late() -> PghaError:
-        text = f"After {PROMOTE_SECONDS:g} s, {target} is not a primary with a standby that could take over."
-        return PghaError(text, next_step="pgha why")
-
-    poll_until(redundant, time.monotonic() + PROMOTE_SECONDS, late, 0.3, clock=time.monotonic, pause=time.sleep)
-
-
 def run_side(channel: Channel, settings: Settings, order: Mapping[str, Any]) -> None:
     """Hand over or take over, whatever becomes of the coordinator."""
     node, poolers = config.load(), _poolers(settings, pause=order["pause"])
@@ -91,7 +75,7 @@ def run_side(channel: Channel, settings: Settings, order: Mapping[str, Any]) -> 
     try:
         if node.name == switchover.primary:
             manager.hand_over(switchover)
-            _wait_until_redundant(manager, switchover.target, streaming=node.streaming)
+            wait_until_redundant(manager, switchover.target, STANDBY if node.streaming else "")
             channel.send()
         else:
             _take_over(channel, manager, switchover)

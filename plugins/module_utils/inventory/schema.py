@@ -656,6 +656,7 @@ _RUN = {
             "slot_left_behind": "Replication slots that exist only on the old primary are lost.",
             "not_archived": "WAL that the old primary has not archived leaves a gap in the archive.",
             "data_damaged": "A node with known damage becomes the primary.",
+            "rehearsal_failed": "A switchover or restart proceeds although a node may not come back.",
             "proxy_outage": "The only proxy host reboots.",
             "data_loss": "The latest commits may be lost: in a drill in `async` mode, when a standby cluster is "
             "promoted without its source, when a diverged site is rewound and not moved aside, or when a stopped "

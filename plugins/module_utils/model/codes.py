@@ -96,6 +96,7 @@ class Code(enum.Enum):
     REJOIN_WAITING = (Topic.NODES, _PROBLEM, "A former primary does not rejoin by itself; the message says why.")
     START_WITHHELD = (Topic.NODES, _PROBLEM, "The cluster manager keeps PostgreSQL stopped until the operator decides.")
     OBSERVER_STALE = (Topic.NODES, _PROBLEM, "pgha-observer publishes no state, so a node sends no alerts.")
+    REHEARSAL_FAILED = (Topic.NODES, _PROBLEM, "A promotion, restart, reboot or rejoin of a node would fail.")
     PROCESS_STOPPED = (Topic.NODES, _PROBLEM, "A process of PostgreSQL or of the cluster is suspended by a signal.")
     NODE_SICK = (Topic.NODES, _PROBLEM, "An absent node was replaced or fenced for being sick; the message says why.")
     SERVICE_STOPPED = (Topic.NODES, _PROBLEM, "The service is not running on a node.")
@@ -120,6 +121,8 @@ class Code(enum.Enum):
     DISK_HUNG = (Topic.DATA, _CRITICAL, "A file system completes no write.")
     DISK_FAILING = (Topic.DATA, _CRITICAL, "Writes to a file system fail: it is full, read-only or broken.")
     KEPT_DATA = (Topic.DATA, _WARNING, "Moved-aside data and diverged WAL take more than a tenth of the free space.")
+    TRANSACTION_IDS_LOW = (Topic.DATA, _WARNING, "Half of the transaction or multixact IDs are used up.")
+    TRANSACTION_IDS_EXHAUSTED = (Topic.DATA, _CRITICAL, "Fewer than 40 million are left, and writes stop at 3 million.")
     DATA_DAMAGED = (Topic.DATA, _CRITICAL, "A node has a page with a bad checksum, or a damaged table or index.")
     FILE_INACCESSIBLE = (Topic.DATA, _PROBLEM, "postgres cannot read or write a file in the data, so a rewind waits.")
 

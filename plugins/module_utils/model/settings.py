@@ -64,6 +64,7 @@ class Settings:
     :ivar altered: the settings in ``postgresql.auto.conf``.
     :ivar restart_pending: the settings and updates that take effect at the next restart.
     :ivar restart_lowers: those of them that are :data:`HOT_STANDBY_LIMITS` and would be lowered.
+    :ivar can_lower: the release on the node starts a standby with the limits that its WAL needs.
     """
 
     effective: Mapping[str, str] = field(default_factory=dict)
@@ -74,3 +75,9 @@ class Settings:
     altered: tuple[str, ...] = ()
     restart_pending: tuple[str, ...] = ()
     restart_lowers: tuple[str, ...] = ()
+    can_lower: bool = False
+
+    @property
+    def below_wal(self) -> list[str]:
+        """The limits of the running server that are too low to replay its WAL."""
+        return [name for name, needed in self.in_wal.items() if int(self.effective.get(name, needed)) < needed]

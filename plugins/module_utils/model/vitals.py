@@ -18,11 +18,13 @@ from ..common.settings_file import known_fields
 from .backups import age
 from .codes import Code
 from .findings import Finding
+from .rehearsal import Obstacle
 from .site import SiteView
 
 AILMENTS = (Code.DISK_HUNG, Code.DISK_FAILING, Code.PROCESS_STOPPED, Code.NODE_SICK, Code.COMMITS_SLOW)
 EXPIRY_SECONDS = 30 * 86400
 REPLAY_SECONDS = 300
+XID_LIMIT, XID_WARNING, XID_CRITICAL = 2**31, 2**30, 40_000_000
 LOW_SHARE, LOW_BYTES = 0.05, 10 * 2**30
 """Free space is low when it is below both. On a large disk, 5 % can last for weeks."""
 
@@ -57,6 +59,11 @@ class Vitals:
     :ivar kept_bytes: the size of each directory with moved-aside data or diverged WAL.
     :ivar ailments: what pgha-observer has noticed over time, by the code of the finding.
     :ivar commit_seconds: on a primary, how long commits have lately waited for a standby.
+    :ivar obstacles: what the last rehearsal has found, each a :class:`.rehearsal.Obstacle` as plain data.
+    :ivar promotion_seconds: on a standby, how long it would take to replay the WAL that it has.
+    :ivar xid_age: on a primary, the age of the oldest unfrozen transaction or multixact ID.
+    :ivar xid_holder: if that is high, the ``what`` that keeps VACUUM from freezing, and the SQL that would ``end`` it.
+    :ivar logged: by topic, the cause of a failure in the server log.
     """
 
     certificates: dict[str, int] = field(default_factory=dict)
@@ -74,6 +81,11 @@ class Vitals:
     kept_bytes: dict[str, int] = field(default_factory=dict)
     ailments: dict[str, str] = field(default_factory=dict)
     commit_seconds: float | None = None
+    obstacles: list[dict[str, str]] = field(default_factory=list)
+    promotion_seconds: float | None = None
+    xid_age: int | None = None
+    xid_holder: dict[str, str] = field(default_factory=dict)
+    logged: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> Vitals:
@@ -90,6 +102,22 @@ class Vitals:
         """Whether the node is known to have damaged data."""
         return bool(self.damage or self.checksum_failures)
 
+    def quote(self, topic: str) -> str:
+        """Return what the server log says, for the end of a message."""
+        return f"; its server log says: {self.logged[topic]}" if topic in self.logged else ""
+
+    def rehearsal_problems(self, node: str) -> Iterator[Finding]:
+        """Yield each obstacle with its fix, for a reader who sees no separate advice."""
+        return (Finding(Code.REHEARSAL_FAILED, Obstacle(**one).with_fix(node)) for one in self.obstacles)
+
+    def _wraparound(self, node: str) -> Iterator[Finding]:
+        if (used := self.xid_age or 0) > XID_WARNING:
+            left = XID_LIMIT - used
+            code = Code.TRANSACTION_IDS_LOW if left > XID_CRITICAL else Code.TRANSACTION_IDS_EXHAUSTED
+            text = f"{node} has {left // 10**6} million transaction IDs left, and refuses writes at 3 million"
+            held = f"; {self.xid_holder['what']} keeps VACUUM from freeing them" if self.xid_holder else ""
+            yield Finding(code, text + held)
+
     def problems(self, node: str) -> Iterator[Finding]:
         """Yield what is wrong on the node of that name."""
         yield from (Finding(code, self.ailments[code.code]) for code in AILMENTS if code.code in self.ailments)
@@ -99,10 +127,10 @@ class Vitals:
             yield Finding(Code.KEPT_DATA, f"{node} keeps {kept // 2**20} MB of former data, the most in {largest}")
         if self.damaged:
             more = f"; and {len(self.damage) - 3} more" * (len(self.damage) > 3)
-            what = (
-                "; ".join(self.damage[:3]) + more or f"{self.checksum_failures} checksum failures, see its server log"
-            )
+            counted = f"{self.checksum_failures} checksum failures{self.quote('checksums')}"
+            what = "; ".join(self.damage[:3]) + more or counted
             yield Finding(Code.DATA_DAMAGED, f"{node} has damaged data: {what}")
+        yield from self._wraparound(node)
         for name, seconds in self.certificates.items():
             where = f"{name} on {node}" if name.startswith("/") else f"of {name}"
             if seconds <= 0:

@@ -63,6 +63,28 @@ class NodeConfig:
     config_directory: str = ""
     proxies: list[dict[str, Any]] = field(default_factory=list)
     packages: list[str] = field(default_factory=list)
+    password_file: str = "/var/lib/postgresql/.pgpass"
+
+    @property
+    def instance(self) -> str:
+        """Debian's name of the PostgreSQL cluster, such as ``15-main``."""
+        return "-".join(Path(self.config_directory).parts[-2:])
+
+    @property
+    def postgresql_unit(self) -> str:
+        """The unit that pgha-agent starts."""
+        return f"postgresql@{self.instance}.service"
+
+    @property
+    def binaries(self) -> Path:
+        """The directory of PostgreSQL's programs."""
+        version = Path(self.config_directory).parent.name
+        return Path(str(self.standby.get("bin_directory") or f"/usr/lib/postgresql/{version}/bin"))
+
+    @property
+    def log_file(self) -> Path:
+        """The server log, except with Patroni or the logging collector."""
+        return Path(f"/var/log/postgresql/postgresql-{self.instance}.log")
 
     @property
     def membership_unit(self) -> str:
@@ -73,6 +95,16 @@ class NodeConfig:
     def manager_directory(self) -> Path:
         """Where the record is that a promotion writes first. It exists only with pgha-agent or pgha-guard."""
         return Path("/var/lib/pgha-agent" if self.agent else "/var/lib/pgha-guard")
+
+    @property
+    def deploy_record(self) -> Path:
+        """What the last deploy has left on this node."""
+        return Path(f"/var/lib/pgha-deploy-{self.cluster}.json")
+
+    @property
+    def resource_directory(self) -> Path:
+        """Where the resource agent keeps PGSQL.lock and the replication settings."""
+        return Path("/var/lib/pgha")
 
     @property
     def service_directories(self) -> list[Path]:

@@ -25,6 +25,7 @@ from ..common.runner import Runner, run
 from ..common.settings_file import known_fields
 from ..common.unknown import Unknown
 from ..model.backups import BackupState
+from ..model.rehearsal import Obstacles, able
 from ..model.site import SiteView
 from ..model.vitals import Vitals
 from ..postgres.gateway import Session
@@ -33,15 +34,18 @@ from ..runtime.inotify import DirectoryWatch
 from ..runtime.journal import configure_logging
 from ..runtime.loop import ErrorLog, Loop, Worker
 from ..runtime.sd_notify import keep_alive
-from . import alerts, failover_slots, promotion_slots, slot_space
+from . import alerts, failover_slots, promotion_slots, repairs, slot_space
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .managers.base import Manager, manager_of, shut_down
 from .monitoring import backup_watch, events
 from .monitoring.detector import Detector, Memory
+from .rehearsal.run import LOW_LIMITS, Rehearsal
+from .rehearsal.watch import RehearsalWatch
 from .rejoin import plan
 from .rejoin.ledger import LedgerFile
 from .state import site_view, vitals
 from .state.ailments import Ailments
+from .state.replay import ReplayRate
 from .state.service import UNITS, PostgresProbe, UnitProbe
 from .state.snapshot import (
     PRIMARY,
@@ -59,7 +63,7 @@ LOG = alerts.LOG
 TICK_SECONDS, POLL_SECONDS, CHORE_SECONDS = 0.15, 1.0, 5.0
 UNSETTLED_SECONDS = 20.0
 """For how long after a change both sources are polled more often."""
-LAUNCH_SECONDS = 3.0
+LAUNCH_SECONDS, RESTART_SECONDS = 3.0, 60.0
 REJOIN_UNIT = "pgha-rejoin.service"
 CATCH_UP_UNIT = "pgha-catch-up.service"
 CATCH_UP_SECONDS = 10.0
@@ -98,12 +102,14 @@ def load_memory(path: Path) -> Memory:
     return Memory() if isinstance(stored, Unknown) else Memory(**known_fields(Memory, stored))
 
 
-def is_redundant(manager: ManagerView, service: ServiceView, *, streaming: bool) -> bool:
+def is_redundant(
+    manager: ManagerView, service: ServiceView, obstacles: Obstacles | None = None, *, streaming: bool
+) -> bool:
     """Return whether a node could take over. A primary sees the loss of a standby before the cluster manager does."""
     candidates = set(manager.candidates) if manager.primary and not manager.paused else set()
     if streaming and service.state == PRIMARY:
         candidates &= {one["name"] for one in service.replicas if one["state"] == "streaming"}
-    return bool(candidates)
+    return bool(able(candidates, manager.primary, obstacles or {}))
 
 
 class Observer:
@@ -138,6 +144,10 @@ class Observer:
         self._stalled_since: float | None = None
         self._watch = vitals.Watch(config, clock)
         self.ailments = Ailments(config, lambda: self._seen.state in (PRIMARY, STANDBY), run_directory)
+        self.rehearsal = RehearsalWatch(
+            config, Rehearsal(config, runner), lambda: [self._view.primary, *self._view.candidates], clock
+        )
+        self._replay, self._restarted_at = ReplayRate(), -math.inf
         self._ailment_events = vitals.ProblemEvents(config.name)
         self._remedies: deque[events.Event] = deque()
         self._site: dict[str, Any] = {}
@@ -196,6 +206,10 @@ class Observer:
             if ask and self._config.patroni:
                 promotion_slots.release(ask, self._seen, self._view.members)
         self.ailments.note_poll(probe.row if probe else None)
+        if probe and (row := probe.row) and row.recovering:
+            self._replay.observe(self._clock(), row.position, row.flushed)
+        else:
+            self._replay.seconds = None
         with self._logged("remedies"):
             self._remedies.extend(self._remedy(probe) if probe else ())
         with self._logged("vitals"):
@@ -256,11 +270,24 @@ class Observer:
             self._poll_backups(primary=state.role == PRIMARY)
         with self._logged("catch-up"):
             self._catch_up(state)
+        with self._logged("repairs"):
+            for text in (*repairs.repair(self._config, state), *self._raise_limits(state)):
+                self._remedies.append(events.Event(events.Kind.SETTINGS_REPAIRED, state.name, text))
         if state.role and self._config.manager_directory.is_dir():
             reserve.keep(self._config.manager_directory)
         self._of_chores.asked = self._clock()
         busy = self._unsettled or self._rejoins[-1] != RejoinView() or self._stalled_since is not None
         return POLL_SECONDS if busy else CHORE_SECONDS
+
+    def _raise_limits(self, state: Snapshot) -> Iterator[str]:
+        """Have the cluster manager restart a standby that cannot replay. In strict mode, commits would wait for it."""
+        view, config = state.manager, self._config
+        stuck = any(one["cause"].startswith(LOW_LIMITS) for one in state.vitals.obstacles)
+        calm = state.role == STANDBY and state.service.streaming and not (view.paused or view.switchover)
+        if stuck and calm and config.mode != "strict" and self._clock() - self._restarted_at > RESTART_SECONDS:
+            self._restarted_at = self._clock()
+            shut_down(Path(config.data_directory))
+            yield f"restarting the standby {state.name}: its WAL needs higher limits than it runs with"
 
     def _start(self, unit: str) -> None:
         self._runner(["systemctl", "start", "--no-block", unit], timeout=self._config.tolerance)
@@ -336,7 +363,11 @@ class Observer:
             found += reported if min(others, default=state.name) == state.name else []
         found += [self._remedies.popleft() for _event in range(len(self._remedies))]
         found += self._ailment_events.of(
-            [*Vitals(ailments=state.vitals.ailments).problems(state.name)], memory.ailments
+            [
+                *Vitals(ailments=state.vitals.ailments).problems(state.name),
+                *state.vitals.rehearsal_problems(state.name),
+            ],
+            memory.ailments,
         )
         for event in (*found, *self._detector.events(state, self._clock()), *self._watch.events(memory.vitals)):
             memory.counts[event.kind.code] = memory.counts.get(event.kind.code, 0) + 1
@@ -368,6 +399,7 @@ class Observer:
         view = ManagerView() if self._of_manager in late else self._view
         if reports and len(self._rejoins) > 1:
             self._rejoins.popleft()
+        obstacles = self.rehearsal.obstacles
         self._state = state = Snapshot(
             config.cluster,
             config.name,
@@ -375,11 +407,16 @@ class Observer:
             manager=replace(view, fencing={**memory.fencing, **view.fencing}),
             service=seen,
             rejoin=self._rejoins[0],
-            redundant=is_redundant(view, seen, streaming=config.streaming),
+            redundant=is_redundant(view, seen, obstacles, streaming=config.streaming),
             events=memory.counts,
             backup=self._backup,
             vitals=replace(
-                self._watch.vitals, site=self._site, ailments=ailments, commit_seconds=self.ailments.commit_seconds
+                self._watch.vitals,
+                site=self._site,
+                ailments=ailments,
+                commit_seconds=self.ailments.commit_seconds,
+                obstacles=obstacles[config.name],
+                promotion_seconds=self._replay.seconds,
             ),
             unmanaged=memory.paused and not view.quorum and seen.state in (PRIMARY, STANDBY),
             valid_until=now + POLL_SECONDS + config.tolerance,
@@ -415,7 +452,7 @@ def main(_arguments: Sequence[str]) -> int:
     observer = Observer(
         config, manager_of(config), UnitProbe(config) if config.unit else PostgresProbe(config), dispatcher
     )
-    for worker in (observer.workers | observer.ailments.workers).values():
+    for worker in (*observer.workers.values(), *observer.ailments.workers.values(), observer.rehearsal.worker):
         worker.start()
     while True:
         keep_alive()

@@ -18,7 +18,7 @@ from ..model.manager import Membership
 from ..runtime.site_state import Phase
 from ..stacks.base import Stack
 from .data_plan import Action, NodeData, Step, data_plan, node_data, refuse_obstacles
-from .settings import refuse_lowered, refuse_too_few, refuse_without_logical
+from .settings import refuse_too_few, refuse_without_logical
 from .standby_cluster import deploy_steps
 
 
@@ -148,7 +148,6 @@ def plan(
     steps = data_plan(data, primary)
     actions = {step.node: step.action for step in steps}
     kept = {name for name, action in actions.items() if action is not Action.CLONE}
-    refuse_lowered(cluster, kept, new=Action.INITIALISE in actions.values())
     for node, own in zip(cluster.nodes, data, strict=True):
         if own.on_disk is False and not own.verified:
             refuse_to_cover(node)
@@ -179,6 +178,8 @@ def reasons_for_full_run(
         # The deploy waits for a primary, or explains why there is none.
         yield "there is no primary, or more than one"
     for node in cluster.nodes:
+        if node.vitals.obstacles:
+            yield f"{node.name}: its rehearsal has failed"
         if node.disk and node.disk.disconnected:
             yield f"{node.name}: its disk is disconnected from its peer (StandAlone)"
     yield from (f"{name}: did not report its state" for name, changed in changes.items() if changed is None)

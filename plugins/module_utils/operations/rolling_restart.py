@@ -4,8 +4,8 @@
 """The plan of ``rolling_restart.yml``: which nodes restart PostgreSQL, in which order, and whether they may.
 
 Standbys restart first. The primary restarts last, after a switchover, so clients see a single interruption.
-PostgreSQL does not start a standby on which certain limits are lower than in its WAL (PostgreSQL manual, "Hot Standby:
-Administrator's Overview"). Lowering one needs the opposite order, so it is refused wherever there are standbys.
+A standby starts with at least the limits in its WAL, and a promotion keeps them. So to lower one, the primary restarts
+in place, and then the standbys.
 
 This module util is private to the collection.
 """
@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from ..common.verdict import Reason, Verdict, judge, safe, unknown, unsafe
 from ..model.cluster import ClusterState, NodeState
 from .reasons import no_postgresql
-from .switchover import ACCEPTABLE, apply_acceptance, choose, interrupted_backup, switchover_verdict
+from .switchover import ACCEPTABLE, NOT_READY, apply_acceptance, choose, interrupted_backup, switchover_verdict
 
 _SWITCHOVER_ONLY = ("not_synchronous", "much_to_replay", "backup_running")
 
@@ -73,6 +73,8 @@ class Order:
     :ivar standbys: restart one at a time, in this order.
     :ivar primary: restarts last, after a switchover to ``target``. Both are empty if it need not restart.
     :ivar hosts: the other hosts that reboot, afterwards and in this order.
+    :ivar in_place: before all that, this primary restarts without a switchover.
+    :ivar first: and before it these standbys, which may need a higher limit for its WAL.
     """
 
     standbys: tuple[str, ...]
@@ -80,6 +82,8 @@ class Order:
     target: str
     verdict: Verdict
     hosts: tuple[str, ...] = ()
+    in_place: str = ""
+    first: tuple[str, ...] = ()
 
     @property
     def needed(self) -> bool:
@@ -89,17 +93,18 @@ class Order:
 
 def _lowered(cluster: ClusterState) -> Iterator[Reason]:
     for node in cluster.nodes:
-        if node.settings.restart_lowers and cluster.capabilities.streaming:
+        if node.settings.restart_lowers and cluster.capabilities.streaming and not node.settings.can_lower:
             yield unsafe(
                 "setting_lowered",
                 f"{', '.join(node.settings.restart_lowers)} would be lower on {node.name} than the value recorded in "
-                "its WAL, and PostgreSQL would not start as a standby there.",
+                "its WAL, and the release on that node would not start it as a standby. Run deploy.yml first.",
             )
 
 
-def _is_due(node: NodeState, scope: Scope) -> bool:
+def _is_due(node: NodeState, scope: Scope, in_place: str) -> bool:
     everything = scope in (Scope.ALL, Scope.COROSYNC, Scope.REBOOT)
-    return everything or bool(node.settings.restart_pending) or (scope is Scope.UPDATES and node.updates_available)
+    pending = node.name != in_place if in_place else bool(node.settings.restart_pending)
+    return everything or pending or (scope is Scope.UPDATES and node.updates_available)
 
 
 def _broken_by_update(node: NodeState) -> bool:
@@ -130,7 +135,22 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
     if primary and (broken := tuple(node.name for node in cluster.nodes if _broken_by_update(node))):
         message = f"{', '.join(broken)} cannot stream since a package update, and restarts first. Then run this again."
         return Order(broken, "", "", judge([safe("cut_off_by_update", message)]))
-    due = {node.name for node in cluster.nodes if _is_due(node, scope)}
+    if primary and (
+        paused := tuple(node.name for node in cluster.nodes if node.is_standby and node.settings.below_wal)
+    ):
+        message = f"{', '.join(paused)} has too low limits to replay its WAL, and restarts first. Then run this again."
+        return Order(paused, "", "", judge([safe("limits_too_low", message), *_lowered(cluster)]))
+    in_place = (
+        primary
+        if cluster.capabilities.streaming and cluster.primary and cluster.primary.settings.restart_lowers
+        else ""
+    )
+    first = tuple(
+        node.name
+        for node in cluster.others(primary)
+        if in_place and {*node.settings.restart_pending} - {*node.settings.restart_lowers}
+    )
+    due = {node.name for node in cluster.nodes if _is_due(node, scope, in_place)}
     rebooting = [host for host in hosts if host.is_due(scope)]
     due |= {host.name for host in rebooting}
     standbys = [node for node in cluster.others(primary) if node.name in due]
@@ -140,12 +160,13 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
     others = tuple(host.name for host in sorted(rebooting, key=lambda host: host.holds_vip) if host.name not in nodes)
     # A standby's restart interrupts only its own backup. It need not be the synchronous standby: of three nodes, the
     # other standby takes that role meanwhile. Replay lag matters only for the node that takes over.
+    tolerated = {*ACCEPTABLE - {NOT_READY}, *accepted}
     for standby in standbys:
-        checked = switchover_verdict(cluster, standby.name, ACCEPTABLE).reasons
+        checked = switchover_verdict(cluster, standby.name, tolerated).reasons
         reasons += [reason for reason in checked if reason.code not in _SWITCHOVER_ONLY]
         reasons += [apply_acceptance(reason, accepted) for reason in interrupted_backup(standby)]
     target = ""
-    if not primary or primary in due:
+    if not primary or primary in due or in_place:
         target = choose(cluster)
         candidate = target or next((node.name for node in cluster.others(primary)), "")
         reasons += switchover_verdict(cluster, candidate, accepted).reasons
@@ -155,4 +176,12 @@ def restart_order(cluster: ClusterState, scope: Scope, accepted: Collection[str]
         updates = " or an update of PostgreSQL's packages" if scope is Scope.UPDATES else ""
         reasons = [safe("nothing_waits", f"No node has a setting that is pending a restart{updates}.")]
     names = tuple(node.name for node in standbys)
-    return Order(names, primary if primary in due else "", target, judge(dict.fromkeys(reasons)), others)
+    return Order(
+        names,
+        primary if primary in due else "",
+        target if primary in due else "",
+        judge(dict.fromkeys(reasons)),
+        others,
+        in_place,
+        first,
+    )

@@ -3,11 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Preconditions on the wanted PostgreSQL settings, for ``deploy.yml`` and ``reload.yml``.
 
-PostgreSQL does not start a standby with lower limits than its WAL was written with (PostgreSQL manual, "Hot Standby:
-Administrator's Overview"), and under a cluster manager every node starts as a standby, the future primary too. A lower
-value would sit unnoticed in the file and keep the node down at the next failover. That does not apply to a disk that
-moves, where PostgreSQL starts as the primary.
-
 This module util is private to the collection.
 """
 
@@ -22,61 +17,16 @@ from ..model.settings import HOT_STANDBY_LIMITS, Origin, origins_limit
 from ..postgres.config.setting_values import integer, word
 
 
-def _number(value: object) -> float | None:
-    """Parse an inventory value. PostgreSQL itself rejects one that is not a number, before the file is installed."""
-    try:
-        return float(str(value))
-    except ValueError:
-        return None
-
-
-def _highest_in_wal(cluster: ClusterState, kept: Collection[str], name: str) -> tuple[int, str] | None:
-    """Return the highest value in the data that is kept, and where it is."""
-    values = [
-        (node.settings.in_wal[name], f"the WAL of {node.name} was")
-        for node in cluster.nodes
-        if node.name in kept and name in node.settings.in_wal
-    ]
-    return max(values, key=lambda pair: pair[0], default=None)
-
-
-def lowered(cluster: ClusterState, kept: Collection[str], *, new: bool = False) -> list[str]:
-    """Return a sentence for each setting that is wanted below the value in the WAL.
-
-    :param kept: the nodes that keep their data; the others are cloned.
-    :param new: the data is yet to be created, and initdb writes it with PostgreSQL's defaults.
-    """
-    nodes = [node for node in cluster.nodes if node.settings.wanted and cluster.capabilities.streaming]
-    sentences = []
-    for name, default in HOT_STANDBY_LIMITS.items():
-        written = (default, "a new cluster is") if new else _highest_in_wal(cluster, kept, name)
-        if written is None:
-            continue
-        low: dict[str, list[str]] = {}
-        for node in nodes:
-            # Removing a setting from the inventory resets it to the default, which may lower it too.
-            wanted = node.settings.wanted.get(name, default)
-            number = _number(wanted)
-            if number is not None and number < written[0]:
-                low.setdefault(str(wanted).strip(), []).append(node.name)
-        sentences += [
-            f"{name} = {wanted} on {' and '.join(names)}, but {written[1]} written with {written[0]}."
-            for wanted, names in low.items()
-        ]
-    return sentences
-
-
-def refuse_lowered(cluster: ClusterState, kept: Collection[str], *, new: bool = False) -> None:
-    """Refuse settings with which a node would not start again."""
-    if sentences := lowered(cluster, kept, new=new):
-        raise PghaError(
-            "PostgreSQL would not start as a standby with these settings: " + " ".join(sentences),
-            expected="on every node at least the value that the WAL was written with",
-            next_step="set it back in pgha_postgresql_settings, to that value or more; a setting that is not listed "
-            "there has the role's default or PostgreSQL's own. Lowering it is not supported: PostgreSQL accepts a "
-            "lower value only if the primary restarts as a primary, and the cluster starts every node as a standby. "
-            "Nothing was changed.",
-        )
+def refuse_lowered(cluster: ClusterState) -> None:
+    """Refuse to lower a limit on a node of an earlier release, where PostgreSQL would not start again as a standby."""
+    for node in cluster.nodes if cluster.capabilities.streaming else ():
+        wanted = HOT_STANDBY_LIMITS | dict(node.settings.wanted)
+        in_wal = node.settings.in_wal.items() if node.settings.wanted and not node.settings.can_lower else ()
+        if lower := [name for name, value in in_wal if (integer(wanted[name]) or 0) < value]:
+            raise PghaError(
+                f"{node.name} has an earlier release of pgha.cluster, which cannot lower {', '.join(lower)}.",
+                next_step="run deploy.yml instead. Nothing was changed.",
+            )
 
 
 def refuse_without_logical(first: NodeState) -> None:
@@ -100,6 +50,8 @@ def _needs(node: NodeState, stored: StoredObjects, standbys: int) -> Iterator[tu
     own = max(len(stored.slots) - users, standbys)
     yield "max_replication_slots", 10, users + own, f"{users} replication slots, and {own} for the cluster's standbys"
     yield origins_limit(node.data.version or 0), 10, stored.origins, f"{stored.origins} replication origins"
+    # A clone needs two, and the cluster manager one when the clients have taken every connection.
+    yield "max_wal_senders", 10, standbys and standbys + 2, "its standbys, and a rebuild"
     prepared = stored.prepared_transactions
     yield "max_prepared_transactions", 0, prepared, f"{prepared} prepared transactions"
 

@@ -4,8 +4,7 @@
 """Preconditions of a switchover: which standby may take over from the primary, and why the others may not.
 
 A switchover is never urgent, so anything that would make it slow, lossy or incomplete blocks it. The operator can
-accept five things by their code: aborting long transactions, interrupting a base backup, leaving replication slots
-behind on the old primary, a gap in the WAL archive, and known damage on the target.
+accept some things by their code, such as aborting long transactions or known damage on the target.
 
 This module util is private to the collection.
 """
@@ -20,13 +19,23 @@ from ..common.verdict import Reason, Value, Verdict, judge, safe, unknown, unsaf
 from ..model.cluster import ClusterState, NodeState
 from ..model.config import Mode
 from ..model.manager import Membership
+from ..model.rehearsal import Obstacle
 from ..model.service import Role
 from ..postgres.local.switchover import MAX_FLUSH_LAG_BYTES, MAX_REPLAY_LAG_BYTES
 from .reasons import NO_QUORUM, SEE_STATUS, no_such_node
 
 LONG_TRANSACTION_SECONDS = 30.0
+NOT_READY = "rehearsal_failed"
 ACCEPTABLE = frozenset(
-    {"long_transaction", "backup_running", "slot_left_behind", "not_archived", "data_damaged", "proxy_outage"}
+    {
+        "long_transaction",
+        "backup_running",
+        "slot_left_behind",
+        "not_archived",
+        "data_damaged",
+        "proxy_outage",
+        NOT_READY,
+    }
 )
 
 
@@ -107,6 +116,9 @@ def _side_effects(cluster: ClusterState, primary: NodeState, target: NodeState) 
         )
     if target.name in cluster.damaged:
         yield unsafe("data_damaged", f"{target.name} has damaged data; clone it first.")
+    for node in (primary, target):
+        for obstacle in node.vitals.obstacles:
+            yield unsafe(NOT_READY, f"{Obstacle(**obstacle).with_fix(node.name)}.")
     if service.archive_backlog:
         # A standby treats the WAL that it receives as archived, and a shutdown waits for the archiver.
         yield unsafe(
@@ -172,10 +184,11 @@ def choose(cluster: ClusterState) -> str:
         for node in cluster.others(primary.name)
         if not switchover_verdict(cluster, node.name, ACCEPTABLE).blocks
     ]
+    unready = {node.name for node in cluster.nodes if node.vitals.obstacles}
     priorities = {node.name: node.member.priority for node in cluster.nodes}
 
-    def rank(name: str) -> tuple[bool, int, int]:
-        return name in cluster.damaged, -priorities[name], cluster.replica(name).lag_bytes or 0
+    def rank(name: str) -> tuple[bool, bool, int, int]:
+        return name in cluster.damaged, name in unready, -priorities[name], cluster.replica(name).lag_bytes or 0
 
     return min(eligible, key=rank, default="")
 

@@ -122,6 +122,14 @@ class Gateway:
             raise PghaError(f"Patroni did not promote {candidate}.", said=answer, next_step="pgha why")
         return str(answer)
 
+    def restart_primary(self) -> None:
+        """Restart PostgreSQL on this member, if it is the primary."""
+        # Patroni 4 has renamed that role.
+        request = {"role": "master" if self.get("/patroni").get("role") == "master" else "primary"}
+        status, answer = self._send("POST", "/restart", self.name, request, bytes.decode)
+        if status != HTTPStatus.OK:
+            raise PghaError(f"Patroni did not restart {self.name}.", said=answer, next_step="pgha why")
+
     def applied(self) -> dict[str, Any] | None:
         """Return the dynamic configuration that this member has saved, which it does after applying it."""
         try:

@@ -226,6 +226,12 @@ def _show(cursor: Any, setting: str) -> str:
     return str(cursor.fetchone()[0])
 
 
+def identify(parameters: dict[str, Any]) -> None:
+    """Log in as a standby would."""
+    with _replication(parameters, QUERY_SECONDS) as opened:
+        opened.cursor().execute("IDENTIFY_SYSTEM")
+
+
 def source(
     parameters: dict[str, Any], catalog_user: str = "", slot: str = "", seconds: float = COPY_QUERY_SECONDS
 ) -> Source:

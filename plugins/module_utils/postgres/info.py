@@ -16,7 +16,7 @@ from typing import Any
 from ..common.errors import PghaError
 from ..common.runner import Runner, run
 from . import gateway, pgdata
-from .config import auto_conf, configured
+from .config import auto_conf, configured, process_limits
 from .disk_space import file_systems
 from .model import HALF_REWOUND, REPLAYS, SOME_COMMITS, Control, Lsn
 from .wal import wal_extent
@@ -98,18 +98,12 @@ SELECT
        (SELECT coalesce(extract(epoch FROM max(clock_timestamp() - xact_start)), 0) FROM pg_stat_activity
         WHERE backend_type = 'client backend' AND pid <> pg_backend_pid())::float8 AS longest_transaction_seconds,
        (SELECT count(*) FROM pg_stat_progress_basebackup)::int AS backups,
-       coalesce(array_agg(name ORDER BY name) FILTER (WHERE pending_restart), '{}') AS restart_pending,
-       coalesce(array_agg(name ORDER BY name) FILTER (WHERE pending_restart AND CASE
-           WHEN name IN ('max_connections', 'max_worker_processes', 'max_wal_senders', 'max_prepared_transactions',
-                         'max_locks_per_transaction')
-           THEN setting::bigint > (SELECT CASE WHEN wanted.setting ~ '^[0-9]{1,18}$' THEN wanted.setting::bigint END
-                                   FROM pg_file_settings AS wanted WHERE wanted.name = pg_settings.name
-                                   ORDER BY seqno DESC LIMIT 1) END), '{}')
-           AS restart_lowers,
+       coalesce(array_agg(name ORDER BY name) FILTER (WHERE pending_restart OR lowers), '{}') AS restart_pending,
+       coalesce(array_agg(name ORDER BY name) FILTER (WHERE lowers), '{}') AS restart_lowers,
        (SELECT coalesce(bool_or((pg_stat_file(file, true)).modification > pg_conf_load_time()), false)
         FROM (SELECT sourcefile FROM pg_file_settings WHERE sourcefile LIKE '%/conf.d/%'
               UNION VALUES (current_setting('hba_file')), (current_setting('ssl_cert_file')),
-                           (current_setting('ssl_ca_file'))) AS files (file)
+                           (current_setting('ssl_ca_file')), (current_setting('ident_file'))) AS files (file)
         WHERE file LIKE '/%') AS reload_pending,
        coalesce((SELECT count(*) FROM pg_ls_archive_statusdir() AS file, pg_stat_archiver
                  WHERE file.name LIKE '%.ready' AND current_setting('archive_mode') <> 'off'
@@ -117,7 +111,12 @@ SELECT
                  HAVING bool_or(last_failed_time > coalesce(last_archived_time, '-infinity'))
                      OR clock_timestamp() - greatest(min(modification), max(last_archived_time)) > '5 minutes'),
                 0)::int AS archive_waits
-FROM pg_settings
+FROM pg_settings, LATERAL (SELECT CASE
+    WHEN name IN ('max_connections', 'max_worker_processes', 'max_wal_senders', 'max_prepared_transactions',
+                  'max_locks_per_transaction')
+    THEN setting::bigint > substring(coalesce((SELECT wanted.setting FROM pg_file_settings AS wanted
+                                               WHERE lower(wanted.name) = pg_settings.name ORDER BY seqno DESC LIMIT 1),
+                                              boot_val) FROM '^(?:0|[1-9][0-9]{0,17})$')::bigint END) AS own (lowers)
 """
 # WAL that a former primary did not archive: with archive_mode = on a standby archives nothing.
 UNARCHIVED = """
@@ -253,7 +252,7 @@ def observe(
         offline |= {"running": True, "role": "not answering", "problem": said}
         return _with_wal(offline, data_directory, bin_directory, control, runner)
     found = _with_wal(running(control, results), data_directory, bin_directory, control, runner)
-    restart_pending = found["restart_pending"] + pgdata.outdated(pid)
+    restart_pending = found["restart_pending"] + pgdata.outdated(pid) + process_limits.pending(pid)
     return {**found, **on_disk, **unarchived, "restart_pending": restart_pending, "configured": values}
 
 

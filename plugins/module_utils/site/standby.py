@@ -26,11 +26,11 @@ from ..common.wait import wait_until
 from ..model.replication import slot_name
 from ..model.site import SITE_PREFIX, site_slot
 from ..patroni.settings import slot_of
-from ..postgres import pgdata
+from ..postgres import pgdata, server_log
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.contents import subscriptions
 from ..postgres.gateway import QUERY_SECONDS
-from ..postgres.local import slots
+from ..postgres.local import limits, slots
 from ..postgres.local.link import open_session
 from ..postgres.local.poll import Poller
 from ..postgres.local.processes import Processes
@@ -40,7 +40,6 @@ from ..postgres.model import Lsn, Position
 from ..postgres.rebuild.clone import conninfo
 from ..postgres.rebuild.rewind import ALL_WAL
 from ..runtime.site_state import Phase, SiteState
-from . import received
 from .config import CLUSTER, REPOSITORY, SiteConfig
 from .protocol import Announcement, term_comment, term_of
 from .receiver import Receiver
@@ -181,23 +180,18 @@ class Standby:
 
     def lacking_limits(self) -> dict[str, str]:
         """Return the limits that the source has raised above this node's. A hot standby pauses or fails on them."""
-        lacking = {}
-        for name, needed in received.control(self._config).settings.items():
-            own = self._run(self.as_owner("postgres", "-C", name, "-c", f"config_file={self.conf}"), timeout=60)
-            # A broken configuration fails the start, with its own message.
-            if own.rc == 0 and int(own.stdout) < needed:
-                lacking[name] = str(needed)
-        return lacking
+        config = self._config
+        return limits.lacking(self.conf, config.data, config.binaries, config.owner, self._run)
 
     def prepare(self) -> None:
         """Make the stopped data directory a standby's (S2) that can replay its WAL."""
         data = self._config.data
         with acting_as(self._config.owner):
             prepare_standby(data, "restore_command", "recovery_min_apply_delay")
-        # As if by ALTER SYSTEM, because a cluster manager needs them too when it starts this node as a standby.
-        limits = self.lacking_limits()
+        # As if by ALTER SYSTEM, so that the promoted cluster has the limits of its source.
+        lacking = self.lacking_limits()
         with acting_as(self._config.owner):
-            auto_conf.replace(data, auto_conf.assigned(auto_conf.read(data), limits))
+            auto_conf.replace(data, auto_conf.assigned(auto_conf.read(data), lacking))
 
     def start(self) -> None:
         """Start it, always as a standby."""
@@ -216,10 +210,7 @@ class Standby:
 
     def log(self) -> str:
         """Return the last errors in its server log."""
-        with contextlib.suppress(OSError), Path(self._config.log_file).open("rb") as opened:
-            opened.seek(max(opened.seek(0, 2) - 8192, 0))
-            return private_instance.errors_in(opened.read().decode(errors="replace"))
-        return ""
+        return private_instance.errors_in(server_log.tail(Path(self._config.log_file))[-8192:])
 
     def drop_slots(self) -> None:
         """Drop the slots from its time in a primary cluster, which would retain WAL up to their limit."""

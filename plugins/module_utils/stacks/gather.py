@@ -18,6 +18,7 @@ from pathlib import Path
 from shutil import which
 from typing import Any
 
+from ..common.deploy.releases import PACKAGE, Releases
 from ..common.runner import Runner, output_of
 from ..common.system.systemd import ACTIVE, properties_of, show
 from ..fencing import watchdog
@@ -145,6 +146,7 @@ def _read(params: dict[str, Any], runner: Runner) -> dict[str, Any]:
     if params["postgres"]:
         place = params["postgres"]
         found["postgres"]["ground"] = pgdata_layout.inspect(Path(place["data_directory"]), place["owner"])
+        found["postgres"]["can_lower"] = (Releases().link / PACKAGE / "postgres/local/limits.py").exists()
     found["crm"], cluster, observed = managers.look(params["manager"], name, runner)
     if observed is not None and params["postgres"]:
         found["postgres"]["last_synchronous_standby"] = last_synchronous_standby()

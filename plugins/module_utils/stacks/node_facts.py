@@ -149,6 +149,7 @@ def _settings(postgres: Facts, wanted: Facts) -> Settings:
         altered=tuple(postgres.get("altered") or ()),
         restart_pending=tuple(postgres.get("restart_pending") or ()),
         restart_lowers=tuple(postgres.get("restart_lowers") or ()),
+        can_lower=bool(postgres.get("can_lower")),
     )
 
 

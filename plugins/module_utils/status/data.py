@@ -33,9 +33,9 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
             yield Finding(
                 Code.ARCHIVING_FAILING,
                 f"WAL archiving is failing on {node.name}: {backlog} files are waiting, and pg_wal will grow until "
-                "the disk is full",
-                f"on {node.name}: find the cause in the PostgreSQL server log (share not mounted, read-only or "
-                "full, or the file already exists?); archiving resumes within a minute of the fix",
+                f"the disk is full{node.vitals.quote('archive')}",
+                f"on {node.name}: check the archive (share not mounted, read-only or full, or the file already "
+                "exists?); archiving resumes within a minute of the fix",
             )
     for node in cluster.nodes:
         for usage in node.data.file_systems:

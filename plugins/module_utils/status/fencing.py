@@ -44,6 +44,13 @@ def check_of(cluster: ClusterState, target: str) -> FenceCheck:
     )
 
 
+def cannot_be_fenced(cluster: ClusterState, node: NodeState) -> bool:
+    """Return whether a failover from a lost node would wait for a fence device that has just failed its check."""
+    devices = _check_of_devices(cluster, node.name)
+    relies = node.name in cluster.config.fenced and not (cluster.config.etcd or node.watchdog)
+    return relies and devices is not None and devices.verdict is not Value.SAFE
+
+
 def _resolve_lost(cluster: ClusterState, name: str, primary: NodeState | None) -> str:
     advice = cluster.advice
     if primary and cluster.config.mode is Mode.STRICT:

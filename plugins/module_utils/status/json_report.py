@@ -47,6 +47,7 @@ def _node(cluster: ClusterState, node: NodeState) -> dict[str, object]:
         "lag_bytes": node.site.lag_bytes if cluster.follows else replica.lag_bytes,
         "replay_lag_bytes": node.replication.replay_lag_bytes,
         "lag_seconds": node.site.lag_seconds if cluster.follows else replica.lag_seconds,
+        "promotion_replay_seconds": node.vitals.promotion_seconds,
         "sync_state": replica.sync_state,
         "fencing": check_of(cluster, node.name).verdict.value,
     }

@@ -16,6 +16,8 @@ from ..model.codes import Code
 from ..model.config import Mode
 from ..model.findings import Finding
 from ..model.manager import Commits
+from ..model.rehearsal import able
+from .fencing import cannot_be_fenced
 from .stopped_nodes import needs_manual_failover
 
 
@@ -32,7 +34,7 @@ def _restore_streaming(cluster: ClusterState, node: NodeState) -> str:
     if any(slot.is_for(node.name) and slot.lost for slot in slots):
         # The primary has removed WAL that it needs, so it will never catch up.
         return rebuild
-    return f"{RECHECK}; or, if it persists, the PostgreSQL server log on {node.name} shows why, and {rebuild} fixes it"
+    return f"{RECHECK}; or, if it persists: {rebuild}"
 
 
 def node_findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
@@ -43,7 +45,7 @@ def node_findings(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
             f"{node.name} is replaying its local WAL and will stream from the primary when it has finished",
         )
     elif node.is_standby and not node.replication.streaming:
-        message = f"{node.name} is a standby but is not streaming from the primary"
+        message = f"{node.name} is a standby but is not streaming from the primary{node.vitals.quote('streaming')}"
         yield Finding(Code.STANDBY_NOT_STREAMING, message, _restore_streaming(cluster, node))
     elif cluster.replica(node.name).catching_up:
         yield Finding(Code.STANDBY_CATCHING_UP, f"{node.name} is catching up and cannot take over yet")
@@ -56,8 +58,8 @@ def _protecting_standbys(cluster: ClusterState) -> list[NodeState]:
     return [node for node, replica in replicas if replica.synchronous or (any_will_do and replica.asynchronous)]
 
 
-def has_failover_candidate(cluster: ClusterState) -> bool:
-    """Return whether a standby could take over with all the commits that the replication mode promises.
+def _candidates(cluster: ClusterState) -> list[str]:
+    """Return the standbys that have all the commits that the replication mode promises.
 
     PostgreSQL reports a standby as synchronous as soon as commits start to wait for it, when it may still be minutes
     behind. The cluster manager records that only once it has caught up, and promotes by that record.
@@ -65,13 +67,23 @@ def has_failover_candidate(cluster: ClusterState) -> bool:
     lacking = {Commits.BEHIND}
     if cluster.config.mode is not Mode.ASYNC:
         lacking |= {Commits.ASYNCHRONOUS, Commits.CANDIDATE}
-    return any(node.member.commits not in lacking and node.member.priority for node in _protecting_standbys(cluster))
+    return [
+        node.name
+        for node in _protecting_standbys(cluster)
+        if node.member.commits not in lacking and node.member.priority
+    ]
+
+
+def is_redundant(cluster: ClusterState, primary: NodeState) -> bool:
+    """Return whether one of them could take over. Another finding says why it could not."""
+    obstacles = {node.name: node.vitals.obstacles for node in cluster.nodes}
+    return bool(able(_candidates(cluster), primary.name, obstacles)) and not cannot_be_fenced(cluster, primary)
 
 
 def findings(cluster: ClusterState, primary: NodeState) -> Iterator[Finding]:
     """Report lost redundancy, and writes that are blocked for lack of a standby."""
     name, strict = primary.name, cluster.config.mode is Mode.STRICT
-    if primary.reached and not has_failover_candidate(cluster):
+    if primary.reached and not _candidates(cluster):
         excluded = [node.name for node in _protecting_standbys(cluster) if not node.member.priority]
         cause = f"pgha_failover_priority is 0 on {' and '.join(excluded)}, so no standby can take over"
         only = f"{name} is the only node with the latest commits"

@@ -37,7 +37,7 @@ class Health(enum.StrEnum):
 class Status:
     """The assessment of a cluster.
 
-    :ivar redundant: a standby could take over now.
+    :ivar redundant: a standby could take over now, and what it needs for that has just been tried (S12).
     """
 
     cluster: ClusterState
@@ -50,6 +50,8 @@ class Status:
 def _findings(cluster: ClusterState, primary: NodeState | None) -> Iterator[Finding]:
     yield from manager.upgrade(cluster)
     yield from site.findings(cluster)
+    # Early, because other advice may fail for the same cause.
+    yield from vitals.rehearsals(cluster)
     yield from primaries.findings(cluster, primary)
     yield from fencing.lost_nodes(cluster, primary)
     yield from nodes.findings(cluster)
@@ -100,5 +102,5 @@ def assess(cluster: ClusterState) -> Status:
         cause = next(one for one in findings if one.code.topic in (Topic.PRIMARY, Topic.VIPS))
         findings[findings.index(cause)] = replace(cause, action=recovery_advice.fallback_action(cluster))
     findings += cluster.stack_findings_on(Topic.DRIFT)
-    redundant = primary is not None and replication.has_failover_candidate(cluster)
+    redundant = primary is not None and replication.is_redundant(cluster, primary)
     return Status(cluster, _health(cluster, primary, findings), primary, redundant, tuple(dict.fromkeys(findings)))

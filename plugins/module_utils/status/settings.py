@@ -64,8 +64,6 @@ COSTLY_FOR_AGENT: dict[str, tuple[Accepts, str]] = {
     "track_counts": (_ON, "without autovacuum the heartbeat of pgha-agent bloats pg_class"),
     "session_preload_libraries": (_EMPTY, "pgha-agent cannot connect while one of these libraries is missing"),
 }
-NOT_LOWER = (*HOT_STANDBY_LIMITS, "max_replication_slots")
-"""PostgreSQL may not start as a standby after one of these was lowered."""
 
 _HARMLESS_ELSEWHERE = {"password_encryption", "recovery_target_action", "recovery_target_inclusive"}
 """Refused in the inventory, but without effect on the cluster if they are set elsewhere."""
@@ -143,7 +141,10 @@ def _unsupported(cluster: ClusterState, node: NodeState) -> Iterator[Finding]:
         if overrides or (one.name in owned and not owned[one.name][0](one.value)):
             message = f"{_describe(node, one)}, which the cluster does not support: {owned[one.name][1]}"
             yield Finding(Code.SETTING_UNSUPPORTED, message, _undo(cluster, node, one))
-        if capabilities.streaming and one.name in NOT_LOWER and (integer(one.value) or 0) < _limit(node, one.name):
+        fragile = one.name == "max_replication_slots" or (
+            one.name in HOT_STANDBY_LIMITS and not node.settings.can_lower
+        )
+        if capabilities.streaming and fragile and (integer(one.value) or 0) < _limit(node, one.name):
             message = f"{_describe(node, one)}, lower than the running value: PostgreSQL may not start again"
             yield Finding(Code.SETTING_LOWERED, message, _undo(cluster, node, one))
 

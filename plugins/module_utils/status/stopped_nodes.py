@@ -74,8 +74,9 @@ def _not_answering(node: NodeState, rebuild: str, failover: str) -> Finding:
         # A rebuild would only restart the replay. Without a primary it may wait for WAL that never comes.
         return Finding(
             Code.POSTGRES_IN_RECOVERY,
-            f"PostgreSQL on {node.name} is replaying WAL and will accept connections when it has finished",
-            failover and f"let it finish; or, if the server log shows that it is only waiting for WAL: {failover}",
+            f"PostgreSQL on {node.name} is replaying WAL and will accept connections when it has finished"
+            + node.vitals.quote("waiting"),
+            failover and f"let it finish; or, if it is only waiting for WAL: {failover}",
         )
     if node.service.condition is Condition.CONNECTIONS_EXHAUSTED:
         return Finding(
@@ -94,17 +95,19 @@ def _not_answering(node: NodeState, rebuild: str, failover: str) -> Finding:
 
 def _stopped(cluster: ClusterState, node: NodeState, rebuild: str) -> Finding:
     message = f"{node.service.unit or 'PostgreSQL'} is not running on {node.name} ({node.role})"
+    logged = node.vitals.quote("start")
     if node.member.out_of_service:
         # Another finding tells how to return the node to service, which starts it.
         return Finding(Code.SERVICE_STOPPED, message)
     if node.role is Role.STOPPED and cluster.manager.quorum and not node.member.failures:
         # Either it has just booted, and a rebuild would stop what is starting, or its disk is full.
+        step = f"fix that on {node.name}" if logged else f"read the PostgreSQL server log on {node.name}"
         return Finding(
             Code.SERVICE_STOPPED,
-            f"{message}, and nothing keeps the cluster from starting it",
-            f"{RECHECK}; or, if it persists, read the PostgreSQL server log on {node.name}",
+            f"{message}, and nothing keeps the cluster from starting it{logged}",
+            f"{RECHECK}; or, if it persists, {step}",
         )
-    return Finding(Code.SERVICE_STOPPED, message, rebuild)
+    return Finding(Code.SERVICE_STOPPED, message + logged, rebuild)
 
 
 def _diagnose(cluster: ClusterState, node: NodeState) -> Finding:

@@ -92,6 +92,10 @@ def details(cluster: ClusterState) -> Iterator[str]:
     nowhere = "NOT ASSIGNED" if all(node.reached for node in cluster.nodes) else "on no reachable node"
     for vip in vips_of(cluster):
         yield f"{vip.kind} VIP {vip.address}: {' and '.join(vip.holders) or nowhere}"
+    for node in (node for node in cluster.nodes if node.is_standby and cluster.capabilities.streaming):
+        if (seconds := node.vitals.promotion_seconds) is not None:
+            estimate = f"about {seconds:.0f} s" if seconds >= 1 else "less than 1 s"
+            yield f"a promotion of {node.name} would replay WAL for {estimate}"
     yield from disk_lines(cluster)
     yield from backups.lines(cluster)
     votes, witness = cluster.manager.votes, cluster.config.witness or cluster.advice.witness

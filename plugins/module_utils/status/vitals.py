@@ -14,6 +14,7 @@ from dataclasses import replace
 from ..model.cluster import ClusterState, NodeState
 from ..model.codes import Code, Topic
 from ..model.findings import Finding
+from ..model.rehearsal import Obstacle
 from . import site
 from .data import FREE_SPACE
 
@@ -35,6 +36,8 @@ def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
         return site.action(cluster, node, code)
     rotate = f"{cluster.config.play('rotate_secrets')} -e pgha_rotate=certificates"
     renew = f"replace it in pgha_tls and deploy; or else {rotate}"
+    ending = f"{node.vitals.xid_holder['end']}; then " if node.vitals.xid_holder else ""
+    freeze = f"{ending}runuser -u postgres -- vacuumdb --all"
     return {
         Code.DATA_DAMAGED: repair(cluster, node.name),
         Code.CERTIFICATE_EXPIRING: renew,
@@ -48,6 +51,7 @@ def _action(cluster: ClusterState, node: NodeState, code: Code) -> str:
         Code.COMMITS_SLOW: "check the standby's disk, and the replication link for packet loss",
         Code.DISK_NEARLY_FULL: FREE_SPACE,
         Code.KEPT_DATA: FREE_SPACE,
+        **dict.fromkeys((Code.TRANSACTION_IDS_LOW, Code.TRANSACTION_IDS_EXHAUSTED), f"on {node.name}: {freeze}"),
     }[code]
 
 
@@ -61,6 +65,16 @@ def _different_packages(cluster: ClusterState) -> Iterator[Finding]:
             update = f"{cluster.config.play('rolling_restart')} -e pgha_restart=updates"
             action = update if all(versions.values()) else f"list it in pgha_packages; {cluster.config.play('deploy')}"
             yield Finding(Code.PACKAGES_DIFFER, f"the package {package} differs: {listing}", action)
+
+
+def rehearsals(cluster: ClusterState) -> Iterator[Finding]:
+    """Report what would fail. A server that answers has its own finding about an overridden setting."""
+    for node in cluster.nodes:
+        for obstacle in (Obstacle(**one) for one in node.vitals.obstacles):
+            if not (obstacle.setting and node.settings.assignments):
+                yield Finding(
+                    Code.REHEARSAL_FAILED, obstacle.describe(node.name), obstacle.fix or cluster.config.play("deploy")
+                )
 
 
 def findings(cluster: ClusterState) -> Iterator[Finding]:

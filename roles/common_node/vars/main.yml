@@ -46,6 +46,7 @@ __common_node_config:
   config_directory: "{{ '' if pgha_config.service else postgresql_config_directory }}"
   proxies: "{{ pgha_config.proxies.ports | default([]) }}"
   packages: "{{ __postgresql_extra_packages | default([]) if pgha_config.packages else [] }}"
+  password_file: "{{ postgresql_password_file | default('') }}"
   hook_user: "{{ __common_node_hook_user }}"
   failover_slots: "{{ __postgresql_syncs_slots | default(false) }}"
 __common_node_files:

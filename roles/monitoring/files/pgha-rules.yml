@@ -101,6 +101,18 @@ groups:
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} has a hung or failing disk, or a suspended process."
           runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/sick_node.md
+      - alert: PghaRehearsalFailed
+        expr: pgha_rehearsal_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A promotion, restart, reboot or rejoin of {{ $labels.node }} of {{ $labels.cluster }} would fail."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/rehearsal.md
+      - alert: PghaTransactionIdsLow
+        expr: pgha_transaction_id_age > 2^30
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} has used up half of its transaction IDs."
+          runbook_url: https://github.com/pgha/cluster/blob/main/docs/runbooks/rehearsal.md#transaction-ids-run-out
       - alert: PghaDiskNearlyFull
         expr: node_filesystem_avail_bytes{job="pgha-node", fstype!="tmpfs"} < 0.05 * node_filesystem_size_bytes < 10 * 2^30
         for: 5m

@@ -10,7 +10,8 @@
 - name: Write the configuration files, the passwords and the certificate
   pgha.cluster.place:
     files: >-
-      {{ __postgresql_files + [__postgresql_ident_file] + ([] if postgresql_files_only else __postgresql_credentials) }}
+      {{ __postgresql_files + [__postgresql_ident_file | combine(__postgresql_ident_content)]
+      + ([] if postgresql_files_only else __postgresql_credentials) }}
   register: __postgresql_placed
   notify: Reload PostgreSQL
 

@@ -118,9 +118,10 @@ __postgresql_ident_file:
   owner: postgres
   group: postgres
   mode: "0640"
-  content: "{{ lookup('ansible.builtin.template', 'pg_ident.conf.j2') if postgresql_socket_users else __postgresql_maps | join('\n') }}"
-  block: "{{ none if postgresql_socket_users else 'bottom' }}"
-  backup: "{{ postgresql_taken_over and postgresql_socket_users | length > 0 }}"
+__postgresql_ident_content: >-
+  {{ {'content': lookup('ansible.builtin.template', 'pg_ident.conf.j2'), 'backup': postgresql_taken_over} if postgresql_socket_users
+  else {'content': __postgresql_maps | join(__postgresql_newline), 'block': 'bottom'} }}
+__postgresql_newline: "\n"
 
 # By default PostgreSQL reads the file in the data directory, which a clone overwrites. Changing the setting needs a restart, so it is
 # set only if there is a map.

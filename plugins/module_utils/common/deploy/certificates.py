@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import PghaError
-from ..files import FileSpec, sync
+from ..files import FileSpec, attributes_of, sync
 
 
 def _general_names(names: Iterable[str]) -> list[Any]:
@@ -89,8 +89,14 @@ class KeyPair:
         self._new_key, self._new_certificate = Path(f"{self.key}.new"), Path(f"{self.certificate}.new")
 
     def is_due(self, wanted: Mapping[str, Any]) -> bool:
-        """Return whether the certificate is missing, expires soon, or has the wrong names, issuer or key."""
+        """Return whether the certificate is missing, expires soon, or has the wrong names, issuer or key.
+
+        A key with another owner or mode is replaced too: a service refuses it, and others may have read it.
+        """
         if wanted["renew"] or not (self.key.exists() and self.certificate.exists()):
+            return True
+        readable = self.certificate.stat().st_mode & 0o004 or self.certificate.owner() == self.spec.owner
+        if attributes_of(self.key.stat()) != self.spec.attributes() or not readable:
             return True
         from cryptography import x509
 

@@ -19,6 +19,7 @@ from ...agent.control import client, facts
 from ...agent.control.gateway import STATE
 from ...agent.control.nagios import STALE_SECONDS
 from ...agent.control.operation import DONE, OperationTracker
+from ...agent.monitor.sessions import START_OPTIONS
 from ...common.errors import PghaError
 from ...common.wait import wait_until
 from ...postgres.gateway import SUPERUSER
@@ -134,6 +135,22 @@ class AgentManager(Manager):
 
     def take_over(self, switchover: Switchover) -> None:
         """The two agents arrange that."""
+
+    def restart_primary(self) -> None:
+        """The agent is paused meanwhile, because it would hand over."""
+        unit, request = self._config.postgresql_unit, Path(self._run_directory, "start-request")
+        self._ask("pause")
+        try:
+            if self.read()[0].role != PRIMARY:
+                raise PghaError("This node is no longer the primary.", next_step="run the status playbook")
+            systemctl("stop", unit)
+            START_OPTIONS.unlink(missing_ok=True)
+            request.touch()
+            systemctl("start", unit)
+            wait_until(lambda: self._ask("status")["postgres"] == PRIMARY, time.monotonic() + 60, "it has started", 0.1)
+        finally:
+            request.unlink(missing_ok=True)
+            self._ask("resume")
 
     def let_go(self) -> None:
         """A standby leaves, which tells its primary at once. A primary cannot, and loses its state file."""

@@ -8,13 +8,17 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
+import contextlib
 import signal
+import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 
+from ...common.errors import PghaError
 from ...common.runner import Runner, output_of, run
+from ...common.wait import poll_until
 from ...postgres import pgdata
 from ...postgres.pooler import Poolers
 from ...postgres.shutdown import send_signal
@@ -82,6 +86,9 @@ class Manager(Protocol):
     def take_over(self, switchover: Switchover) -> None:
         """Run the target's side at the same time, unless the cluster manager does that."""
 
+    def restart_primary(self) -> None:
+        """Restart PostgreSQL on this primary without a failover, which is the only way to lower a hot standby limit."""
+
     def let_go(self) -> None:
         """For a standby cluster: record durably that PostgreSQL must not run here, and begin a clean shutdown."""
 
@@ -95,6 +102,25 @@ class Manager(Protocol):
 def systemctl(*words: str) -> None:
     """Start or stop a unit."""
     output_of(["systemctl", *words], f"systemctl {words[0]} failed.", timeout=STOP_SECONDS)
+
+
+def wait_until_redundant(manager: Manager, primary: str, role: str = "") -> None:
+    """Wait until a node is the primary, and another could take over.
+
+    :param role: that of this node, if it matters.
+    """
+
+    def redundant() -> bool:
+        with contextlib.suppress(PghaError):
+            view = manager.read()[0]
+            return view.primary == primary and bool(view.candidates) and role in ("", view.role)
+        return False
+
+    def late() -> PghaError:
+        text = f"After {PROMOTE_SECONDS:g} s, {primary} is not a primary with a standby that could take over."
+        return PghaError(text, next_step="pgha why")
+
+    poll_until(redundant, time.monotonic() + PROMOTE_SECONDS, late, 0.3, clock=time.monotonic, pause=time.sleep)
 
 
 def shut_down(data: Path) -> None:

@@ -19,7 +19,7 @@ from ...common.runner import Runner, output_of
 from ...common.wait import wait_until
 from ...ocf import operator
 from ...ocf.requests import FENCED, RUN_DIRECTORY
-from ...ocf.settings import PATH
+from ...ocf.settings import PATH, Settings
 from ...ocf.switchover import Options, run_candidate, run_old_primary
 from ...pacemaker import cib
 from ...pacemaker.forced_promotion import READY, promotion_change
@@ -165,6 +165,10 @@ class PacemakerManager(Manager):
         """Promote this standby once it has the primary's shutdown checkpoint."""
         if self._config.streaming:
             run_candidate(self._options(switchover, switchover.primary), self._run)
+
+    def restart_primary(self) -> None:
+        """In timed maintenance mode."""
+        operator.restart_primary(Settings.load(self._settings), self._run)
 
     def let_go(self) -> None:
         """Remove the attribute."""

@@ -126,6 +126,10 @@ class PatroniManager(Manager):
     def take_over(self, switchover: Switchover) -> None:
         """Patroni promotes this member."""
 
+    def restart_primary(self) -> None:
+        """Patroni keeps its lease meanwhile."""
+        Gateway.load().restart_primary()
+
     def let_go(self) -> None:
         """Stop Patroni, which shuts PostgreSQL down."""
         records.remove(VERIFIED)

@@ -78,8 +78,15 @@ class Kind(enum.Enum):
     PROCESS_STOPPED = ("critical", "A process of PostgreSQL or of the cluster is suspended by a signal.")
     NODE_SICK = ("critical", "A node was replaced or fenced for being sick; `text` says why.")
     COMMITS_SLOW = ("warning", "Commits wait for the standby for over 100 ms on average.")
+    REHEARSAL_FAILED = (
+        "critical",
+        "A promotion, restart, reboot or rejoin would fail; `text` has the cause and the fix.",
+    )
+    TRANSACTION_IDS_LOW = ("warning", "Half of the transaction or multixact IDs are used up.")
+    TRANSACTION_IDS_EXHAUSTED = ("critical", "Fewer than 40 million are left, and writes stop at 3 million.")
     PROBLEM_ENDED = ("info", "One of the problems from `data_damaged` on has ended.")
     SLOT_DROPPED = ("critical", "The slot of a standby was dropped, before its WAL filled the primary's disk.")
+    SETTINGS_REPAIRED = ("warning", "A replication setting was put right, or a standby restarted for higher limits.")
     SHUTDOWN_COMPLETED = ("warning", "A smart shutdown, which waits for every session, was turned into a fast one.")
 
 

@@ -19,6 +19,7 @@ from .events import Kind
 
 FRESH = ("pgha_state_fresh", "1 if pgha-observer has published a current state. Otherwise there is no other metric.")
 EVENTS = ("pgha_events_total", "The events that this node has recorded, by kind.")
+FRACTIONAL = ("pgha_commit_wait_seconds", "pgha_promotion_replay_seconds")
 
 
 def _backup(read: Callable[[BackupState], float | None]) -> Callable[[Snapshot], float | None]:
@@ -130,6 +131,18 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         "How long the commits of this primary have waited for a standby, on average over 20 s.",
         lambda state: state.vitals.commit_seconds,
     ),
+    "pgha_rehearsal_failed": (
+        "1 if a promotion, restart, reboot or rejoin of this node would fail.",
+        lambda state: bool(state.vitals.obstacles),
+    ),
+    "pgha_promotion_replay_seconds": (
+        "How long this standby would need for the WAL that it has not replayed.",
+        lambda state: state.vitals.promotion_seconds,
+    ),
+    "pgha_transaction_id_age": (
+        "On a primary, the age of the oldest unfrozen transaction or multixact ID.",
+        lambda state: state.vitals.xid_age,
+    ),
     "pgha_data_free_bytes": ("The free space for the data directory.", _free("data")),
     "pgha_wal_free_bytes": ("The free space for WAL.", _free("wal")),
 }
@@ -147,7 +160,7 @@ def _lines(state: Snapshot | None) -> Iterator[str]:
     for name, (meaning, read) in GAUGES.items():
         if (value := read(state)) is not None:
             yield _header(name, meaning)
-            yield f"{name} {value if name == 'pgha_commit_wait_seconds' else int(value)}"
+            yield f"{name} {value if name in FRACTIONAL else int(value)}"
     yield _header(*EVENTS, "counter")
     # Every kind, even at 0: increase() misses the first event of a series that appears with it.
     yield from (f'{EVENTS[0]}{{kind="{kind.code}"}} {state.events.get(kind.code, 0)}' for kind in Kind)

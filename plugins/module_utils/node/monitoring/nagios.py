@@ -45,7 +45,11 @@ def findings(state: Snapshot, *, streaming: bool) -> Iterator[tuple[int, str]]:
         yield from ((WARNING, one.message) for one in state.backup.problems())
     if state.backup:
         yield from ((WARNING, one.message) for one in state.backup.verification_problems())
-    for problem in (*state.vitals.problems(state.name), *state.vitals.space_problems(state.name)):
+    for problem in (
+        *state.vitals.problems(state.name),
+        *state.vitals.space_problems(state.name),
+        *state.vitals.rehearsal_problems(state.name),
+    ):
         yield CRITICAL if problem.severity is Severity.CRITICAL else WARNING, problem.message
     if manager.paused:
         yield WARNING, "maintenance mode is on: there is no automatic failover"

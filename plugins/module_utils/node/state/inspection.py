@@ -15,12 +15,16 @@ from pathlib import Path
 
 from ...common.errors import PghaError
 from ...common.runner import run
+from ...common.system.identity import acting_as
+from ...model.codes import Code
 from ...model.vitals import Vitals
+from ...postgres import server_log
 from ...postgres.config import packages
 from ...postgres.disk_space import data_places
 from ...postgres.gateway import SUPERUSER, Session
 from ...postgres.rebuild import file_access
 from ..config import NodeConfig
+from ..rehearsal.run import Rehearsal
 from . import snapshot, vitals
 
 
@@ -35,7 +39,12 @@ def observed() -> Vitals:
     """Return what only pgha-observer can know, without touching a disk."""
     state = snapshot.read(time.monotonic())
     known = state.vitals if state else Vitals()
-    return Vitals(ailments=known.ailments, commit_seconds=known.commit_seconds, site=known.site)
+    return Vitals(
+        ailments=known.ailments,
+        commit_seconds=known.commit_seconds,
+        site=known.site,
+        promotion_seconds=known.promotion_seconds,
+    )
 
 
 def _kept_bytes(data: Path) -> dict[str, int]:
@@ -47,6 +56,17 @@ def _kept_bytes(data: Path) -> dict[str, int]:
     return {}
 
 
+def _logged(config: NodeConfig) -> dict[str, str]:
+    text = ""
+    with contextlib.suppress(PghaError):
+        text = run(["journalctl", "-qn300", "-ocat", "-u", "patroni"], timeout=5).stdout if config.patroni else ""
+    # As its user, who could plant a symbolic link.
+    with acting_as(SUPERUSER):
+        early = server_log.causes(text or server_log.tail(config.log_file))
+        collected = server_log.collected(Path(config.data_directory))
+    return server_log.causes(collected) or early if collected else early
+
+
 def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     """Return them.
 
@@ -54,7 +74,14 @@ def inspect(config: NodeConfig, role: str, *, thorough: bool) -> Vitals:
     :param thorough: also what only the status needs, and what takes time.
     """
     found = _of_server(config, running=bool(config.data_directory) and role in (snapshot.PRIMARY, snapshot.STANDBY))
-    found = replace(found, ailments=(known := observed()).ailments, commit_seconds=known.commit_seconds)
+    known = observed()
+    found = replace(
+        found, ailments=known.ailments, commit_seconds=known.commit_seconds, promotion_seconds=known.promotion_seconds
+    )
+    # A read of that disk might never return.
+    if config.data_directory and config.config_directory and Code.DISK_HUNG.code not in known.ailments:
+        with contextlib.closing(Rehearsal(config)) as rehearsal:
+            found = replace(found, obstacles=rehearsal.run(), logged=_logged(config))
     if not thorough:
         return found
     files = file_access.inaccessible(Path(config.data_directory), SUPERUSER) if config.data_directory else []

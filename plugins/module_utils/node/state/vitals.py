@@ -27,7 +27,7 @@ from ...common.runner import output_of
 from ...model.codes import Code
 from ...model.findings import Finding
 from ...model.vitals import Vitals
-from ...postgres.contents import damage
+from ...postgres.contents import damage, wraparound
 from ...postgres.disk_space import mounts_of
 from ...postgres.local.ping import SSL_REQUEST
 from ...postgres.rebuild.clone import links
@@ -112,7 +112,8 @@ def of_server(config: NodeConfig, ask: Ask | None) -> Vitals:
     ((standby, paused, failures, last_failure, behind),) = ask(SERVER)
     lags = {name: behind[name.lower()] for name in config.peers if name.lower() in (behind or ()) and not standby}
     unexplained = failures if (last_failure or 0) > verified.sound_at else 0
-    return replace(known, replay_paused=paused, replay_seconds=lags, checksum_failures=unexplained)
+    known = replace(known, replay_paused=paused, replay_seconds=lags, checksum_failures=unexplained)
+    return known if standby else replace(known, **wraparound.read(ask))
 
 
 def of_host(config: NodeConfig, *, primary: bool) -> dict[str, Any]:

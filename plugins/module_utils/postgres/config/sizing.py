@@ -19,7 +19,7 @@ from ...common.text.sizes import size, size_in_bytes
 MB, GB = 1 << 20, 1 << 30
 MIN_MEMORY = 256 * MB
 WORKERS = 8
-"""The default of ``max_worker_processes``. It is not sized, because it could never be lowered again."""
+"""The default of ``max_worker_processes``. It is not sized, because lowering it restarts the primary."""
 CONNECTIONS = 200
 """The role's default for ``max_connections``."""
 
@@ -63,10 +63,12 @@ def cluster_settings(
     """
     if when == "never":
         return {}
-    if when == "new" and not new:
-        return dict(next((node["settings"] for node in nodes if node["settings"]), {}))
     smallest = {key: min(int(node[key]) for node in nodes) for key in ("memory", "cores", "disk")}
     smallest["memory"] = min(smallest["memory"], size_in_bytes(memory) or smallest["memory"])
+    present = dict(next((node["settings"] for node in nodes if node["settings"]), {}))
+    # Unless a node has shrunk so much that PostgreSQL might not start.
+    if when == "new" and not new and (size_in_bytes(present.get("shared_buffers")) or 0) <= smallest["memory"] / 2:
+        return present
     # As text, like those that are read back from the file.
     return {name: str(value) for name, value in sized(**smallest, connections=connections).items()}
 

@@ -130,6 +130,8 @@ def test_a_certificate_takes_a_second_run_and_is_there_for_the_files_after_it(pl
     assert key.splitlines()[1] not in str(done)
     assert (places.place / "server.key").stat().st_mode & 0o777 == 0o600
     assert (places.run(*files)["changed"], places.runs) == (False, ["place"])
+    (places.place / "server.key").chmod(0o644)
+    assert places.run(*files)["placed"] == paths[1:2]
 
     own = {"own": {"key": key, "certificate": ca.read_text()}}
     done = places.run({**files[1], "certificate": own}, flags=("--diff",))

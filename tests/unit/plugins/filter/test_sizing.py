@@ -33,3 +33,9 @@ def test_an_existing_cluster_changes_only_on_request(stored):
     assert sized_settings(nodes, "new", False) == stored
     assert sized_settings(nodes, "always", False)["shared_buffers"] == "16GB"
     assert sized_settings(nodes, "never", False) == {}
+
+
+def test_a_node_that_has_shrunk_has_all_sized_again():
+    stored = {"shared_buffers": "16GB"}
+    assert sized_settings([node(settings=stored), node(32, settings=stored)], "new", False) == stored
+    assert sized_settings([node(settings=stored), node(8, settings=stored)], "new", False)["shared_buffers"] == "2GB"

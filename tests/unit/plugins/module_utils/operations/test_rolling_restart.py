@@ -119,7 +119,36 @@ def test_a_standby_s_backup_is_interrupted_only_if_accepted() -> None:
     assert ordered(primary(backups=1), standby(**WAITS)).verdict.value is Value.SAFE, "the primary keeps running"
 
 
-def test_a_setting_that_a_standby_could_not_start_with_is_refused() -> None:
+LOWERS: dict[str, Any] = {
+    "restart_pending": ["max_connections"],
+    "restart_lowers": ["max_connections"],
+    "can_lower": True,
+}
+
+
+def test_a_lower_limit_costs_one_restart_of_the_primary_and_no_switchover() -> None:
+    order = ordered(primary(**LOWERS), standby(**LOWERS))
+    assert (order.first, order.in_place, order.standbys, order.primary, codes(order)) == ((), "n1", ("n2",), "", set())
+    mixed = LOWERS | {"restart_pending": ["max_connections", "max_wal_senders"]}
+    assert ordered(primary(**mixed), standby(**mixed)).first == ("n2",)
+    assert ordered(primary(**LOWERS), standby(**LOWERS, streaming=False)).verdict.blocks
+
+
+def test_a_standby_that_cannot_replay_restarts_alone() -> None:
+    paused = standby(settings={"max_connections": "200"}, control={"settings": {"max_connections": 400}})
+    order = ordered(primary(**WAITS), paused)
+    assert (order.standbys, order.primary, order.verdict.blocks) == (("n2",), "", False)
+
+
+@pytest.mark.parametrize("broken", [0, 1])
+def test_a_failed_rehearsal_blocks_even_a_standbys_restart(broken: int) -> None:
+    found = [primary(), standby(**WAITS)]
+    found[broken]["vitals"] = {"obstacles": [{"operation": "restart", "cause": "a typo"}]}
+    assert codes(ordered(*found)) == {"rehearsal_failed"}
+    assert not ordered(*found, accepted=("rehearsal_failed",)).verdict.blocks
+
+
+def test_a_setting_that_an_earlier_release_could_not_start_with_is_refused() -> None:
     lowered: dict[str, Any] = {"restart_pending": ["max_connections"], "restart_lowers": ["max_connections"]}
     assert codes(ordered(primary(**lowered), standby(**lowered))) == {"setting_lowered"}
     # On a disk that moves, PostgreSQL starts as the primary.

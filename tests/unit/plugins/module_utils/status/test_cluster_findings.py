@@ -298,4 +298,4 @@ def test_failing_archiving_is_reported_before_the_disk_is_full() -> None:
     report = status([one, standby("n2")], EXPECTED)
     assert report["state"] == "degraded"
     assert mentions(report, "WAL archiving is failing on n1: 12 files are waiting")
-    assert mentions(report, "PostgreSQL server log")
+    assert mentions(report, "check the archive")

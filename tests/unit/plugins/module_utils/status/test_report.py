@@ -10,8 +10,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.text.sizes import rounded_size
+from ansible_collections.pgha.cluster.plugins.module_utils.common.verdict import Value
+from ansible_collections.pgha.cluster.plugins.module_utils.model.cluster import FenceCheck
+from ansible_collections.pgha.cluster.plugins.module_utils.model.vitals import Vitals
 from ansible_collections.pgha.cluster.plugins.module_utils.stacks.pacemaker_cib import LOCK_FILE_ERROR
-from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, status
+from ansible_collections.pgha.cluster.plugins.module_utils.status.report import assess
+from ansible_collections.pgha.cluster.tests.support.fakes.cluster_facts import Answer, Expected, observe, status
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -321,3 +325,18 @@ def test_a_node_that_is_only_in_the_inventory_is_to_be_added() -> None:
     assert mentions(report, "n3 is in the inventory but is not a member of the cluster")
     assert any(step.endswith("add_standby.yml -e pgha_target=n3") for step in report["next"])
     assert "systemctl start" not in str(report["next"])
+
+
+def test_redundant_needs_a_rehearsal_without_obstacle_and_a_fence_device_that_works() -> None:
+    """S12."""
+    cluster = observe([primary("n1"), standby("n2")], EXPECTED)
+    first, second = cluster.nodes
+    assert assess(cluster).redundant
+    locked = Vitals(obstacles=[{"operation": "promotion", "cause": "a locked role"}])
+    found = assess(replace(cluster, nodes=(first, replace(second, vitals=locked))))
+    assert not found.redundant
+    assert [(one.message, one.action) for one in found.findings] == [
+        ("a promotion of n2 would fail: a locked role", cluster.config.play("deploy"))
+    ]
+    broken = replace(second, fence_checks={"n1": FenceCheck(Value.UNSAFE)})
+    assert not assess(replace(cluster, nodes=(first, broken))).redundant

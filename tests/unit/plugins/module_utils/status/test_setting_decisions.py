@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.pgha.cluster.plugins.module_utils.inventory.postgresql import setting_rules
+from ansible_collections.pgha.cluster.plugins.module_utils.model.settings import HOT_STANDBY_LIMITS
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import session
 from ansible_collections.pgha.cluster.plugins.module_utils.status import settings
 from ansible_collections.pgha.cluster.tests.support.operations.playbooks import PROJECT
@@ -23,7 +24,7 @@ VERSIONS = {
 }
 DECIDED = {
     "Overridden": {*session.pinned(max(VERSIONS), superuser=True), *session.COPY, *session.PASSWORD},
-    "Refused": {*setting_rules.OWNED, *setting_rules.OWNED_BY_AGENT, *settings.NOT_LOWER},
+    "Refused": {*setting_rules.OWNED, *setting_rules.OWNED_BY_AGENT, *HOT_STANDBY_LIMITS, "max_replication_slots"},
     "Reported": {
         *settings.COSTLY,
         *settings.COSTLY_WHEN_STREAMING,

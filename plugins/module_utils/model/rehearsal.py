@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a node's rehearsal has found (S12).
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+PROMOTION, RESTART, REBOOT, REJOIN = "promotion", "restart", "reboot", "rejoin"
+Obstacles = Mapping[str, Iterable[Mapping[str, str]]]
+"""As plain data, by node."""
+
+
+class Obstacle(NamedTuple):
+    """Why an operation would fail.
+
+    :ivar fix: what the operator does; empty for a deploy.
+    :ivar setting: the setting that is the cause, if the status reports that by itself.
+    """
+
+    operation: str
+    cause: str
+    fix: str = ""
+    setting: str = ""
+
+    def describe(self, node: str) -> str:
+        """Return it as a sentence about the node of that name."""
+        return f"a {self.operation} of {node} would fail: {self.cause}"
+
+    def with_fix(self, node: str) -> str:
+        """Return that, and what to do."""
+        return f"{self.describe(node)}. To fix it, {self.fix or 'run the deploy playbook'}"
+
+
+def able(candidates: Iterable[str], primary: str, obstacles: Obstacles) -> list[str]:
+    """Return the candidates to which a failover would work. That includes the way back for the old primary."""
+    failing = {name: {one["operation"] for one in found} for name, found in obstacles.items()}
+    if REJOIN in failing.get(primary, ()):
+        return []
+    return [name for name in candidates if not failing.get(name, set()) & {PROMOTION, REJOIN}]
