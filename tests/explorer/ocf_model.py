@@ -34,12 +34,14 @@ class Fault(enum.StrEnum):
     REVERTED = "has an older record, and hears the other nodes"
     OLD_REPORT = "is seen with an old report"
     CLONED = "is being cloned"
+    # Shows only together with another fault, so it has searches of its own.
+    DOOMED = "will die before its promotion"
     # Outside the guarantee.
     REVERTED_UNSEEN = "boots with an older record"
     UNFENCED = "has left Corosync and counts as fenced, but runs"
 
 
-FAULTS = tuple(fault for fault in Fault if fault not in (Fault.REVERTED_UNSEEN, Fault.UNFENCED))
+FAULTS = tuple(fault for fault in Fault if fault not in (Fault.DOOMED, Fault.REVERTED_UNSEEN, Fault.UNFENCED))
 FIRST_SERIAL = 100
 """Above those of the first deploy, to whose records a node can be reverted."""
 
@@ -354,6 +356,8 @@ class Cluster:
             case Fault.STOP if node.postgres is PRIMARY:
                 elected = decide.may_be_primary(self.records[node.record], node.name)
                 yield world.put(node.stopped()._replace(locked=not elected))
+            case Fault.DOOMED if node.postgres is STANDBY:
+                yield world.put(node._replace(doomed=True))
             case Fault.POWER:
                 yield world.powered_off(node)
             # For safety, this is a power cut whose fencing has not happened yet.

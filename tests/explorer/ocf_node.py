@@ -56,6 +56,8 @@ class Node(NamedTuple):
     :ivar files: what pgha-guard has written; PostgreSQL acts on ``loaded``.
     :ivar report: what the other nodes see of it.
     :ivar lapsed: its lease has expired, and pgha-guard has not renewed it since.
+    :ivar doomed: PostgreSQL will die when it is next asked to promote.
+    :ivar unpromoted: it has died that way, and pgha-guard can still prove it.
     """
 
     name: str
@@ -71,6 +73,8 @@ class Node(NamedTuple):
     proof: int | None = None
     report: Sent | None = None
     lapsed: bool = False
+    doomed: bool = False
+    unpromoted: bool = False
 
     @property
     def end(self) -> int:
@@ -79,7 +83,7 @@ class Node(NamedTuple):
 
     def stopped(self) -> Node:
         """Return it without PostgreSQL."""
-        return Node(self.name, self.record, self.wal, self.locked, report=self.report, lapsed=self.lapsed)
+        return Node(*self[:4], report=self.report, lapsed=self.lapsed, unpromoted=self.unpromoted)
 
 
 class Inputs(NamedTuple):
@@ -163,6 +167,7 @@ class Guards:
             proof=(node.proof or node.end) if in_effect else None,
             senders={name: Sender(*sender) for name, *sender in inputs.senders},
             leased=not node.lapsed,
+            unpromoted=node.unpromoted and node.postgres is STOPPED,
         )
 
     def _apply(self, node: Node, o: Observation) -> Node:
@@ -177,9 +182,17 @@ class Guards:
         if isinstance(quorum := decide.quorum(o), Quorum):
             files = files._replace(synchronous=quorum.setting)
         if election.may_promote(o) and o.setting == files.synchronous:
+            if node.doomed:
+                return node.stopped()._replace(locked=True, unpromoted=True)
             conf = Conf(synchronous=files.synchronous)
             return node._replace(
-                postgres=PRIMARY, candidate=False, locked=True, start=node.end, files=conf, loaded=conf
+                postgres=PRIMARY,
+                candidate=False,
+                locked=True,
+                start=node.end,
+                files=conf,
+                loaded=conf,
+                unpromoted=False,
             )
         return node._replace(files=files)
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import logging
+import os
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
@@ -70,6 +71,7 @@ class Node:
         self._proof, self._standbys = SettingProof(), Standbys(clock(), settings.tolerance)
         self._advanced_at = -1e9
         self._served: set[str] = set()
+        self._signal: int | None = None
         self._logged = ErrorLog(LOG)
         self.write_probe = WriteProbe(
             (PLAIN_QUERY, ()),
@@ -166,6 +168,7 @@ class Node:
             streaming=self._streamed_at >= max(self._changed_at, now - self._settings.tolerance),
             setting=row.setting if row else None,
             leased=leased,
+            unpromoted=state is Postgres.STOPPED and self._signal is not None and os.fstat(self._signal).st_nlink > 0,
         )
         if row and isinstance(quorum := decide.quorum(o), Quorum):
             self._proof.observe(row, quorum, self.monitor.checkpointer_has_reloaded)
@@ -221,6 +224,18 @@ class Node:
             self._files.mark(self.instance.lock)
             self.monitor.request_promotion(connected=self.row is not None)
 
+    def _hold_signal(self, before: Record, record: Record) -> None:
+        """Keep standby.signal open from a win to the promotion, which unlinks it. A later start creates another."""
+        config = record.config
+        holds = config.primary == self._settings.name and not config.start and record.follows == config.term
+        won = holds and before.config.term < config.term
+        if self._signal is not None and (won or not holds):
+            os.close(self._signal)
+            self._signal = None
+        if won:
+            with contextlib.suppress(OSError):
+                self._signal = os.open(self.instance.data / "standby.signal", os.O_PATH | os.O_NOFOLLOW)
+
     def _stop_stale_primary(self) -> None:
         if (processes := self.monitor.processes).status() in ("stopping", "") and processes.was_shut_down():
             # After a switchover it only archives its last WAL, and can take no commit.
@@ -265,6 +280,7 @@ class Node:
             # An action of the resource agent may have come in between.
             if (self._store.record(), token) != (o.record, o.own.token) or not self._stores(record, o.record):
                 return replace(o, own=replace(o.own, candidate=False, end=None, detached=False))
+            self._hold_signal(o.record, record)
             o = replace(o, own=replace(o.own, record=record))
             if not record.config.term or o.own.postgres not in (Postgres.STANDBY, Postgres.PRIMARY):
                 return o

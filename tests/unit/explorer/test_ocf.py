@@ -98,6 +98,29 @@ def test_the_cluster_is_redundant_again_after_a_repair(nodes, mode):
     assert not result.outages, str(*result.outages.values())
 
 
+class Restarted(Cluster):
+    """The first primary is started again, but the node that died before its promotion is not."""
+
+    def steps(self, state):
+        steps = (step for step in super().steps(state) if step.event != "PostgreSQL on b starts")
+        return [step._replace(unaided=step.unaided or step.event.endswith(("a starts", "a boots"))) for step in steps]
+
+    def single_fault(self, state):
+        return "b was never promoted" if state.nodes[1].unpromoted else ""
+
+
+@pytest.mark.parametrize("fault", [Fault.CRASH, Fault.STOP, Fault.POWER])
+@pytest.mark.parametrize("mode", ["sync", "strict"])
+def test_a_winner_that_died_before_its_promotion_gives_way(fault, mode):
+    bounds = only(2, Fault.DOOMED, fault, repairs=1, mode=mode)
+    if mode == "sync":
+        assert not explore(Restarted(bounds)).outages
+        with mutated(election.give_way, "o.unpromoted", "False"):
+            assert explore(Restarted(bounds)).outages
+    further = only(2, Fault.DOOMED, fault, Fault.CRASH, commits=2, repairs=3, mode=mode, interleaved=LARGE)
+    assert explore(Cluster(further), liveness=False).unsafe is None
+
+
 def only(nodes, *kinds, **more):
     """Small bounds, in which a counterexample is found sooner."""
     return Bounds(nodes, kinds=kinds, in_order=True, **{"commits": 1, "repairs": 0, "faults": len(kinds), **more})
@@ -206,6 +229,12 @@ RULES = {
         "0",
     ),
     "an unused win expires": (only(3, Fault.STOP, Fault.POWER, delays=1, slow="b"), election.vote, "unused or", ""),
+    "only a winner that was never promoted gives way": (
+        only(2, Fault.CRASH, Fault.CRASH, commits=2, delays=1, slow="b", repairs=1),
+        election.give_way,
+        "o.unpromoted",
+        "True",
+    ),
     "the electors learn the result first": (
         only(3, Fault.STOP, Fault.POWER, delays=1, slow="a", repairs=1),
         election.may_promote,

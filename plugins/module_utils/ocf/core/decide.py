@@ -118,6 +118,8 @@ def advance(o: Observation) -> Record:
         return record
     if o.own.candidate:
         return election.campaign(o) if postgres is Postgres.STANDBY else record
+    if (yielded := election.give_way(o)) is not record:
+        return yielded
     voted = election.vote(o)
     return _follow(o) if voted == record else voted
 

@@ -195,6 +195,31 @@ def campaign(o: Observation) -> Record:
     return _won(o, voted)
 
 
+def give_way(o: Observation) -> Record:
+    """Return the record of one of two nodes after its PostgreSQL has died between the win and the promotion.
+
+    It has no WAL of its own term. So the other node may win the next one, with this one's vote and all of its WAL.
+    """
+    record, config = o.record, o.config
+    holds = config.primary == o.name and not config.start and record.follows == config.term
+    if not (holds and o.unpromoted and len(o.policy.nodes) == 2):
+        return record
+    record = replace(record, follows=0, wal_term=config.parent, electors=())
+    before = replace(o, own=replace(o.own, record=record))
+    heirs = tuple(one.name for one in o.others.values() if one.postgres is Postgres.STANDBY and _has_all(before, one))
+    if not heirs:
+        return o.record
+    quorum = Quorum(heirs, waits=o.policy.mode != "async")
+    record = replace(record, config=replace(config, serial=config.serial + 1, quorums=(quorum,)))
+    return record if record.term > config.term else replace(record, term=record.term + 1, vote="")
+
+
+def _has_all(o: Observation, other: Report) -> bool:
+    """Return whether another node has all of this one's WAL."""
+    mine, theirs = o.own.position, comparable_position(o, other)
+    return mine is not None and theirs is not None and theirs >= mine
+
+
 def _is_open(o: Observation, candidate: str, term: int) -> bool:
     """Return whether a candidate may still win a term."""
     theirs = o.others[candidate].record if candidate in o.others else Record()

@@ -252,6 +252,7 @@ class Observation:
     :ivar setting: the ``synchronous_standby_names`` in effect; None if PostgreSQL does not answer.
     :ivar proof: every commit after this position was confirmed by the enforced quorum; None until that is proven.
     :ivar leased: Corosync has confirmed its quorum recently, and without a gap since its token was made.
+    :ivar unpromoted: PostgreSQL has stopped, and is proven not to have been promoted since this node won the term.
     """
 
     policy: Policy
@@ -267,6 +268,7 @@ class Observation:
     proof: int | None = None
     senders: Mapping[str, Sender] = field(default_factory=dict)
     leased: bool = False
+    unpromoted: bool = False
 
     @property
     def name(self) -> str:

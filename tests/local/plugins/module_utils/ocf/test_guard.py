@@ -380,3 +380,36 @@ def test_a_former_primary_that_only_archives_is_left_to_finish_its_shutdown(tmp_
         pair.until(lambda: pair.record("n1").config.primary == "n2", "it knows its successor")
         assert old.postmaster()
         slow.unlink()
+
+
+def stop_the_winner(pair, *, promoted):
+    """n1 crashes. n2 wins, and dies before pgha-guard has seen it as a primary."""
+    old, winner = pair.servers["n1"], pair.servers["n2"]
+    old.sql("CREATE TABLE acknowledged ()")
+    old.kill()
+    pair.resource("n1").stop()
+
+    def request_promotion(**_how):
+        if promoted:
+            winner.sql("SELECT pg_promote()", "CREATE TABLE only_on_n2 ()")
+        winner.kill()
+
+    pair.guards["n2"]._node.monitor.request_promotion = request_promotion
+    assert pair.request_promotion("n2") == "PostgreSQL is stopped"
+    pair.resource("n1").start()
+
+
+def test_a_winner_that_died_before_its_promotion_gives_way(pair):
+    stop_the_winner(pair, promoted=False)
+    pair.until(lambda: pair.attributes["n1", "master-postgresql"] != "-INFINITY", "n1 may be promoted", skipping=1)
+    pair.promote("n1")
+    assert pair.servers["n1"].sql("SELECT count(*) FROM acknowledged") == "0"
+
+
+def test_a_winner_that_was_promoted_unseen_keeps_the_term(pair):
+    stop_the_winner(pair, promoted=True)
+    # As its next start would.
+    (pair.instances["n2"].data / "standby.signal").touch()
+    pair.guards["n2"].step()
+    assert not pair.guards["n2"]._last.unpromoted
+    assert "not proven" in pair.request_promotion("n1", skipping=30)
