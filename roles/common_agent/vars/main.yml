@@ -62,7 +62,12 @@ __common_agent_relay_ports:
 __common_agent_local_state: "{{ __common_agent_discovered.crm.itself[inventory_hostname] | default({}) }}"
 __common_agent_action: "{{ pgha_data_plan.actions[inventory_hostname] }}"
 __common_agent_first_primary: "{{ __common_agent_action in ['initialise', 'adopt'] }}"
-__common_agent_is_primary: "{{ __common_agent_first_primary | bool or __common_agent_local_state['pgha-role'] | default('') == 'primary' }}"
+__common_agent_was_down: >-
+  {{ pgha_data_plan.actions.values() | unique | list == ['keep'] and not __common_agent_discovered.crm.promoted | default([])
+  and __common_agent_discovered.postgres.role | default('') != 'primary' }}
+__common_agent_is_primary: >-
+  {{ inventory_hostname in __common_agent_recovered.promoted if __common_agent_recovered.promoted | default([])
+  else __common_agent_first_primary | bool or __common_agent_local_state['pgha-role'] | default('') == 'primary' }}
 
 # A playbook of the collection has registered it. See docs/stack-operations.md.
 pgha_config: "{{ '*' | pgha.cluster._resolved }}"  # noqa: var-naming[no-role-prefix]
