@@ -54,4 +54,8 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return them by name."""
-        return {"patroni_layout": patroni_layout, "patroni_settings": patroni_settings}
+        return {
+            "patroni_layout": patroni_layout,
+            "patroni_settings": patroni_settings,
+            "_may_configure_ensemble": settings.may_configure,
+        }

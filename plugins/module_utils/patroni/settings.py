@@ -118,6 +118,21 @@ def ensemble(chosen: Mapping[str, Any], nodes: Sequence[str], witnesses: Sequenc
     return sorted(chosen.get("zookeeper") or [*witnesses, *nodes][:ENSEMBLE_SIZE])
 
 
+def may_configure(wanted: Mapping[str, str], found: Mapping[str, Sequence[str]]) -> bool:
+    """Return whether the hosts may get this list of ZooKeeper's servers. Different lists could form two quorums.
+
+    One server may have a new address. It must have a list already, which shows that it is still the same machine.
+
+    :param wanted: the line of zoo.cfg for each host.
+    :param found: the lines that each host has now.
+    """
+    lists = [lines for lines in found.values() if lines]
+    if any(len(lines) != len(wanted) for lines in lists):
+        return False
+    moved = {name for lines in lists for name, line in zip(wanted, lines, strict=True) if line != wanted[name]}
+    return len(moved) <= 1 and all(found.get(name) for name in moved)
+
+
 def slot_of(member: str) -> str:
     """Return the replication slot that Patroni keeps for a member."""
     return member.lower().replace("-", "_").replace(".", "_")

@@ -66,7 +66,9 @@ HARMLESS = {
     ),
     "no shell for postgres": Change("usermod --lock --shell /usr/sbin/nologin postgres", on="both", needs="host"),
     "sudo needs a terminal": Change(
-        "echo Defaults use_pty, requiretty > /etc/sudoers.d/audit", on="both", needs="agent"
+        "printf 'Defaults use_pty, requiretty\\nDefaults:dba !requiretty\\n' > /etc/sudoers.d/audit",
+        on="both",
+        needs="agent",
     ),
     "any standby made synchronous": Change("alter \"synchronous_standby_names = '*'\"", on="primary", needs="host"),
     "the standby's upstream emptied": Change("alter \"primary_conninfo = ''\"", needs="host"),

@@ -145,10 +145,46 @@ def must_pass_the_drill_when_hardened(application: Application) -> None:
         assert len(report_in(Path(directory))["faults"]) > 3
 
 
+def _readdress(cluster: ExampleCluster, server: Server) -> None:
+    """Change its public and replication addresses, on the host and in the inventory."""
+    hosts = cluster.inventory / "hosts.yml"
+    for network in server.addresses.keys() - {"management"}:
+        old = server.addresses[network]
+        subnet, number = old.rsplit(".", 1)
+        server.readdress(network, new := f"{subnet}.{int(number) + 30}")
+        hosts.write_text(re.sub(rf"\b{re.escape(old)}\b", new, hosts.read_text(encoding="utf-8")), encoding="utf-8")
+
+
+def must_change_addresses(application: Application) -> None:
+    """Follow docs/guides/networks.md for the standby and the witness, and switch over to that standby.
+
+    A boot would bring the old addresses back, so no later step may cause one.
+    """
+    cluster = application.cluster
+    if cluster.stack.name in ("pacemaker", "drbd"):
+        primary = cluster.primary()
+        for server in (standby := cluster.other(primary), primary):
+            server.must("systemctl stop pacemaker corosync", timeout=300)
+        _readdress(cluster, standby)
+        cluster.playbooks.must("deploy", pgha_primary=primary.name)
+        cluster.recover()
+    else:
+        for server in (cluster.other(cluster.primary()), *list(cluster.lab)[2:3]):
+            with application.step(f"new address of {server.name}") as run:
+                _readdress(cluster, server)
+                cluster.playbooks.must("deploy")
+                run.must_stay(1)
+    application.stop()
+    application.resume()
+    application.must_have_status_ok()
+    steps.must_switch_over(application)
+
+
 STEPS = (
     must_repair_after_a_crash,
     must_start_on_less_memory,
     must_follow_a_higher_limit,
     must_lower_limits,
     must_pass_the_drill_when_hardened,
+    must_change_addresses,
 )

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import shlex
 import subprocess
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -246,6 +248,21 @@ class Server:
     def bmc_start(self) -> None:
         """Restore the BMC after any of these faults."""
         self._do("bmc", "start")
+
+    def readdress(self, network: str, address: str) -> None:
+        """Give the node another address in a network, until it boots."""
+        old, known = self.addresses[network], self.directory / "known_hosts"
+        place = f"$(ip -o address show to {old} | cut -d' ' -f2)"
+        script = (
+            f"device={place}; route=$(ip route show default); ip address delete {old}/24 dev $device;"
+            f" ip address add {address}/24 dev $device; ip route replace $route"
+        )
+        later = "systemd-run --on-active=1 --timer-property=AccuracySec=1ms"
+        self.must(f"{later} sh -c {shlex.quote(script.replace('$', '$$'))}")
+        known.write_text(re.sub(rf"\b{re.escape(old)}\b", address, known.read_text(encoding="utf-8")), encoding="utf-8")
+        self.addresses = {**self.addresses, network: address}
+        self.address = address if self.address == old else self.address
+        wait_until(lambda: self.ssh("true", network=network).rc == 0, 60, f"{self.name} answers on {address}")
 
     # Commands
 

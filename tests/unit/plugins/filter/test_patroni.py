@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """From the topology to Patroni's addresses and configuration."""
 
-from ansible_collections.pgha.cluster.plugins.filter.patroni import patroni_layout, patroni_settings
+import pytest
+from ansible_collections.pgha.cluster.plugins.filter.patroni import FilterModule, patroni_layout, patroni_settings
 
 NODES = ["n1", "n2", "n3"]
 TOPOLOGY = {
@@ -21,3 +22,22 @@ def test_patroni_leaves_the_slots_of_clones_alone_and_obeys_a_manual_rejoin():
     found = patroni_settings({}, TOPOLOGY, mode="sync", tolerance=5, rejoin="manual", postgresql={})
     assert {"name": "pgha_n3", "type": "physical"} in found["ignore_slots"]
     assert not found["postgresql"]["use_pg_rewind"]
+
+
+@pytest.mark.parametrize(
+    ("found", "allowed"),
+    [
+        ({"a": "", "b": "", "c": ""}, True),
+        ({"a": "123", "b": "123", "c": ""}, True),
+        ({"a": "12x", "b": "12x", "c": "12x"}, True),
+        ({"a": "123", "b": "12x", "c": "123"}, True),
+        # The machine at the old address may still run.
+        ({"a": "12x", "b": "12x", "c": ""}, False),
+        ({"a": "12x", "b": "12x"}, False),
+        ({"a": "1xy", "b": "1xy", "c": "1xy"}, False),
+        ({"a": "12", "b": "12", "c": ""}, False),
+    ],
+)
+def test_only_one_existing_server_of_zookeeper_may_get_a_new_address(found, allowed):
+    may_configure = FilterModule().filters()["_may_configure_ensemble"]
+    assert may_configure({"a": "1", "b": "2", "c": "3"}, found) is allowed
