@@ -66,7 +66,7 @@ HARMLESS = {
     ),
     "no shell for postgres": Change("usermod --lock --shell /usr/sbin/nologin postgres", on="both", needs="host"),
     "sudo needs a terminal": Change(
-        "printf 'Defaults use_pty, requiretty\\nDefaults:dba !requiretty\\n' > /etc/sudoers.d/audit",
+        "printf 'Defaults use_pty, requiretty\\nDefaults:root,dba !requiretty\\n' > /etc/sudoers.d/audit",
         on="both",
         needs="agent",
     ),
