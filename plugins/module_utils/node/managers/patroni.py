@@ -17,9 +17,11 @@ from pathlib import Path
 from typing import Any
 
 from ...common.errors import PghaError
+from ...common.runner import output_of
 from ...patroni.gateway import VERIFIED, Gateway
 from ...patroni.report import is_paused, leader_of, roles_of
 from ...patroni.store import CONNECT_SECONDS, LEADER, SYNCHRONOUS, Store
+from ...postgres.config import process_limits
 from ...postgres.gateway import SUPERUSER
 from ...postgres.pooler import checkpoints
 from ...runtime import records
@@ -127,7 +129,9 @@ class PatroniManager(Manager):
         """Patroni promotes this member."""
 
     def restart_primary(self) -> None:
-        """Patroni keeps its lease meanwhile."""
+        """Patroni keeps running, and so keeps its lease."""
+        main = ["systemctl", "show", "--value", "--property=MainPID", "patroni.service"]
+        process_limits.apply(int(output_of(main, "The process of Patroni is unknown.", timeout=30)))
         Gateway.load().restart_primary()
 
     def let_go(self) -> None:

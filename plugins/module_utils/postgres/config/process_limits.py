@@ -14,6 +14,7 @@ import re
 from pathlib import Path
 from typing import NamedTuple
 
+from ...common.runner import output_of
 from ..shutdown import text_of
 
 PATH = Path("/etc/security/limits.d/pgha-postgresql.conf")
@@ -36,12 +37,21 @@ LIMITS = {
 }
 
 
+def _wanted(path: Path) -> dict[Limit, str]:
+    """Return the deployed limits, as ``/proc`` shows them."""
+    values = dict(re.findall(r"(?m)^postgres - (\w+) (\w+)$", text_of(path)))
+    given = ((limit, values[limit.item]) for limit in LIMITS.values() if limit.item in values)
+    return {limit: str(int(value) * limit.unit) if value.isdigit() else value for limit, value in given}
+
+
 def pending(pid: int, path: Path = PATH) -> list[str]:
     """Return whether a postmaster runs with other limits than the deployed ones."""
-    wanted = dict(re.findall(r"(?m)^postgres - (\w+) (\w+)$", text_of(path)))
     shown = text_of(Path(f"/proc/{pid}/limits"))
-    for limit in LIMITS.values():
-        value, found = wanted.get(limit.item), re.search(rf"{limit.shown} +(\w+)", shown)
-        if value and found and found[1] != (str(int(value) * limit.unit) if value.isdigit() else value):
-            return [PENDING]
-    return []
+    found = ((re.search(rf"{limit.shown} +(\w+)", shown), value) for limit, value in _wanted(path).items())
+    return [PENDING] if any(actual and actual[1] != value for actual, value in found) else []
+
+
+def apply(pid: int, path: Path = PATH) -> None:
+    """Give them to a running process that starts PostgreSQL, which inherits them."""
+    for limit, value in _wanted(path).items():
+        output_of(["prlimit", f"--pid={pid}", f"--{limit.item}={value}"], f"{PENDING} cannot be applied.", timeout=10)
