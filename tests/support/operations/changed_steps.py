@@ -15,7 +15,7 @@ from ..clients.application import Application
 from ..failures import faults
 from ..failures.changes import HARMLESS, NAMED, PRELUDE, Change
 from ..servers.examples import ExampleCluster
-from ..servers.lab import Server, wait_until
+from ..servers.lab import Server, replace_address, wait_until
 from . import steps
 from .drills import report_in
 
@@ -147,12 +147,11 @@ def must_pass_the_drill_when_hardened(application: Application) -> None:
 
 def _readdress(cluster: ExampleCluster, server: Server) -> None:
     """Change its public and replication addresses, on the host and in the inventory."""
-    hosts = cluster.inventory / "hosts.yml"
     for network in server.addresses.keys() - {"management"}:
         old = server.addresses[network]
         subnet, number = old.rsplit(".", 1)
         server.readdress(network, new := f"{subnet}.{int(number) + 30}")
-        hosts.write_text(re.sub(rf"\b{re.escape(old)}\b", new, hosts.read_text(encoding="utf-8")), encoding="utf-8")
+        replace_address(cluster.inventory / "hosts.yml", old, new)
 
 
 def must_change_addresses(application: Application) -> None:

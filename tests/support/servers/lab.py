@@ -107,6 +107,11 @@ def run(argv: Sequence[str], *, timeout: float, stdin: str | None = None) -> Ans
     return Answer(done.returncode, done.stdout, done.stderr)
 
 
+def replace_address(path: Path, old: str, new: str) -> None:
+    """Replace an address in a file."""
+    path.write_text(re.sub(rf"\b{re.escape(old)}\b", new, path.read_text(encoding="utf-8")), encoding="utf-8")
+
+
 class LabError(Exception):
     """The lab itself has failed; this is not a test result."""
 
@@ -251,7 +256,7 @@ class Server:
 
     def readdress(self, network: str, address: str) -> None:
         """Give the node another address in a network, until it boots."""
-        old, known = self.addresses[network], self.directory / "known_hosts"
+        old = self.addresses[network]
         place = f"$(ip -o address show to {old} | cut -d' ' -f2)"
         script = (
             f"device={place}; route=$(ip route show default); ip address delete {old}/24 dev $device;"
@@ -259,7 +264,8 @@ class Server:
         )
         later = "systemd-run --on-active=1 --timer-property=AccuracySec=1ms"
         self.must(f"{later} sh -c {shlex.quote(script.replace('$', '$$'))}")
-        known.write_text(re.sub(rf"\b{re.escape(old)}\b", address, known.read_text(encoding="utf-8")), encoding="utf-8")
+        for name in ("known_hosts", "lab.json"):
+            replace_address(self.directory / name, old, address)
         self.addresses = {**self.addresses, network: address}
         self.address = address if self.address == old else self.address
         wait_until(lambda: self.ssh("true", network=network).rc == 0, 60, f"{self.name} answers on {address}")
