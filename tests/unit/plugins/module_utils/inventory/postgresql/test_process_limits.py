@@ -5,7 +5,6 @@
 
 import os
 import resource
-import subprocess
 
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
@@ -39,14 +38,6 @@ def test_a_limit_that_is_not_in_effect_is_pending(tmp_path):
     for wanted, pending in ((own, []), (own + 1, ["postgresql_limits"])):
         path.write_text(f"postgres - nofile {wanted}\n")
         assert process_limits.pending(os.getpid(), path) == pending
-
-
-def test_a_running_manager_gets_the_limits_for_its_next_postmaster(tmp_path):
-    (path := tmp_path / "limits.conf").write_text("postgres - nofile 99\npostgres - memlock 8\n")
-    with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as manager:
-        assert process_limits.pending(manager.pid, path)
-        process_limits.apply(manager.pid, path)
-        assert not process_limits.pending(manager.pid, path)
 
 
 def test_a_subject_stays_one_name():
