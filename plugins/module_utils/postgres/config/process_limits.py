@@ -14,7 +14,7 @@ import re
 from pathlib import Path
 from typing import NamedTuple
 
-from ...common.runner import output_of
+from ...common.runner import as_user, run
 from ..shutdown import text_of
 
 PATH = Path("/etc/security/limits.d/pgha-postgresql.conf")
@@ -52,6 +52,11 @@ def pending(pid: int, path: Path = PATH) -> list[str]:
 
 
 def apply(pid: int, path: Path = PATH) -> None:
-    """Give them to a running process that starts PostgreSQL, which inherits them."""
+    """Give them to a running process that starts PostgreSQL, which inherits them.
+
+    Root in a container may not, and then only the owner can lower them. What fails stays pending.
+    """
     for limit, value in _wanted(path).items():
-        output_of(["prlimit", f"--pid={pid}", f"--{limit.item}={value}"], f"{PENDING} cannot be applied.", timeout=10)
+        argv = ["prlimit", f"--pid={pid}", f"--{limit.item}={value}"]
+        if run(argv, timeout=10).rc:
+            as_user(run, "postgres")(argv, timeout=10)
