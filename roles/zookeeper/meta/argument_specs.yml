@@ -7,7 +7,7 @@ argument_specs:
     description:
       - Runs Debian's ZooKeeper as C(pgha-zookeeper.service). Clients and the other servers connect over TLS, and need a
         certificate of the given authority. There is no plain-text port and no admin server.
-      - The servers of an existing ensemble cannot be changed, except for the address of one at a time. A new machine can replace one under its name and address.
+      - In an existing ensemble, only the address of one server at a time can change. A new machine can replace one under its name and address.
     options:
       zookeeper_servers:
         type: dict

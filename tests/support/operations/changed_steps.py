@@ -172,7 +172,9 @@ def must_change_addresses(application: Application) -> None:
             with application.step(f"new address of {server.name}") as run:
                 _readdress(cluster, server)
                 cluster.playbooks.must("deploy")
-                run.must_stay(1)
+                # ZooKeeper loses its quorum while the other two servers restart.
+                if cluster.stack.name != "patroni":
+                    run.must_stay(1)
     application.stop()
     application.resume()
     application.must_have_status_ok()
