@@ -42,20 +42,15 @@
   when: __common_agent_first_primary and not ansible_check_mode
 
 # If this deploy has let PostgreSQL start again, either node may become the primary.
-- name: Find the primary of a cluster that was down
+- name: Wait for the primary of a cluster that was down
+  pgha.cluster.agent_info:
+    name: "{{ inventory_hostname }}"
+  register: __common_agent_recovered
+  # Without one, the next task waits for the node that held the term, and says why that fails.
+  until: __common_agent_recovered.promoted | default([]) | length == 1 or __common_agent_recovered.attempts | default(0) >= 60
+  retries: 60
+  delay: 1
   when: __common_agent_was_down and not ansible_check_mode
-  block:
-    - name: Wait until a node is promoted
-      pgha.cluster.agent_info:
-        name: "{{ inventory_hostname }}"
-      register: __common_agent_recovered
-      until: __common_agent_recovered.promoted | length == 1
-      retries: 60
-      delay: 1
-  rescue:
-    - name: Continue with the node that held the term
-      ansible.builtin.debug:
-        msg: No node has been promoted yet.
 
 - name: Wait for the primary and create the database roles
   ansible.builtin.include_tasks: wait_for_primary.yml
