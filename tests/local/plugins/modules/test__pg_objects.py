@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The module ``_pg_objects`` on a real PostgreSQL."""
 
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.contents import own_roles
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import Session
 from ansible_collections.pgha.cluster.tests.support.local.module_process import run_module
 from ansible_collections.pgha.cluster.tests.support.local.postgres import local_postgres
 
@@ -39,3 +41,12 @@ def test_only_what_differs_is_changed_and_check_mode_predicts_it():
         log = "".join(path.read_text() for path in server.directory.glob("*log"))
         assert "CREATEDB" in log
         assert "PASSWORD" not in log
+
+
+def test_the_defects_of_one_of_our_roles_are_named():
+    with local_postgres() as server, Session(**server.login) as session:
+        server.sql("CREATE ROLE copier LOGIN REPLICATION")
+        assert own_roles.defects(session.ask, "replication", "copier") == []
+        server.sql("ALTER ROLE copier VALID UNTIL '2001-01-01'", "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC")
+        defects = own_roles.defects(session.ask, "replication", "copier")
+        assert defects == ["has expired", "lacks CONNECT ON DATABASE postgres"]
