@@ -46,7 +46,8 @@ def s3_server(address: str, directory: Path) -> Iterator[tuple[dict[str, Any], s
     for name, text in files.items():
         (directory / name).write_text(text, encoding="utf-8")
     argv = [_program(), "server", f"-dir={directory}", f"-ip={address}", f"-ip.bind={address}", "-s3"]
-    argv += ["-s3.config=s3.json", "-s3.cert.file=s3.crt", "-s3.key.file=s3.key", "-master.volumeSizeLimitMB=256"]
+    argv += ["-s3.config=s3.json", "-s3.cert.file=s3.crt", "-s3.key.file=s3.key", "-volume.max=200"]
+    argv += ["-master.volumeSizeLimitMB=256"]
     with (directory / "log").open("wb") as log, subprocess.Popen(argv, cwd=directory, stdout=log, stderr=log) as server:
         try:
             wait_until(lambda: _make_bucket(address), 90, "the bucket exists")
