@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Takes a backup now, from a standby if there is one, and expires the backups beyond the retention.
 #
-#   ansible-playbook -i <inventory> playbooks/backup.yml [-e pgha_backup_type=full|differential|incremental]
+#   ansible-playbook -i <inventory> playbooks/backup.yml [-e pgha_backup_type=full|differential|incremental] [-e pgha_repository=second]
 - name: Read the inventory
   ansible.builtin.import_playbook: private/_resolve.yml
 
@@ -19,6 +19,8 @@
     - name: Check the preconditions
       pgha.cluster.cluster_backup_check:
         operation: backup
+        cluster: "{{ pgha_config.cluster_name }}"
+        repository: "{{ pgha_config.repository }}"
         servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_backup_order
 

@@ -75,9 +75,10 @@
       ansible.builtin.include_role:
         name: pgha.cluster.pgbackrest
         tasks_from: disable
-      vars:
-        pgbackrest_cluster: "{{ pgha_config.cluster_name }}"
-      when: inventory_hostname == pgha_config.target and pgha_config.backup | length > 0
+      loop: "{{ pgha_config.repositories | list }}"
+      loop_control:
+        loop_var: pgbackrest_cluster
+      when: inventory_hostname == pgha_config.target
 
     - name: Take the node out of the cluster
       ansible.builtin.include_role:

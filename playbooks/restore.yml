@@ -39,6 +39,8 @@
     - name: Check the preconditions
       pgha.cluster.cluster_backup_check:
         operation: restore
+        cluster: "{{ pgha_config.cluster_name }}"
+        repository: "{{ pgha_config.repository }}"
         node: "{{ pgha_config.primary }}"
         restore_to: "{{ pgha_config.restore_to | string }}"
         restore_point: "{{ pgha_config.restore_point | string }}"
@@ -85,7 +87,7 @@
 
     - name: Check the target and the disk space
       pgha.cluster.pgbackrest_restore:
-        cluster: "{{ pgha_config.cluster_name }}"
+        cluster: "{{ __pgha_restore.source }}"
         state: planned
         target: "{{ __pgha_restore.target }}"
       become: true
@@ -113,13 +115,10 @@
     - name: Recover beside the live data
       ansible.builtin.include_tasks: tasks/backup_job.yml
       vars:
+        __pgha_job_stanza: "{{ __pgha_restore.source }}"
         __pgha_job:
           host: "{{ __pgha_restore.node }}"
-          arguments:
-            - recover
-            - --kind={{ __pgha_restore.target.kind }}
-            - --value={{ __pgha_restore.target.value }}
-            - --timeline={{ __pgha_restore.target.timeline }}
+          arguments: "{{ __pgha_restore.arguments }}"
       when: not __pgha_restore_phase
 
     - name: Swap the copy in
@@ -195,6 +194,10 @@
     - name: Stop in check mode
       ansible.builtin.meta: end_play
       when: ansible_check_mode
+
+    - name: Leave out a repository host that has failed
+      ansible.builtin.meta: end_host
+      when: not __pgha_is_node and 'host' not in __pgha_stanzas | map('extract', pgha_config.repositories, 'repository')
 
     - name: Point the stanza at the restored data
       ansible.builtin.import_tasks: tasks/stanza.yml

@@ -22,8 +22,9 @@
       ansible.builtin.include_tasks: tasks/take_backup.yml
       vars:
         __pgha_backup_kind: full
+        __pgha_backup_stanzas: "{{ hostvars[__pgha_backup_primary]['__pgha_stanza'].results | rejectattr('backups') | map(attribute='item') }}"
       when:
-        - hostvars[__pgha_backup_primary]['__pgha_stanza'].backups == 0
+        - __pgha_backup_stanzas | length > 0
         - "'archive_mode' not in hostvars[__pgha_backup_primary]['__pgha_restart_pending']"
 
     # The archiver pauses for a minute after it has failed for lack of a stanza, and rolling_restart.yml would refuse meanwhile.

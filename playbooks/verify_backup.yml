@@ -3,7 +3,7 @@
 # Restores the latest backup to a scratch directory, replays the archive, starts the copy and checks it with pg_amcheck. It runs on a
 # standby if there is one, and needs space for a second copy of the data there. The copy is removed afterwards.
 #
-#   ansible-playbook -i <inventory> playbooks/verify_backup.yml [-e pgha_target=n2]
+#   ansible-playbook -i <inventory> playbooks/verify_backup.yml [-e pgha_target=n2] [-e pgha_repository=second]
 - name: Read the inventory
   ansible.builtin.import_playbook: private/_resolve.yml
 
@@ -20,6 +20,8 @@
     - name: Check the preconditions
       pgha.cluster.cluster_backup_check:
         operation: verify
+        cluster: "{{ pgha_config.cluster_name }}"
+        repository: "{{ pgha_config.repository }}"
         node: "{{ pgha_config.target }}"
         servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
       register: pgha_backup_order
@@ -32,6 +34,9 @@
   environment: "{{ pgha_module_environment }}"
   tasks:
     - name: Restore and check it
-      ansible.builtin.import_tasks: tasks/backup_job.yml
+      ansible.builtin.include_tasks: tasks/backup_job.yml
+      loop: "{{ __pgha_stanzas }}"
+      loop_control:
+        loop_var: __pgha_job_stanza
       vars:
         __pgha_job: {host: "{{ hostvars['localhost']['pgha_backup_order']['node'] }}", arguments: [verify]}

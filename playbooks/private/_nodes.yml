@@ -86,6 +86,14 @@
         - "'nodes' in __pgha_due"
         - pgha_config.proxies.mover == 'pacemaker'
 
+    - name: Copy another cluster's backup
+      ansible.builtin.include_tasks: ../tasks/copy_backup.yml
+      when:
+        - "'nodes' in __pgha_due and pgha_config.copy_of | length > 0 and not ansible_check_mode"
+        - pgha_data_plan.actions[inventory_hostname] == 'initialise'
+        # restore.yml installs an empty cluster, and then reads its own backups.
+        - hostvars['localhost'].pgha_restore_order is not defined
+
     # The primary must load its new pg_hba.conf before a new node can clone it.
     - name: Run pending reloads
       ansible.builtin.meta: flush_handlers

@@ -1,19 +1,29 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs the entry point `__pgha_entry` of the role pgbackrest. Needs the discovered state of the nodes.
+# Runs the entry point `__pgha_entry` of the role pgbackrest for each repository. Needs the discovered state of the nodes.
 - name: Run the role pgbackrest
   ansible.builtin.include_role:
     name: pgha.cluster.pgbackrest
-    tasks_from: "{{ __pgha_entry }}"
+    tasks_from: "{{ __pgha_entry if __pgha_repository else 'disable' }}"
+  # The archive command comes with the first, and must find the second in place.
+  loop: ["{{ pgha_config.cluster_name }}_second", "{{ pgha_config.cluster_name }}"]
+  loop_control:
+    loop_var: pgbackrest_cluster
+  when: >-
+    (inventory_hostname in pgha_topology.database or __pgha_repository.repository == 'host') if __pgha_repository
+    else 'pgha-backup-' ~ pgbackrest_cluster ~ '-server.service' in (host_running | default('')).split()
+    or (__pgha_entry == 'disable' and pgbackrest_cluster == pgha_config.cluster_name)
   vars:
-    pgbackrest_cluster: "{{ pgha_config.cluster_name }}"
+    __pgha_repository: "{{ pgha_config.repositories[pgbackrest_cluster] | default({}) }}"
     pgbackrest_layout: >-
-      {{ pgha_config.backup | pgha.cluster.backup_layout(pgha_topology, inventory_hostname, pgha_config.cluster_name, __pgha_node_settings,
-      streaming=pgha_config.capabilities.streaming) }}
+      {{ __pgha_repository | pgha.cluster.backup_layout(pgha_topology, inventory_hostname, pgbackrest_cluster, __pgha_node_settings,
+      streaming=pgha_config.capabilities.streaming) if __pgha_repository else {} }}
     __pgha_node_settings: >-
       {{ dict(pgha_topology.database | zip(pgha_topology.database | map('extract', hostvars, ['stack_' ~ pgha_config.stack ~ '_discovered', 'settings']))) }}
     pgbackrest_latest: "{{ pgha_config.package_source.packages_from | default('') == 'pgdg' }}"
-    pgbackrest_cipher_pass: "{{ pgha_secrets.backup_key if pgha_config.backup.encrypt else '' }}"
+    pgbackrest_cipher_pass: >-
+      {{ pgha_secrets['backup_key' if pgbackrest_cluster == pgha_config.cluster_name else 'second_backup_key']
+      if __pgha_repository.encrypt | default(false) else '' }}
     pgbackrest_tls_ca_certificate: "{{ pgha_secrets.tls_ca_certificate }}"
     pgbackrest_tls_ca_key: "{{ pgha_secrets.tls_ca_key }}"
     pgbackrest_postgresql: "{{ __pgha_backup_postgresql if inventory_hostname in pgha_topology.database else {} }}"

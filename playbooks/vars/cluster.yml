@@ -25,6 +25,11 @@ pgha_secrets_file: >-
   {{ hostvars[groups['pgha_database'] | first].pgha_secrets_file | trim | replace('/playbooks/private/', '/playbooks/') | expanduser | realpath
   if hostvars[groups['pgha_database'] | first].pgha_secrets_file else '' }}
 
+# The stanzas of the backup repositories that this run uses.
+__pgha_stanzas: >-
+  {{ (hostvars['localhost'].pgha_backup_order | default(hostvars['localhost'].pgha_restore_order) | default({})).stanzas
+  | default(pgha_config.repositories | list) }}
+
 # The parts of a deploy that have something to do, after _compare.yml.
 __pgha_due: "{{ pgha_due.phases | default([]) }}"
 

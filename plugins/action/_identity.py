@@ -16,9 +16,10 @@ from ansible.template import trust_as_template
 from ..module_utils.common.boundary import system_refused
 from ..module_utils.common.errors import PghaError
 from ..module_utils.common.unknown import Unknown
+from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.readers import as_in_inventory
 from ..module_utils.operations import identity
-from ..module_utils.stacks.installed import Installed
+from ..module_utils.stacks.installed import BACKUP_KEYS, Installed
 from ..plugin_utils import secrets_file
 
 ARGUMENTS = {
@@ -65,12 +66,15 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         identity.refuse_another_identity(hosts, wanted)
         return hosts
 
+    def _repositories(self) -> list[tuple[str, Mapping[str, Any]]]:
+        return list(by_stanza(self._value("pgha_config.backup"), "").items())
+
     def _check(self, found: Mapping[str, Installed | Unknown], path: Path) -> dict[str, Any]:
         hosts, accept = self._members(found), self._value("pgha_config.accept")
         # Only a playbook that has validated the inventory applies pgha_backup. It must not block a promotion.
         validated = self._value("'summary' in pgha_config")
-        if validated and "new_keys" not in accept and (backup := self._value("pgha_config.backup")):
-            identity.refuse_another_encryption(hosts, backup["path"], encrypt=backup["encrypt"])
+        for suffix, backup in self._repositories() if validated and "new_keys" not in accept else ():
+            identity.refuse_another_encryption(hosts, backup["path"], encrypt=backup["encrypt"], suffix=suffix)
         if path.is_file():
             secrets = secrets_file.with_lineage(secrets_file.as_text(self._value("pgha_secrets")), path)
             identity.refuse_other_secrets(hosts, str(path), secrets, accept)
@@ -92,8 +96,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 )
         shared = bool(self._value("pgha_config.recover_with"))
         fresh = secrets_file.as_text(self._value("__secrets_stored.pgha_secrets" if shared else "__secrets_generated"))
-        encrypt = bool(self._value("pgha_config.backup").get("encrypt"))
-        secrets, taken = identity.recovered(self._members(found), fresh, encrypt=encrypt, shared=shared)
+        keys = [BACKUP_KEYS[suffix] for suffix, backup in self._repositories() if backup["encrypt"]]
+        secrets, taken = identity.recovered(self._members(found), fresh, backup_keys=keys, shared=shared)
         if not self._task.check_mode:
             secrets_file.create(path, secrets)
         others = sorted(secrets.keys() - {*taken, identity.REPLACES})

@@ -20,6 +20,7 @@ from ansible.errors import AnsibleUndefinedVariable
 from jinja2 import Undefined, pass_context
 from jinja2.runtime import Context
 
+from ..module_utils.inventory.backup.layout import by_stanza
 from ..module_utils.inventory.failover import etcd_layout
 from ..module_utils.inventory.network import monitoring_layout
 from ..module_utils.inventory.network.ports import ports
@@ -122,6 +123,14 @@ class Resolver:
         found = site_layout.layout(self["standby_of"], self["standby_cluster"])
         return {**found, "ca": authority(found["ca"], read_text)} if found.get("ca") else found
 
+    def repositories(self) -> dict[str, Mapping[str, Any]]:
+        """Return the settings of each backup repository, by its stanza."""
+        return by_stanza(self["backup"], self["cluster_name"])
+
+    def copy_target(self) -> dict[str, Any]:
+        """Return the moment at which a new cluster copies another's backup."""
+        return asdict(site_layout.copy_target(self["copy_of"]))
+
     def proxies(self) -> dict[str, Any]:
         """Return which proxies run where."""
         return clients.proxies(self["topology"], self._first_node())
@@ -215,7 +224,8 @@ class Resolver:
 DERIVED = (
     "leaving", "servers", "topology", "capabilities", "timeouts", "proxies", "local_proxies", "proxy_access",
     "all_poolers", "server_names", "proxy_names", "own_tls", "authorities", "health_sources", "service_ports",
-    "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer",
+    "package_source", "ports", "vips", "output_path", "expected", "etcd_layout", "peer", "repositories",
+    "copy_target",
 )  # fmt: skip
 KEYS = (*VARIABLES, *DERIVED)
 

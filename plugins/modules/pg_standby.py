@@ -145,6 +145,7 @@ from typing import TextIO
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.backup.config import load
+from ..module_utils.backup.health import source_stanza
 from ..module_utils.backup.standby_copy import from_repository
 from ..module_utils.common.boundary import finish
 from ..module_utils.node.catch_up import archive_of
@@ -160,7 +161,7 @@ def main() -> None:
     given = {**module.params, "rewind": True}
 
     def restore(origin: Mapping[str, str], progress: TextIO) -> str:
-        return from_repository(load(given["backups_of"]), origin, progress)
+        return from_repository(load(source_stanza(given["backups_of"])), origin, progress)
 
     restorer = restore if given["backups_of"] else None
     archive = archive_of(given["wal_of"])

@@ -75,7 +75,8 @@ def work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
     if check_mode:
         return {"changed": True, "finished": True, "lines": []}
     job = Job(load(params["cluster"]), params["arguments"], params["token"], run)
-    return {"changed": True, **job.follow(WAIT_SECONDS)}
+    reads = params["arguments"][0] == "search" or "--check" in params["arguments"]
+    return {"changed": not reads, **job.follow(WAIT_SECONDS)}
 
 
 def main() -> None:

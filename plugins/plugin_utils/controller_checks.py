@@ -117,6 +117,7 @@ class ControllerChecks:
                     "users",
                     "databases",
                     "backup",
+                    "copy_of",
                     "standby_of",
                     "standby_cluster",
                 ):

@@ -117,6 +117,8 @@
   run: [journey-vote, clients/]
 - paths: ["*backup*", "*pgbackrest*", "*restore*", "*stanza*"]
   run: [journey-vote, backups/]
+- paths: [plugins/module_utils/backup/*, "*recover_data*", "*find_transactions*", "*_cluster_copy*"]
+  run: [journey-deleted_data]
 - paths: ["*access*", "*vitals*", "*/verify_data.yml", "*/cluster_data_check.py", "*/pg_verify.py"]
   run: [journey-ordinary_days]
 - paths: [plugins/modules/pg_grant_check.py, plugins/modules/pg_locales.py]

@@ -30,7 +30,7 @@ ROTATION = (
     "cloud",
     "sites_mixed",
 )
-TWO_SITES = ("sites", "sites_pacemaker", "sites_patroni", "sites_repository", "migration")
+TWO_SITES = ("sites", "sites_pacemaker", "sites_patroni", "sites_repository", "migration", "deleted_data")
 JOURNEYS = (
     *EVERY_RUN,
     *ROTATION,

@@ -12,18 +12,21 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import re
+import tempfile
 import time
 from collections.abc import Callable, Collection, Iterable
 from pathlib import Path
 
 from ..postgres import pgdata
 from ..postgres.model import History
-from ..postgres.wal.wal_files import start_of
+from ..postgres.wal.wal_files import segments_between, start_of
 from .catalog import BackupSet, Catalog, is_on
 from .pgbackrest import Archive, PgBackRest
 
 QUIET_SECONDS = 5.0
 """After a switchover the old primary may still be archiving. Two writers of one file would corrupt it."""
+FILL_SECONDS = 60.0
+"""The next check goes on, after the status has learned that the repository is back."""
 
 
 def lacking(done: Iterable[str], history: History, backup: BackupSet, archived: Collection[str]) -> list[str]:
@@ -57,3 +60,22 @@ def repair(tool: PgBackRest, catalog: Catalog, data: Path, pause: Callable[[floa
     for path in now:
         tool.must("archive-push", str(path))
     return [path.name for path in now]
+
+
+def fill(tool: PgBackRest, catalog: Catalog, data: Path, other: PgBackRest) -> list[str]:
+    """Copy the segments of the first gap, and of later ones, from the other repository; return their names."""
+    backup, archive, deadline = catalog.backups[-1], Archive(tool, catalog), time.monotonic() + FILL_SECONDS
+    size, archived, copied = backup.segment_bytes, archive.segments(backup.start), []
+    last = max((start_of(name, size) for name in archived), default=backup.start)
+    with tempfile.TemporaryDirectory(prefix="pgha-") as directory:
+        for name in segments_between(archive.history(), backup.start, last, size):
+            if name in archived or (data / "pg_wal" / "archive_status" / f"{name}.ready").exists():
+                continue
+            if time.monotonic() > deadline or not other.fetch(
+                name, copy := Path(directory, name), "--no-archive-async"
+            ):
+                break
+            tool.must("archive-push", str(copy))
+            copy.unlink()
+            copied.append(name)
+    return copied

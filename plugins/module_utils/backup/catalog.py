@@ -107,6 +107,14 @@ def tablespaces_in(manifest: str) -> dict[str, int]:
     return {path: sizes[oid] for oid, path in tablespace_links(manifest).items()}
 
 
+def databases_in(manifest: str) -> dict[str, tuple[int, int]]:
+    """Return the OID and the bytes of each database in a backup's manifest, by its name."""
+    sizes = collections.Counter[str]()
+    for oid, size in re.findall(r'(?m)^(?:pg_data/base|pg_tblspc/\d+/[^/]+)/(\d+)/.*=\{.*"size":(\d+)', manifest):
+        sizes[oid] += int(size)
+    return {name: (int(oid), sizes[oid]) for name, oid in re.findall(r'(?m)^(.+)=\{"db-id":(\d+)', manifest)}
+
+
 def tablespace_links(manifest: str) -> dict[str, str]:
     """Return the directory of each tablespace in a backup's manifest, by its OID."""
     targets = re.findall(r"^pg_tblspc/(\d+)=(\{.*\})$", manifest, re.MULTILINE)

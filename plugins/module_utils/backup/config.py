@@ -11,9 +11,11 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from ..common.errors import PghaError
 from ..common.settings_file import known_fields
+from ..model.backups import SECOND
 
 CONFIG_DIRECTORY = Path("/etc/pgha/backup")
 STATE_DIRECTORY = Path("/var/lib/pgha-backup")
@@ -23,7 +25,7 @@ STATE_DIRECTORY = Path("/var/lib/pgha-backup")
 class BackupConfig:
     """The content of ``<cluster>.json``. It holds no secret; pgBackRest has its own file.
 
-    :ivar stanza: the name of the cluster.
+    :ivar stanza: the name of the cluster, or for its second repository that name with a suffix.
     :ivar data_directory: empty on a repository host.
     :ivar standbys: the cluster has standbys that a backup can read from.
     :ivar tablespaces: the configured tablespace directories.
@@ -40,6 +42,7 @@ class BackupConfig:
     wal_directory: str = ""
     tablespaces: list[str] = field(default_factory=list)
     port: int = 5432
+    socket_directory: str = "/var/run/postgresql"
     standbys: bool = False
     processes: int = 1
     verify_directory: str = ""
@@ -61,14 +64,33 @@ class BackupConfig:
         """The directory of PostgreSQL's programs."""
         return Path(self.bin_directory)
 
+    @property
+    def login(self) -> dict[str, Any]:
+        """The superuser's connection to the live PostgreSQL."""
+        return {"host": self.socket_directory, "port": self.port, "user": "postgres"}
+
+    @property
+    def cluster(self) -> str:
+        """The name of the cluster."""
+        return self.stanza.removesuffix(SECOND)
+
     def state_file(self, name: str) -> Path:
         """Return the path of a state file."""
         return Path(self.state_directory, self.stanza, name)
+
+    def shared_file(self, name: str) -> Path:
+        """Return the path of one that both repositories use."""
+        return Path(self.state_directory, self.cluster, name)
 
 
 def is_configured(cluster: str, directory: Path = CONFIG_DIRECTORY) -> bool:
     """Return whether this host takes part in the backups of a cluster."""
     return (directory / f"{cluster}.json").exists()
+
+
+def stanzas_of(cluster: str, directory: Path = CONFIG_DIRECTORY) -> list[str]:
+    """Return the stanza of each repository that this host uses for a cluster."""
+    return [stanza for stanza in (cluster, cluster + SECOND) if is_configured(stanza, directory)]
 
 
 def load(cluster: str, directory: Path = CONFIG_DIRECTORY) -> BackupConfig:

@@ -11,19 +11,21 @@ from __future__ import annotations
 import contextlib
 import shutil
 import time
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
 from ..common.files import file_lock, write_atomically
-from ..model.backups import BackupState
+from ..model.backups import SECOND, BackupState
 from ..postgres import pgdata
 from ..postgres.local.processes import Processes
 from ..runtime.records import stored, write_json
-from . import job_state
-from .archive_repair import repair
-from .config import BackupConfig
+from . import job_state, relation_names
+from .archive_repair import fill, repair
+from .config import BackupConfig, load, stanzas_of
 from .pgbackrest import Archive, PgBackRest, brief
+from .scratch import remove_leftover
 
 REPOSITORY, VERIFIED = "repository.json", "verified.json"
 QUEUE_LIMIT = "queue-limit"
@@ -40,7 +42,7 @@ def is_primary(data: Path) -> bool:
     return running and not (data / "standby.signal").exists()
 
 
-def _query(config: BackupConfig, tool: PgBackRest) -> dict[str, Any]:
+def _query(config: BackupConfig, tool: PgBackRest, other: PgBackRest | None) -> dict[str, Any]:
     catalog = tool.catalog(pgdata.major_version(config.binaries))
     if not catalog.archive_id:
         raise PghaError(f"It has no stanza {config.stanza} for this version; is its file system mounted?")
@@ -55,7 +57,13 @@ def _query(config: BackupConfig, tool: PgBackRest) -> dict[str, Any]:
         found |= {"damaged_node": node, "damage": files[:5] or ["unknown files"]}
     if not is_primary(config.data):
         return found
-    return found | {"repaired": repair(tool, catalog, config.data), "gap": Archive(tool, catalog).reach(latest).gap}
+    repaired = repair(tool, catalog, config.data)
+    if (gap := Archive(tool, catalog).reach(latest).gap) and other:
+        # If the other repository fails too, that is its own finding.
+        with contextlib.suppress(PghaError):
+            repaired += fill(tool, catalog, config.data, other)
+        gap = Archive(tool, catalog).reach(latest).gap
+    return found | {"repaired": repaired, "gap": gap}
 
 
 def limit_queue(config: BackupConfig) -> None:
@@ -74,18 +82,23 @@ def _queue_bytes(config: BackupConfig) -> int:
     return FIRST_QUEUE_BYTES
 
 
-def check(config: BackupConfig, tool: PgBackRest) -> list[str]:
-    """Query the repository, on a primary fill gaps in the archive, and record the result."""
+def check(config: BackupConfig, tool: PgBackRest, other: PgBackRest | None = None) -> list[str]:
+    """Query the repository, on a primary fill gaps in the archive, and record the result.
+
+    :param other: the cluster's other repository.
+    """
     path = config.state_file(REPOSITORY)
     limit_queue(config)
     with file_lock(config.state_file("check.lock")):
         try:
-            found = _query(config, tool) | {"error": ""}
+            found = _query(config, tool, other) | {"error": ""}
         except PghaError as error:
             found = stored(path) | {"error": brief(error), "repaired": []}
         repaired = found.pop("repaired", [])
         if found != stored(path):
             write_json(path, found)
+        relation_names.record(config, since=found.get("finished", 0))
+    remove_leftover(config)
     return [f"Archived {name}, which the archive lacked." for name in repaired]
 
 
@@ -106,6 +119,7 @@ def read(config: BackupConfig, now: float | None = None) -> BackupState:
     journal = stored(pgdata.beside(config.data, RESTORE_JOURNAL))
 
     job = repository.get("job") or stored(config.state_file(job_state.LOCAL))
+    second = config.stanza.endswith(SECOND)
 
     def age(then: float | None) -> float | None:
         return None if then is None else round(max(moment - then, 0))
@@ -127,5 +141,17 @@ def read(config: BackupConfig, now: float | None = None) -> BackupState:
         max_age=config.max_age,
         max_verified_age=config.max_verified_age,
         restoring=journal["shown"] if journal.get("phase", RECOVERED) != RECOVERED else "",
-        **(_lag(config.data, moment) if is_primary(config.data) else {}),
+        **(_lag(config.data, moment) if is_primary(config.data) and not second else {}),
     )
+
+
+def state_of(cluster: str) -> BackupState | None:
+    """Return the state of both repositories on this node; None if the cluster has no backups."""
+    states = [read(load(stanza)) for stanza in stanzas_of(cluster)]
+    return replace(states[0], second=next(iter(states[1:]), None)) if states else None
+
+
+def source_stanza(cluster: str) -> str:
+    """Return the stanza to restore from."""
+    state = state_of(cluster)
+    return next(iter(state.readable(cluster) if state else ()), cluster)

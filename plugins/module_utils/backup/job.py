@@ -28,6 +28,11 @@ REQUEST = "request.json"
 """The ``token`` and ``arguments`` of the last job, the token of its ``follower``, and whether that has the result."""
 
 
+def _purpose(arguments: Sequence[str]) -> list[str]:
+    """The free space of the nodes differs from run to run."""
+    return [word for word in arguments if not word.startswith("--rooms=")]
+
+
 @dataclass(frozen=True)
 class Job:
     """One job of a playbook run.
@@ -61,15 +66,15 @@ class Job:
     def _take_over(self) -> None:
         """Follow the same job of an interrupted run, if it still runs or has succeeded lately.
 
-        Not a recovery to the end of the archive, which has moved on since.
+        Not a restore to the end of the archive, which has moved on since.
         """
         path, request = self.config.state_file(REPORT), stored(self.config.state_file(REQUEST))
-        report, same = stored(path), request.get("arguments") == list(self.arguments)
+        report, same = stored(path), _purpose(request.get("arguments", ())) == _purpose(self.arguments)
         if (
             same
             and report.get("token") == request["token"]
             and not request.get("collected")
-            and "--kind=latest" not in self.arguments
+            and list(self.arguments[:2]) != ["recover", "--kind=latest"]
         ):
             fresh = "lines" in report and time.time() - path.stat().st_mtime < FRESH_SECONDS
             if fresh or ("progress" in report and self._is_active()):

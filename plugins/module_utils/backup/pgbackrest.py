@@ -9,20 +9,17 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import collections
-import contextlib
 import json
 import re
-import subprocess
-import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ..common.errors import PghaError, one_line
 from ..common.runner import Runner, run
 from ..postgres import parse
-from ..postgres.disk_space import spare_bytes
 from ..postgres.model import History, Lsn
+from . import long_command
 from .catalog import BackupSet, Catalog, Reach, parse_info, reach, tablespaces_in
 
 Progress = Callable[[str], None]
@@ -63,35 +60,16 @@ def brief(error: BaseException) -> str:
     return one_line(error, 400)
 
 
-@contextlib.contextmanager
-def _watching(process: subprocess.Popen[str], directories: Sequence[Path]) -> Iterator[list[Path]]:
-    """Yield a list that gets the directory for whose lack of space the process was ended."""
-    full, ended = list[Path](), threading.Event()
-
-    def watch() -> None:
-        while not full and not ended.wait(WATCH_SECONDS):
-            full.extend(directory for directory in directories if spare_bytes(directory) < 0)
-        if full:
-            process.terminate()
-
-    thread = threading.Thread(target=watch, daemon=True)
-    thread.start()
-    try:
-        yield full
-    finally:
-        ended.set()
-        thread.join()
-
-
 class PgBackRest:
     """One stanza.
 
     :ivar settle_seconds: WAL is archived in parallel, so a file must be missing this long to count as a gap.
     :ivar warnings: those of all commands so far.
+    :ivar config_file: has the options of another cluster's stanza, which this cluster's backups do not read.
     """
 
-    def __init__(self, stanza: str, runner: Runner = run, settle_seconds: float = 0.0) -> None:
-        self.stanza, self._run, self.settle_seconds = stanza, runner, settle_seconds
+    def __init__(self, stanza: str, runner: Runner = run, settle_seconds: float = 0.0, config_file: str = "") -> None:
+        self.stanza, self._run, self.settle_seconds, self.config_file = stanza, runner, settle_seconds, config_file
         self.warnings: list[str] = []
 
     def _note(self, output: str) -> None:
@@ -99,7 +77,8 @@ class PgBackRest:
 
     def argv(self, command: str, *words: str) -> list[str]:
         """Return a command line."""
-        return ["pgbackrest", f"--stanza={self.stanza}", command, *words]
+        options = [f"--config={self.config_file}"] if self.config_file else []
+        return ["pgbackrest", f"--stanza={self.stanza}", command, *words, *options]
 
     def must(self, command: str, *words: str) -> str:
         """Run a short command as soon as it gets its lock, and return its output."""
@@ -127,29 +106,16 @@ class PgBackRest:
         argv = self.argv(*words, "--log-level-console=detail", "--log-level-stderr=off", "--no-log-timestamp")
         said: collections.deque[str] = collections.deque(maxlen=8)
         progress(what)
-        with (
-            subprocess.Popen(
-                ["setpriv", "--pdeathsig", "TERM", *prefix, *argv],
-                stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT,
-                text=True,
-                errors="replace",
-            ) as process,
-            _watching(process, watched) as full,
-        ):
-            for line in process.stdout or ():
-                self._note(line)
-                if found := _PERCENT.search(line):
-                    progress(f"{what}: {found[1]} %")
-                elif not re.match(r"P\d+ +(DETAIL|INFO):", line):
-                    said.append(line.strip())
-        if full:
-            raise PghaError(
-                f"The copy was ended because the disk of {full[0]} is nearly full. The live data is unchanged."
-            )
-        if process.returncode != 0:
-            raise _failure(argv, process.returncode, "\n".join(said))
+
+        def read(line: str) -> None:
+            self._note(line)
+            if found := _PERCENT.search(line):
+                progress(f"{what}: {found[1]} %")
+            elif not re.match(r"P\d+ +(DETAIL|INFO):", line):
+                said.append(line.strip())
+
+        if code := long_command.follow([*prefix, *argv], read, watched):
+            raise _failure(argv, code, "\n".join(said))
 
     def fetch(self, name: str, path: Path, option: str) -> bool:
         """Copy a WAL segment; return False if it is not archived."""
@@ -164,6 +130,18 @@ class PgBackRest:
     def catalog(self, version: int | None = None) -> Catalog:
         """Return the backups of a major version; by default of the current one."""
         return parse_info(self.must("info", "--output=json"), version)
+
+    def require_version(self, version: int | None) -> Catalog:
+        """Return the backups of another cluster, which must be of this major version."""
+        catalog = self.catalog()
+        if not catalog.backups:
+            raise PghaError(f"The repository has no backup of the stanza {self.stanza}.")
+        if (theirs := catalog.archive_id.partition("-")[0]) != str(version):
+            raise PghaError(
+                f"The stanza {self.stanza} is of PostgreSQL {theirs}, and this node has {version}.",
+                next_step=f'set postgresql_version: "{theirs}". Nothing was copied.',
+            )
+        return catalog
 
     def manifest(self, backup: BackupSet) -> str:
         """Return the list of a backup's files."""

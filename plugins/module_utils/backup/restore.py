@@ -18,7 +18,9 @@ from __future__ import annotations
 import itertools
 import re
 import time
+from collections.abc import Callable
 from dataclasses import asdict, replace
+from pathlib import Path
 from typing import Any
 
 from ..common.errors import PghaError
@@ -26,7 +28,7 @@ from ..common.wait import wait_until
 from ..postgres import pgdata
 from ..postgres.config import private_instance
 from ..postgres.contents import subscriptions
-from ..postgres.gateway import SUPERUSER, Session
+from ..postgres.gateway import Session
 from ..postgres.rebuild.clone import locked, seal, utc_stamp
 from ..postgres.rebuild.pgdata_swap import put_in_place
 from ..runtime.records import stored, write_json
@@ -60,11 +62,10 @@ def _is_live(config: BackupConfig, tool: PgBackRest) -> bool:
     return control is not None and control.system_identifier == tool.catalog().system_identifier
 
 
-def _archive_now(config: BackupConfig, tool: PgBackRest) -> list[str]:
+def archive_now(config: BackupConfig, tool: PgBackRest) -> list[str]:
     """Have the primary archive its current WAL, after a commit: recovery ends at a time only if it sees a later one."""
     try:
-        login: dict[str, Any] = {"host": "/var/run/postgresql", "port": config.port, "user": SUPERUSER}
-        with Session(options="-c synchronous_commit=local", **login) as session:
+        with Session(options="-c synchronous_commit=local", **config.login) as session:
             session.ask("SELECT pg_logical_emit_message(true, 'pgha', 'restore')")
             ((segment,),) = session.ask("SELECT pg_walfile_name(pg_switch_wal())")
         # Not `pgbackrest check`, which fails while any node is down.
@@ -90,7 +91,7 @@ def describe(config: BackupConfig, tool: PgBackRest, target: Target) -> dict[str
             "lines": [f"The interrupted restore to {target} is completed.", *journal.get("subscriptions", [])],
         }
     live = _is_live(config, tool)
-    lines = _archive_now(config, tool) if live else []
+    lines = archive_now(config, tool) if live else []
     planned = plan(config, tool, target)
     backup = planned.backups[0]
     if not any(pgdata.beside(config.data, name).exists() for name in ("clone", "checked")):
@@ -129,19 +130,36 @@ def _search_earlier(scratch: Scratch, planned: RestorePlan) -> None:
             raise EarlierPointError(backup)
 
 
+Prepare = Callable[[Path], list[str]]
+"""Changes the recovered copy, given its socket directory, and returns lines for the operator."""
+
+
+def last_commit(own: Path) -> str:
+    """Return a sentence about where the recovery of a private instance has ended."""
+    commit = _LAST_COMMIT.search((own / "log").read_text(encoding="utf-8", errors="replace"))
+    return f"The last commit is of {commit[1]}." if commit else "There is no commit after the backup."
+
+
+def not_reached(planned: RestorePlan, error: NotReachedError) -> PghaError:
+    """Return the error for the operator."""
+    return PghaError(
+        f"Recovery did not reach {planned.target}: {planned.reach.gap or 'the archive ends before'}. {UNTOUCHED}",
+        said=error.said,
+        next_step="check its spelling, or choose an earlier target or latest",
+    )
+
+
 def _recover_from(
-    config: BackupConfig, tool: PgBackRest, planned: RestorePlan, backup: BackupSet, progress: Progress
-) -> list[str]:
-    began = time.monotonic()
+    config: BackupConfig, tool: PgBackRest, planned: RestorePlan, prepare: Prepare, progress: Progress
+) -> tuple[int, list[str]]:
+    began, backup = time.monotonic(), planned.backups[0]
     with staged(config, tool, backup, progress) as scratch:
         scratch.restore(backup, planned.timeline)
         move_wal(scratch)
         try:
             with scratch.recovered(planned.timeline, planned.target.settings()) as own:
                 planned.refuse_early_end(scratch.place)
-                commit = _LAST_COMMIT.search((own / "log").read_text(encoding="utf-8", errors="replace"))
-                with Session(host=str(own), port=private_instance.PORT, user=SUPERUSER) as session:
-                    disabled = subscriptions.disable(session)
+                last, prepared = last_commit(own), prepare(own)
         except NotReachedError:
             _search_earlier(scratch, planned)
             raise
@@ -150,12 +168,26 @@ def _recover_from(
         (scratch.place / "pg_wal" / "archive_status" / f"{history.timeline:08X}.history.ready").touch()
     origin = {"stamp": utc_stamp(), "source": backup.label, "system_identifier": planned.system_identifier}
     seal(config.data, origin, wal_directory_of(config))
-    target = planned.target
-    known = {"timeline": history.timeline, "system_identifier": planned.system_identifier}
-    _record(config, phase=RECOVERED, target=asdict(target), shown=str(target), subscriptions=disabled, **known)
-    last = f"The last commit is of {commit[1]}." if commit else "There is no commit after the backup."
     end, seconds = history.switches[-1].lsn, time.monotonic() - began
-    return [f"{backup.label} was recovered to LSN {end} in {seconds:.1f} s, beside the live data. {last}", *disabled]
+    return history.timeline, [f"{backup.label} was recovered to LSN {end} in {seconds:.1f} s. {last}", *prepared]
+
+
+def recover_beside(
+    config: BackupConfig, tool: PgBackRest, planned: RestorePlan, prepare: Prepare, progress: Progress
+) -> tuple[int, list[str]]:
+    """Create ``<data>.pgha-checked``; return its timeline, and a line about it before those of ``prepare``."""
+    try:
+        try:
+            return _recover_from(config, tool, planned, prepare, progress)
+        except EarlierPointError as earlier:
+            return _recover_from(config, tool, replace(planned, backups=[earlier.backup]), prepare, progress)
+    except NotReachedError as error:
+        raise not_reached(planned, error) from error
+
+
+def _disable_subscriptions(own: Path) -> list[str]:
+    with Session(**private_instance.login(own)) as session:
+        return subscriptions.disable(session)
 
 
 def recover(config: BackupConfig, tool: PgBackRest, target: Target, progress: Progress) -> list[str]:
@@ -164,17 +196,10 @@ def recover(config: BackupConfig, tool: PgBackRest, target: Target, progress: Pr
         if journal_of(config).get("phase", RECOVERED) != RECOVERED:
             raise PghaError("Another restore is stopping or starting the cluster.", next_step="run restore.yml again")
         planned = plan(config, tool, target)
-        try:
-            try:
-                return _recover_from(config, tool, planned, planned.backups[0], progress)
-            except EarlierPointError as earlier:
-                return _recover_from(config, tool, replace(planned, backups=[earlier.backup]), earlier.backup, progress)
-        except NotReachedError as error:
-            raise PghaError(
-                f"Recovery did not reach {target}: {planned.reach.gap or 'the archive ends before'}. {UNTOUCHED}",
-                said=error.said,
-                next_step="check its spelling, or choose an earlier target or latest",
-            ) from error
+        timeline, lines = recover_beside(config, tool, planned, _disable_subscriptions, progress)
+        known = {"timeline": timeline, "system_identifier": planned.system_identifier}
+        _record(config, phase=RECOVERED, target=asdict(target), shown=str(target), subscriptions=lines[1:], **known)
+    return lines
 
 
 def _refuse_overtaken(config: BackupConfig, journal: dict[str, Any]) -> None:

@@ -14,17 +14,20 @@ from __future__ import annotations
 import contextlib
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
 from ..common.errors import PghaError
+from ..common.files import file_lock
 from ..postgres import pgdata
 from ..postgres.config import auto_conf, private_instance
 from ..postgres.disk_space import spare_bytes
+from ..postgres.gateway import Session
 from ..postgres.local.processes import Processes
 from ..postgres.rebuild.clone import links
 from .catalog import BackupSet
@@ -35,6 +38,8 @@ WRAPPER = Path("/usr/local/sbin/pgha-bwrap")
 """Exists where AppArmor would deny bwrap its user namespace."""
 POLL_SECONDS = 0.05
 WAL_BYTES = 2**30
+LOCK = "verify.lock"
+LONG_SECONDS = 7 * 86400
 SETTINGS = {
     "hot_standby": "off",
     "shared_buffers": "128MB",
@@ -82,6 +87,42 @@ def tablespaces_of(config: BackupConfig, tool: PgBackRest, backup: BackupSet) ->
     return sorted({directory.resolve() for directory in named})
 
 
+def _place(config: BackupConfig) -> Path:
+    return Path(config.verify_directory or config.data.parent, pgdata.beside(config.data, "verify").name)
+
+
+@contextlib.contextmanager
+def workplace(config: BackupConfig, progress: Progress) -> Iterator[Path]:
+    """Yield an empty directory for a copy that is thrown away. A node has one, so such jobs wait for each other."""
+    place, stop = _place(config), f"systemctl stop 'pgha-backup-{config.cluster}*-verify.service'"
+    with contextlib.ExitStack() as stack:
+        while True:
+            with contextlib.suppress(BlockingIOError):
+                stack.enter_context(file_lock(config.shared_file(LOCK), wait=False))
+                break
+            progress(f"waiting for another job; to end a verification, run: {stop}")
+            time.sleep(1)
+        stack.callback(shutil.rmtree, place, ignore_errors=True)
+        with contextlib.suppress(FileNotFoundError):
+            shutil.rmtree(place)
+        place.mkdir(mode=0o700)
+        yield place
+
+
+def remove_leftover(config: BackupConfig) -> None:
+    """Remove the copy of a job that was killed, as by a power cut."""
+    with contextlib.suppress(BlockingIOError), file_lock(config.shared_file(LOCK), wait=False):
+        shutil.rmtree(_place(config), ignore_errors=True)
+
+
+def roll_back_prepared(session: Session) -> list[str]:
+    """Roll back the prepared transactions of a copy's database, which hold locks; return their names."""
+    names = [name for (name,) in session.ask("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")]
+    for name in names:
+        session.ask("ROLLBACK PREPARED %s", (name,), seconds=LONG_SECONDS)
+    return names
+
+
 @dataclass(frozen=True)
 class Scratch:
     """One restored copy.
@@ -95,18 +136,31 @@ class Scratch:
     private: Mapping[Path, Path]
     progress: Progress
 
+    @classmethod
+    def within(
+        cls, place: Path, config: BackupConfig, tool: PgBackRest, backup: BackupSet, progress: Progress
+    ) -> Scratch:
+        """Return one that has all of its files in a :func:`workplace`."""
+        refuse_without_space(backup, place.parent, {})
+        private = {live: place / f"tablespace-{n}" for n, live in enumerate(tablespaces_of(config, tool, backup))}
+        return cls(config, tool, place / "data", private, progress)
+
     @property
     def _sandbox(self) -> list[str]:
         binds = [word for live, own in self.private.items() for word in ("--bind", str(own), str(live))]
         program = str(WRAPPER) if WRAPPER.exists() else "bwrap"
         return [program, "--die-with-parent", "--dev-bind", "/", "/", *binds, "--"] if binds else []
 
-    def restore(self, backup: BackupSet, timeline: int, *, delta: bool = False) -> None:
-        """Copy the files of a backup; pgBackRest checks each against its checksum."""
+    def restore(self, backup: BackupSet, timeline: int, *, delta: bool = False, without: Iterable[int] = ()) -> None:
+        """Copy the files of a backup; pgBackRest checks each against its checksum.
+
+        :param without: the OIDs of databases that get empty, sparse files, into which their WAL can be replayed.
+        """
         own = [self.place, *self.private.values()]
         for directory in own:
             directory.mkdir(mode=0o700, exist_ok=True)
         words = ["restore", f"--set={backup.label}", f"--pg1-path={self.place}", f"--target-timeline={timeline}"]
+        words += [f"--db-exclude={oid}" for oid in without]
         self.tool.copy([*words, *["--delta"] * delta], f"restoring {backup.label}", self.progress, self._sandbox, own)
         kept = auto_conf.without(
             auto_conf.read(self.place), lambda name: auto_conf.is_connection(name) or name == "restore_command"

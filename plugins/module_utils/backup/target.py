@@ -16,8 +16,15 @@ from ..common.errors import PghaError
 from ..postgres.model import History, Lsn, Position
 from .catalog import BackupSet, Reach
 
-LATEST, TIME, LSN, NAME = "latest", "time", "lsn", "name"
+LATEST, TIME, LSN, NAME, XID = "latest", "time", "lsn", "name", "xid"
 UNTOUCHED = "The live data is unchanged."
+_SHOWN = {
+    LATEST: "the end of the archive",
+    TIME: "{}",
+    LSN: "LSN {}",
+    NAME: "the restore point '{}'",
+    XID: "just before transaction {}",
+}
 
 
 def shown(moment: float) -> str:
@@ -29,7 +36,8 @@ def shown(moment: float) -> str:
 class Target:
     """Where recovery ends.
 
-    :ivar value: a time in ISO format with its offset, an LSN, or the name of a restore point.
+    :ivar value: a time in ISO format with its offset, an LSN, the name of a restore point, or the ID of a transaction.
+        PostgreSQL never gets such an ID: it is looked up in the WAL first.
     :ivar timeline: 0 for the newest.
     """
 
@@ -38,13 +46,17 @@ class Target:
     timeline: int = 0
 
     def __str__(self) -> str:
-        what = {LATEST: "the end of the archive", TIME: "{}", LSN: "LSN {}", NAME: "the restore point '{}'"}[self.kind]
+        what = _SHOWN[self.kind]
         return what.format(self.value) + (f" on timeline {self.timeline}" if self.timeline else "")
 
     @property
     def moment(self) -> float:
         """The Unix time of a time target."""
         return datetime.datetime.fromisoformat(self.value).timestamp()
+
+    def arguments(self) -> list[str]:
+        """Return the options of ``pgha-backup``."""
+        return [f"--kind={self.kind}", f"--value={self.value}", f"--timeline={self.timeline}"]
 
     def settings(self) -> dict[str, str]:
         """Return PostgreSQL's settings."""
@@ -65,7 +77,7 @@ class Target:
 
 
 def candidates(target: Target, backups: Sequence[BackupSet], history: History, now: float) -> list[BackupSet]:
-    """Return the backups to try, newest first: one, except for a restore point.
+    """Return the backups to try, newest first: one, except for a restore point or a transaction.
 
     :raises PghaError: none can reach the target.
     """
@@ -83,7 +95,7 @@ def candidates(target: Target, backups: Sequence[BackupSet], history: History, n
             f"No backup on the history of timeline {history.timeline} ended before {target}. {UNTOUCHED}",
             expected=f"a target after the oldest backup: {shown(first.finished + 1)}, LSN {first.stop}",
         )
-    return usable[::-1] if target.kind == NAME else usable[-1:]
+    return usable[::-1] if target.kind in (NAME, XID) else usable[-1:]
 
 
 def refuse_unreachable(target: Target, backup: BackupSet, reached: Reach) -> None:

@@ -8,26 +8,22 @@ This module util is private to the collection.
 
 from __future__ import annotations
 
-import contextlib
 import re
-import shutil
 import time
 from pathlib import Path
-from typing import Any
 
 from ..common.errors import PghaError
-from ..common.files import file_lock
 from ..common.runner import run
 from ..postgres import pgdata
 from ..postgres.config import private_instance
 from ..postgres.contents import verification
-from ..postgres.gateway import SUPERUSER, Session
+from ..postgres.gateway import Session
 from ..runtime.records import stored, write_json
 from . import health
 from .config import BackupConfig
 from .pgbackrest import PgBackRest, Progress, brief
 from .restore_plan import plan
-from .scratch import Scratch, refuse_without_space, tablespaces_of
+from .scratch import Scratch, roll_back_prepared, workplace
 from .target import Target
 
 CHECK_SECONDS = 7 * 86400
@@ -45,14 +41,13 @@ def reports_damage(output: str) -> bool:
 
 def _disarm(socket_directory: Path) -> None:
     """Remove from the copy what would block the check: locks, event triggers, settings, and an older amcheck."""
-    login: dict[str, Any] = {"host": str(socket_directory), "port": private_instance.PORT, "user": SUPERUSER}
+    login = private_instance.login(socket_directory)
     with Session(**login) as session:
         databases = session.ask(verification.DATABASES)
         session.ask("DELETE FROM pg_db_role_setting")
     for (database,) in databases:
         with Session(**login, dbname=database) as session:
-            for (name,) in session.ask("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()"):
-                session.ask("ROLLBACK PREPARED %s", (name,), seconds=CHECK_SECONDS)
+            roll_back_prepared(session)
             session.ask("UPDATE pg_event_trigger SET evtenabled = 'D'")
             session.ask("DROP EXTENSION IF EXISTS amcheck CASCADE", seconds=CHECK_SECONDS)
 
@@ -72,10 +67,7 @@ def _verify(config: BackupConfig, tool: PgBackRest, place: Path, progress: Progr
     backup, timeline = planned.backups[0], planned.timeline
     if backup.damaged:
         raise PghaError(f"{backup.label} has pages with bad checksums, in {', '.join(tool.damage(backup)[1][:5])}.")
-    refuse_without_space(backup, place.parent, {})
-    place.mkdir(mode=0o700)
-    private = {live: place / f"tablespace-{n}" for n, live in enumerate(tablespaces_of(config, tool, backup))}
-    scratch = Scratch(config, tool, place / "data", private, progress)
+    scratch = Scratch.within(place, config, tool, backup, progress)
     scratch.restore(backup, timeline)
     with scratch.recovered(timeline, {"fsync": "off"}) as socket_directory:
         planned.refuse_early_end(scratch.place)
@@ -88,18 +80,12 @@ def _verify(config: BackupConfig, tool: PgBackRest, place: Path, progress: Progr
 def verify(config: BackupConfig, tool: PgBackRest, progress: Progress) -> list[str]:
     """Verify, record the result, and remove the copy."""
     began, path = time.time(), config.state_file(health.VERIFIED)
-    place = Path(config.verify_directory or config.data.parent, pgdata.beside(config.data, "verify").name)
-    with file_lock(config.state_file("verify.lock")):
-        try:
-            with contextlib.suppress(FileNotFoundError):
-                shutil.rmtree(place)
+    try:
+        with workplace(config, progress) as place:
             label = _verify(config, tool, place, progress)
-        except (PghaError, OSError) as error:
-            said = brief(error)
-            write_json(path, stored(path) | {"attempted": time.time(), "error": said})
-            raise
-        finally:
-            shutil.rmtree(place, ignore_errors=True)
-        now = time.time()
-        write_json(path, {"attempted": now, "succeeded": now, "label": label, "error": ""})
+    except (PghaError, OSError) as error:
+        write_json(path, stored(path) | {"attempted": time.time(), "error": brief(error)})
+        raise
+    now = time.time()
+    write_json(path, {"attempted": now, "succeeded": now, "label": label, "error": ""})
     return [f"{label} was restored, recovered to the end of the archive and checked in {now - began:.1f} s."]

@@ -351,6 +351,20 @@ _CLUSTER = {
         },
         stacks=("pacemaker", "keepalived", "vote", "patroni"),
     ),
+    "copy_of": Variable(
+        "dict",
+        "Starts a new cluster as a [copy of another's backup](../guides/backups.md#a-copy-for-staging-or-an-audit). "
+        "It has no effect once the cluster has data.",
+        site_readers.copy_of,
+        default={},
+        keys={
+            "stanza": Key("str", "The stanza of the source in its repository.", required=True),
+            "pgbackrest": Key("dict", "pgBackRest's options for that repository, such as `repo1-path`.", required=True),
+            "restore_to": Key("str", "A time with its zone, or an LSN.", default="latest"),
+            "restore_point": Key("str", "Instead, the name of a restore point."),
+        },
+        stacks=("pacemaker", "keepalived", "vote", "patroni"),
+    ),
     "standby_cluster": Variable(
         "dict",
         "The [standby cluster](../guides/standby-cluster.md) that may copy this cluster and take over from it, and "
@@ -547,6 +561,7 @@ _BACKUP_KEYS = (
     ("s3_secret", "str", "The secret key. Keep it in a vault."),
     ("s3_uri_style", "str", "`host`, or `path` for most servers other than AWS."),
     ("s3_ca_file", "path", "A file on the nodes with the endpoint's certificate authority."),
+    ("second", "dict", "A [second repository](../guides/backups.md#a-second-repository), with the same keys."),
 )
 
 _BACKUPS = {
@@ -623,11 +638,16 @@ _HOST = {
     ),
 }
 
+
+def _recovery_option(kind: str, description: str, read: Callable[[Any], Any] = spellings.text) -> Variable:
+    return Variable(kind, description, read, default=[] if kind == "list" else "", playbooks=("recover_data",))
+
+
 _RUN = {
     "target": Variable(
         "str",
-        "The node to promote, rebuild, add or remove, or to verify a backup on. `switchover`, `rebuild_standby`, "
-        "`promote_cluster`, `drill` and `verify_backup` can choose one themselves. `rolling_restart` refuses it.",
+        "The node to promote, rebuild, add or remove, or to read a backup on. `switchover`, `rebuild_standby`, "
+        "`promote_cluster`, `drill` and those for backups can choose one themselves. `rolling_restart` refuses it.",
         readers.node,
         default="",
         playbooks=(
@@ -639,6 +659,8 @@ _RUN = {
             "promote_cluster",
             "drill",
             "verify_backup",
+            "recover_data",
+            "find_transactions",
         ),
     ),
     "accept": Variable(
@@ -730,26 +752,47 @@ _RUN = {
         },
         playbooks=("backup",),
     ),
+    "repository": Variable(
+        "str",
+        "The backup repository to use. By default a backup and a verification use each one that the nodes can read, "
+        "and the others the better one.",
+        spellings.keyword,
+        default="",
+        choices={"first": "That of `pgha_backup` itself.", "second": "That of `pgha_backup.second`."},
+        playbooks=("backup", "find_transactions", "recover_data", "restore", "verify_backup"),
+    ),
     "restore_to": Variable(
         "str",
         "The [target of a restore](../runbooks/restore.md): a time with its zone, an LSN, or `latest`.",
         spellings.text,
         default="",
-        playbooks=("restore",),
+        playbooks=("recover_data", "restore"),
     ),
     "restore_point": Variable(
         "str",
         "The target of a restore, as the name that was given to `pg_create_restore_point()`.",
         spellings.text,
         default="",
-        playbooks=("restore",),
+        playbooks=("recover_data", "restore"),
     ),
     "restore_timeline": Variable(
         "int",
         "The timeline to recover along, for a target that an earlier restore has discarded. 0 is the newest.",
         spellings.integer,
         default=0,
-        playbooks=("restore",),
+        playbooks=("recover_data", "restore"),
+    ),
+    "restore_before": _recovery_option("int", "The target, as just before this transaction.", spellings.integer),
+    "recover_database": _recovery_option("str", "The database to get back, by its name at the target."),
+    "recover_tables": _recovery_option("list", "Only these of its tables or views.", backup_readers.names),
+    "recover_schemas": _recovery_option("list", "Only the tables of these schemas.", backup_readers.names),
+    "recover_into": _recovery_option("str", "The name of the new database; by default `<database>_recovered`."),
+    "recover_dump": _recovery_option("path", "Instead, a new file on the node, in the custom format of `pg_dump`."),
+    "search_from": Variable(
+        "str", "The beginning of the time range.", spellings.text, default="", playbooks=("find_transactions",)
+    ),
+    "search_to": Variable(
+        "str", "Its end; by default now.", spellings.text, default="", playbooks=("find_transactions",)
     ),
     "restart": Variable(
         "str",

@@ -8,8 +8,8 @@ Pure. The status and the node's alerts share these rules. This module util is pr
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..common.settings_file import known_fields
@@ -19,6 +19,9 @@ from .findings import Finding
 LAG_SECONDS = 300
 LAG_SHARE = 0.25
 """Archiving lags when WAL has waited this long, or fills this share of the queue that is kept for it."""
+SECOND = "_second"
+"""Ends the stanza of a cluster's second repository. No cluster has an underscore in its name."""
+OF_SECOND = "in the second repository, "
 
 
 def age(seconds: float) -> str:
@@ -27,6 +30,10 @@ def age(seconds: float) -> str:
         if seconds >= 2 * length:
             return f"{seconds // length:.0f} {unit}"
     return f"{max(seconds, 0):.0f} s"
+
+
+def _of_second(findings: Iterable[Finding]) -> Iterator[Finding]:
+    return (replace(one, message=f"{OF_SECOND}{one.message}") for one in findings)
 
 
 @dataclass(frozen=True)
@@ -42,6 +49,7 @@ class BackupState:
     :ivar restoring: the target of a restore on this node that has begun to stop the cluster and is not complete.
     :ivar running: a backup is running and advances. ``job_error`` is why the last one has failed.
     :ivar damage: files of the latest backup with bad page checksums. They were read from ``damaged_node``.
+    :ivar second: the state of the second repository.
     """
 
     checked: bool = False
@@ -63,14 +71,31 @@ class BackupState:
     job_error: str = ""
     damage: list[str] = field(default_factory=list)
     damaged_node: str = ""
+    second: BackupState | None = None
 
     @classmethod
     def of(cls, data: Mapping[str, Any]) -> BackupState:
         """Read plain data, which a newer release may have written."""
-        return cls(**known_fields(cls, data))
+        return cls(**known_fields(cls, data) | {"second": cls.of(data["second"]) if data.get("second") else None})
+
+    @property
+    def repositories(self) -> tuple[BackupState, ...]:
+        """The state of each repository."""
+        return (self, self.second) if self.second else (self,)
+
+    def stanzas(self, cluster: str) -> list[str]:
+        """Return the stanza of each repository."""
+        return [cluster, cluster + SECOND][: len(self.repositories)]
+
+    def readable(self, cluster: str) -> list[str]:
+        """Return the stanzas whose repositories worked at the last check, the best for a restore first."""
+        states = zip(self.stanzas(cluster), self.repositories, strict=True)
+        ranked = sorted(states, key=lambda pair: (not pair[1].label, bool(pair[1].gap)))
+        return [stanza for stanza, state in ranked if not state.error]
 
     def problems(self) -> Iterator[Finding]:
-        """Yield what is wrong with the repository, the archive and the backups."""
+        """Yield what is wrong with the repositories, the archive and the backups."""
+        yield from _of_second(self.second.problems() if self.second else ())
         if self.error:
             yield Finding(Code.REPOSITORY_UNAVAILABLE, f"the backup repository cannot be read: {self.error}")
         if self.lag_seconds > LAG_SECONDS or self.lag_bytes > self.queue_bytes * LAG_SHARE:
@@ -99,6 +124,7 @@ class BackupState:
 
     def verification_problems(self) -> Iterator[Finding]:
         """Yield the failure of the last verification."""
+        yield from _of_second(self.second.verification_problems() if self.second else ())
         if self.verify_error:
             yield Finding(
                 Code.BACKUP_VERIFY_FAILED, f"the verification of the latest backup failed: {self.verify_error}"

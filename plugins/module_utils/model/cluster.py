@@ -214,7 +214,8 @@ class ClusterState:
     @property
     def damaged(self) -> set[str]:
         """The names of the nodes with known damage, including the one that the latest backup has found it on."""
-        read_from = {node.backup.damaged_node for node in self.primaries if node.backup and node.backup.damage}
+        states = [one for node in self.primaries if node.backup for one in node.backup.repositories]
+        read_from = {one.damaged_node for one in states if one.damage}
         return {node.name for node in self.nodes if node.vitals.damaged or node.name in read_from}
 
     @property

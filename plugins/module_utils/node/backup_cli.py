@@ -9,15 +9,21 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import argparse
+import itertools
+import json
+import math
 import os
+import signal
 import sys
 import time
 from collections.abc import Sequence
 from typing import Any
 
 from ..backup import config as backup_config
-from ..backup import health, job, job_state, restore, take, verify
+from ..backup import health, job, job_state, restore, take, transactions, verify
+from ..backup.delivery import Delivery
 from ..backup.pgbackrest import SETTLE_SECONDS, PgBackRest, Progress
+from ..backup.recover_data import Recovery, Request
 from ..backup.target import Target
 from ..common.errors import PghaError
 from ..common.system import users
@@ -30,7 +36,7 @@ REPORT_SECONDS = 1.0
 def parser() -> argparse.ArgumentParser:
     """Return the argument parser."""
     top = argparse.ArgumentParser(prog="pgha-backup", description="The backups of a pgha.cluster cluster.")
-    top.add_argument("cluster")
+    top.add_argument("cluster", help="its name; with _second appended for the second repository")
     top.add_argument("--token", default="", help="report to the playbook that has given this token")
     verbs = top.add_subparsers(dest="verb", required=True, metavar="COMMAND")
     backup = verbs.add_parser("backup", help="take a backup")
@@ -40,8 +46,20 @@ def parser() -> argparse.ArgumentParser:
         one.add_argument("--scheduled", action="store_true", help="do nothing if it is the turn of another node")
     verbs.add_parser("check", help="query the repository for the status, and fill gaps in the archive")
     recover = verbs.add_parser("recover", help="recover beside the live data (used by restore.yml)")
-    for name in ("kind", "value", "timeline"):
-        recover.add_argument(f"--{name}", required=True)
+    extract = verbs.add_parser("recover-data", help="get a database or tables back (used by recover_data.yml)")
+    for one, name in itertools.product((recover, extract), ("kind", "value", "timeline")):
+        one.add_argument(f"--{name}", required=True)
+    for name in ("database", "into", "dump"):
+        extract.add_argument(f"--{name}", default="")
+    for name in ("table", "schema"):
+        extract.add_argument(f"--{name}", action="append", default=[])
+    extract.add_argument("--rooms", type=json.loads, default={})
+    search = verbs.add_parser("search", help="list drops and large changes (used by find_transactions.yml)")
+    for name in ("since", "until"):
+        search.add_argument(f"--{name}", type=float, default=math.inf)
+    for one in (extract, search):
+        one.add_argument("--check", action="store_true", help="recover nothing")
+    verbs.add_parser("archive", help="on the primary, archive the current WAL file")
     return top
 
 
@@ -50,6 +68,22 @@ def verifies(state: snapshot.Snapshot | None, *, standbys: bool) -> bool:
     if state is None:
         return False
     return state.name == min(state.manager.candidates if standbys else [], default=state.manager.primary)
+
+
+def _recover(
+    options: argparse.Namespace, config: backup_config.BackupConfig, tool: PgBackRest, progress: Progress
+) -> list[str]:
+    target = Target(options.kind, options.value, int(options.timeline))
+    if options.verb == "recover":
+        return restore.recover(config, tool, target, progress)
+    delivery = Delivery(config, options.into, options.dump, options.rooms, progress)
+    recovery = Recovery(tool, Request(target, options.database, options.table, options.schema), delivery)
+    return recovery.describe() if options.check else recovery.run()
+
+
+def _stop(_number: int, _frame: object) -> None:
+    """Leave through the handlers that remove a copy."""
+    sys.exit("pgha-backup was stopped.")
 
 
 def _run(
@@ -66,9 +100,13 @@ def _run(
         if options.scheduled and not verifies(snapshot.read(time.monotonic()), standbys=config.standbys):
             return ["Another node verifies the backup."]
         return verify.verify(config, tool, progress)
-    if options.verb == "recover":
-        return restore.recover(config, tool, Target(options.kind, options.value, int(options.timeline)), progress)
-    return health.check(config, tool)
+    if options.verb.startswith("recover"):
+        return _recover(options, config, tool, progress)
+    if options.verb == "search":
+        return transactions.search(config, tool, options.since, options.until, progress)
+    others = (PgBackRest(stanza) for stanza in backup_config.stanzas_of(config.cluster) if stanza != config.stanza)
+    archives = options.verb == "archive"
+    return restore.archive_now(config, tool) if archives else health.check(config, tool, next(others, None))
 
 
 class Report:
@@ -99,6 +137,7 @@ def main(arguments: Sequence[str]) -> int:
             users.become(users.OWNER)
         report = Report(config, options.token)
         report.write(progress="starting")
+        signal.signal(signal.SIGTERM, _stop)
         lines = _run(options, config, tool, report.progress)
     except (PghaError, OSError) as failed:
         result = (failed if isinstance(failed, PghaError) else PghaError(str(failed))).as_result()

@@ -21,6 +21,7 @@ from typing import Any
 
 from ..backup.archived_wal import ArchivedWal
 from ..backup.config import is_configured
+from ..backup.health import source_stanza
 from ..backup.pgbackrest import PgBackRest, brief
 from ..common.errors import PghaError
 from ..postgres import gateway, pgdata
@@ -43,7 +44,8 @@ REPLAYED = "SELECT pg_last_wal_replay_lsn()::text AS replayed"
 
 def archive_of(cluster: str) -> WalArchive | None:
     """Return the archive that this node's standby can replay; None without backups or without this service."""
-    return ArchivedWal(PgBackRest(cluster)) if cluster and is_configured(cluster) and PROGRAM.exists() else None
+    usable = cluster and is_configured(cluster) and PROGRAM.exists()
+    return ArchivedWal(PgBackRest(source_stanza(cluster))) if usable else None
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Protocol
 
+from ..backup import health as backup_health
 from ..common.runner import Runner, run
 from ..common.settings_file import known_fields
 from ..common.unknown import Unknown
@@ -37,7 +38,7 @@ from ..runtime.sd_notify import keep_alive
 from . import alerts, failover_slots, promotion_slots, repairs, slot_space
 from .config import RUN_DIRECTORY, STATE_DIRECTORY, NodeConfig, load
 from .managers.base import Manager, manager_of, shut_down
-from .monitoring import backup_watch, events
+from .monitoring import events
 from .monitoring.detector import Detector, Memory
 from .rehearsal.run import LOW_LIMITS, Rehearsal
 from .rehearsal.watch import RehearsalWatch
@@ -315,11 +316,11 @@ class Observer:
         cluster, promoted, backup = self._config.cluster, primary and not self._was_primary, None
         self._was_primary = primary
         try:
-            backup = None if self._idle else backup_watch.state_of(cluster)
+            backup = None if self._idle else backup_health.state_of(cluster)
         finally:
             self._backup = backup
-        if backup and backup.checked and promoted:
-            self._start(f"pgha-backup-{cluster}-check.service")
+        for stanza in backup.stanzas(cluster) if backup and backup.checked and promoted else ():
+            self._start(f"pgha-backup-{stanza}-check.service")
 
     def _catch_up(self, state: Snapshot) -> None:
         """Have a standby that does not stream take the WAL that it lacks from the backup repository."""

@@ -24,6 +24,7 @@ from ..common.files import write_atomically
 from ..common.runner import Runner, output_of
 from ..common.system.systemd import properties_of, show
 from ..common.wait import wait_until
+from ..model.backups import SECOND
 from ..postgres import pgdata
 from ..postgres.config import plain
 from ..postgres.gateway import SUPERUSER, Session
@@ -167,10 +168,10 @@ class Removal:
     def clear_host(self, vips: Sequence[str], *, node: bool, zookeeper: bool) -> None:
         """Stop the rest. A witness or a repository host keeps what it runs for other clusters."""
         proxy = Path(f"/etc/pgha-proxy.{self.cluster}")
-        backups = [f"pgha-backup-{self.cluster}-{job}" for job in ("full", "incremental", "verify", "check")]
-        timers = [path.name for path in UNITS.glob(f"pgha-backup-{self.cluster}-*.timer") if path.stem in backups]
-        self._disable([*timers, f"pgha-backup-{self.cluster}-server", f"pgha-relay-{self.cluster}"])
-        self._disable([f"pgha-etcd-{self.cluster}"])
+        for unit in (f"pgha-backup-{self.cluster}", f"pgha-backup-{self.cluster}{SECOND}"):
+            timers = [f"{unit}-{job}.timer" for job in ("full", "incremental", "verify", "check")]
+            self._disable([*(timer for timer in timers if (UNITS / timer).exists()), f"{unit}-server"])
+        self._disable([f"pgha-relay-{self.cluster}", f"pgha-etcd-{self.cluster}"])
         if (node or proxy.exists()) and (UNITS / "keepalived.service.d/pgha.conf").exists():
             self._disable(["keepalived"])
         self._disable([*PROXIES * proxy.exists(), *ON_NODES * node, *["pgha-zookeeper"] * zookeeper])

@@ -11,7 +11,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..common.errors import PghaError
+from ..model.backups import SECOND
 from ..model.cluster import ClusterState, NodeState
+from ..postgres.disk_space import spare_of
 
 STATUS = "run the status playbook. Nothing was changed."
 
@@ -40,6 +42,43 @@ def verify_node(cluster: ClusterState, wanted: str) -> str:
         raise PghaError(f"{wanted} is not a reachable node with backups.", next_step=STATUS)
     streaming = cluster.capabilities.streaming
     return wanted or min(nodes, key=lambda node: (not (streaming and node.is_standby), not node.is_primary)).name
+
+
+def recovery_node(cluster: ClusterState, wanted: str) -> str:
+    """Return the primary, on which alone a new database can be created."""
+    _configured(cluster)
+    if len(cluster.primaries) != 1:
+        raise PghaError("A new database needs exactly one reachable primary; a dump file does not.", next_step=STATUS)
+    if wanted not in ("", primary := cluster.primaries[0].name):
+        raise PghaError(f"A new database is recovered on the primary, {primary}.", next_step="leave pgha_target out")
+    return primary
+
+
+def rooms_beside(cluster: ClusterState, name: str) -> dict[str, dict[str, int]]:
+    """Return what each file system of the other nodes can spare."""
+    return {
+        node.name: {one.directory: spare_of(one.total_bytes, one.free_bytes) for one in node.data.file_systems}
+        for node in cluster.nodes
+        if node.name != name and node.data.file_systems and cluster.capabilities.streaming
+    }
+
+
+def stanzas(cluster: ClusterState, name: str, chosen: str) -> tuple[list[str], list[str]]:
+    """Return the stanzas that work, the best for a restore first, and a warning for one that is left out.
+
+    :param chosen: ``pgha_repository``.
+    """
+    nodes = sorted(cluster.nodes, key=lambda node: not node.is_primary)
+    state = next((node.backup for node in nodes if node.backup), None)
+    if chosen == "second" and state and not state.second:
+        raise PghaError("There is no second repository.", next_step="set pgha_backup.second, and run deploy.yml")
+    if chosen or not state:
+        return [name + SECOND * (chosen == "second")], []
+    every = state.stanzas(name)
+    working = state.readable(name) or every
+    return working, [
+        f"The stanza {one} is left out: its repository cannot be read." for one in every if one not in working
+    ]
 
 
 @dataclass(frozen=True)

@@ -80,14 +80,15 @@ def refuse_another_identity(hosts: Hosts, wanted: Mapping[str, str]) -> None:
             )
 
 
-def refuse_another_encryption(hosts: Hosts, repository: str, *, encrypt: bool) -> None:
-    """Refuse to add or drop the key of an existing backup repository."""
+def refuse_another_encryption(hosts: Hosts, repository: str, *, encrypt: bool, suffix: str = "") -> None:
+    """Refuse to add or drop the key of an existing backup repository, whose stanza has this suffix."""
+    variable = "pgha_backup" + suffix.replace("_", ".")
     for name, host in hosts.items():
-        if host.encrypted.get(repository, encrypt) != encrypt:
+        if host.encrypted.get(repository + suffix, encrypt) != encrypt:
             raise PghaError(
-                f"pgha_backup.encrypt is {str(encrypt).lower()}, but {name} uses the repository {repository} "
+                f"{variable}.encrypt is {str(encrypt).lower()}, but {name} uses the repository {repository} "
                 f"{'without' if encrypt else 'with'} encryption. Its backups would become unreadable.",
-                next_step=f"set it back, or start a new repository with another pgha_backup.path. {UNCHANGED}",
+                next_step=f"set it back, or start a new repository with another {variable}.path. {UNCHANGED}",
             )
 
 
@@ -156,16 +157,16 @@ def _authorities(files: Mapping[str, list[tuple[str, str]]]) -> list[str]:
 
 
 def recovered(
-    hosts: Hosts, fresh: Mapping[str, str], *, encrypt: bool, shared: bool = False
+    hosts: Hosts, fresh: Mapping[str, str], *, backup_keys: Collection[str] = (), shared: bool = False
 ) -> tuple[dict[str, str], list[str]]:
     """Return the content of a new secrets file, and the names of the values that came from the hosts.
 
     :param fresh: the values for what no host has, which always includes the key of the authority.
-    :param encrypt: the inventory has an encrypted repository.
+    :param backup_keys: the secrets of the inventory's encrypted repositories.
     :param shared: ``fresh`` was recovered from the primary site, whose passwords and authority stay.
     """
     held = _held(hosts)
-    if not held or (encrypt and "backup_key" not in held):
+    if not held or set(backup_keys) - held.keys():
         raise PghaError(
             f"No host has {'the key of the encrypted backup repository' if held else 'any secret of this cluster'}.",
             next_step=f"check pgha_cluster_name, pgha_backup and the hosts, or find a copy of the file. {UNCHANGED}",

@@ -21,7 +21,12 @@ RESERVE_BYTES, RESERVE_SHARE = 2**30, 0.05
 def spare_bytes(directory: Path) -> int:
     """Return the free space of a file system, without the reserve."""
     usage = shutil.disk_usage(directory)
-    return usage.free - min(RESERVE_BYTES, int(usage.total * RESERVE_SHARE))
+    return spare_of(usage.total, usage.free)
+
+
+def spare_of(total_bytes: int, free_bytes: int) -> int:
+    """The same for a file system of another node."""
+    return free_bytes - min(RESERVE_BYTES, int(total_bytes * RESERVE_SHARE))
 
 
 def data_places(data_directory: Path) -> list[Path]:

@@ -184,6 +184,10 @@ class Session:
             cursor.execute(statement, values)
             return list(cursor.fetchall()) if cursor.description else []
 
+    def run(self, statement: str, *, seconds: float = QUERY_SECONDS) -> list[Any]:
+        """The same for a statement without parameters, in which a name may contain a percent sign."""
+        return self.ask(statement.replace("%", "%%"), seconds=seconds)
+
     def fileno(self) -> int:
         """Return the descriptor of the socket."""
         return int(self._opened.fileno())

@@ -33,10 +33,10 @@ from .config import SiteConfig
 
 
 class Repository(PgBackRest):
-    """The source's stanza. Its options are in a file of their own, which this cluster's backups do not read."""
+    """The source's stanza."""
 
     def __init__(self, config: SiteConfig) -> None:
-        super().__init__(config.peer.name, self._as_owner)
+        super().__init__(config.peer.name, self._as_owner, config_file=config.peer.pgbackrest_config)
         self._config = config
 
     def _as_owner(self, argv: Sequence[str], *, timeout: float, **_more: Any) -> Completed:
@@ -44,21 +44,9 @@ class Repository(PgBackRest):
         switch = ["runuser", "-u", self._config.owner, "--"] * (os.geteuid() == 0)
         return run([*switch, *argv], timeout=timeout)
 
-    def argv(self, command: str, *words: str) -> list[str]:
-        """Return a command line."""
-        return [*super().argv(command, *words), f"--config={self._config.peer.pgbackrest_config}"]
-
     def current(self) -> Catalog:
         """Return the backups, which must be of this node's major version."""
-        catalog, version = self.catalog(), pgdata.major_version(self._config.binaries)
-        if not catalog.backups:
-            raise PghaError(f"The repository has no backup of the stanza {self.stanza}.")
-        if (theirs := catalog.archive_id.partition("-")[0]) != str(version):
-            raise PghaError(
-                f"The stanza {self.stanza} is of PostgreSQL {theirs}, and this node has {version}.",
-                next_step=f'set postgresql_version: "{theirs}". Nothing was copied.',
-            )
-        return catalog
+        return self.require_version(pgdata.major_version(self._config.binaries))
 
     def end(self, replayed: int) -> int:
         """Return the start of the last archived segment, which a standby is past once it has replayed all."""

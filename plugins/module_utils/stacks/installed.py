@@ -18,10 +18,13 @@ from pathlib import Path
 from typing import Any
 
 from ..common.unknown import Unknown
+from ..model.backups import SECOND
 
 AUTHORITY = "tls_ca_certificate"
 _AGENT = "etc/pgha/agent.json"
 _NODE = "etc/pgha/node.json"
+BACKUP_KEYS = {"": "backup_key", SECOND: "second_backup_key"}
+"""The secret of each repository, by the suffix of its stanza."""
 
 
 @dataclass(frozen=True)
@@ -30,7 +33,7 @@ class Installed:
 
     :ivar identity: the values that a deploy cannot change, by variable.
     :ivar secrets: the name in the secrets file, the value, and the file that holds it.
-    :ivar encrypted: whether the backup repository is, by its path.
+    :ivar encrypted: whether each backup repository is, by its path and the suffix of its stanza.
     """
 
     identity: dict[str, str] = field(default_factory=dict)
@@ -50,17 +53,21 @@ class Host:
     def read(self) -> Installed | Unknown:
         """Return what is installed."""
         try:
-            backups = f"etc/pgbackrest/conf.d/pgha-{self.cluster}.conf"
-            key, repository = (self._find(backups, rf"^repo1-{option}=(.*)") for option in ("cipher-pass", "path"))
+            secrets, encrypted = [], dict[str, bool]()
+            for suffix, secret in BACKUP_KEYS.items():
+                file = f"etc/pgbackrest/conf.d/pgha-{self.cluster}{suffix}.conf"
+                key, place = (self._find(file, rf"^repo1-{option}=(.*)") for option in ("cipher-pass", "path"))
+                secrets.append((secret, key, file))
+                encrypted |= {place + suffix: bool(key)} if place else {}
             identity = self._identity() if self.node else {}
-            secrets = [("backup_key", key, backups), *self._of_any_host()]
+            secrets += self._of_any_host()
             secrets += self._of_node(identity) if self.node else ()
         except (OSError, ValueError) as error:
             return Unknown(str(error))
         return Installed(
             {name: value for name, value in identity.items() if value},
             [(name, value, "/" + path.lstrip("/")) for name, value, path in secrets if value],
-            {repository: bool(key)} if repository else {},
+            encrypted,
         )
 
     def _text(self, path: str) -> str:

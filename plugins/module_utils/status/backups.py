@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ..common.text.sizes import rounded_size
-from ..model.backups import BackupState, age
+from ..model.backups import OF_SECOND, BackupState, age
 from ..model.cluster import ClusterState
 from ..model.codes import Code
 from ..model.findings import Finding
@@ -22,7 +22,10 @@ from . import vitals
 def state_of(cluster: ClusterState) -> BackupState | None:
     """Combine the primary's view of the repository with the latest verification on any node; None without backups."""
     nodes = sorted(cluster.nodes, key=lambda node: not node.is_primary)
-    states = [node.backup for node in nodes if node.backup]
+    return _combined([node.backup for node in nodes if node.backup])
+
+
+def _combined(states: list[BackupState]) -> BackupState | None:
     if not states:
         return None
     attempts = [(one.verify_age, one.verify_error) for one in states if one.verify_age is not None]
@@ -33,6 +36,7 @@ def state_of(cluster: ClusterState) -> BackupState | None:
         # Without a repository host, the job may have run on a former primary.
         job_error=max(one.job_error for one in states if one.label == states[0].label),
         restoring=max(one.restoring for one in states),
+        second=_combined([one.second for one in states if one.second]),
     )
 
 
@@ -48,24 +52,34 @@ def findings(cluster: ClusterState) -> Iterator[Finding]:
     actions = {Code.ARCHIVE_GAP: play("backup"), Code.BACKUP_OVERDUE: play("backup")}
     actions[Code.BACKUP_VERIFY_FAILED] = f"fix the cause or take a full backup; then {play('verify_backup')}"
     actions[Code.BACKUP_FAILED] = f"fix the cause; then {play('backup')}"
-    first = vitals.repair(cluster, state.damaged_node) if state.damaged_node else play("verify_data")
+    damaged = max(one.damaged_node for one in state.repositories)
+    first = vitals.repair(cluster, damaged) if damaged else play("verify_data")
     actions[Code.BACKUP_DAMAGED] = f"{first}; then {play('backup')} -e pgha_backup_type=full"
     for one in (*state.problems(), *state.verification_problems()):
         yield replace(one, action=actions.get(one.code, repair))
-    unverified = state.oldest_age if state.verified_age is None else state.verified_age
-    if state.max_verified_age and (unverified or 0) > state.max_verified_age:
-        message = f"no backup has been verified for {age(unverified or 0)}: {play('verify_backup')}"
-        yield Finding(Code.BACKUP_NOT_VERIFIED, message)
+    for where, own in zip(("", OF_SECOND), state.repositories, strict=False):
+        unverified = (own.oldest_age if own.verified_age is None else own.verified_age) or 0
+        if own.max_verified_age and unverified > own.max_verified_age:
+            message = f"{where}no backup has been verified for {age(unverified)}: {play('verify_backup')}"
+            yield Finding(Code.BACKUP_NOT_VERIFIED, message)
+
+
+def _latest(state: BackupState) -> str:
+    latest = "none" if state.backup_age is None else f"{state.label}, {age(state.backup_age)} old"
+    return f"{latest}; verified: {'never' if state.verified_age is None else f'{age(state.verified_age)} ago'}"
 
 
 def lines(cluster: ClusterState) -> list[str]:
-    """Return the line of the text report."""
+    """Return the lines of the text report."""
     state = state_of(cluster)
     if state is None:
         return []
-    latest = "none" if state.backup_age is None else f"{state.label}, {age(state.backup_age)} old"
-    verified = "never" if state.verified_age is None else f"{age(state.verified_age)} ago"
-    return [f"backup: {latest}; verified: {verified}; archive lag: {rounded_size(state.lag_bytes)}"]
+    second = [f"second repository: {_latest(state.second)}"] if state.second else []
+    return [f"backup: {_latest(state)}; archive lag: {rounded_size(state.lag_bytes)}", *second]
+
+
+def _ages(state: BackupState) -> dict[str, object]:
+    return {"label": state.label or None, "age_seconds": state.backup_age, "verified_age_seconds": state.verified_age}
 
 
 def as_json(cluster: ClusterState) -> dict[str, object] | None:
@@ -74,9 +88,8 @@ def as_json(cluster: ClusterState) -> dict[str, object] | None:
     if state is None:
         return None
     return {
-        "label": state.label or None,
-        "age_seconds": state.backup_age,
-        "verified_age_seconds": state.verified_age,
+        **_ages(state),
+        "second": state.second and _ages(state.second),
         "archive_lag_bytes": state.lag_bytes,
         "archive_lag_seconds": state.lag_seconds,
     }

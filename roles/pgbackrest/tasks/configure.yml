@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install pgha-backup, configure pgBackRest, and run its TLS server
   pgha.cluster.place:
-    programs: {/usr/local/sbin/pgha-backup: node.backup_cli}
+    programs: {/usr/local/sbin/pgha-backup: node.backup_cli, /usr/local/sbin/pgha-archive-push: backup.push}
     files:
       # Only if they are missing: the owner of a mounted share is left alone.
       - path: "{{ pgbackrest_layout.directory | normpath | dirname }}"
@@ -39,7 +39,7 @@
       - path: /usr/local/sbin/pgha-pgbackrest-archive
         mode: "0755"
         content: "{{ lookup('ansible.builtin.template', 'pgha-pgbackrest-archive.j2') if pgbackrest_postgresql else '' }}"
-        only_if: "{{ pgbackrest_postgresql | length > 0 }}"
+        only_if: "{{ pgbackrest_postgresql | length > 0 and pgbackrest_layout.archives | default(true) }}"
       - path: "{{ __pgbackrest_files }}"
         state: certificate
         owner: postgres

@@ -29,6 +29,7 @@
       proxy_password: "{{ ('proxy ' ~ __secrets_known.rewind_password) | hash('sha256') }}"
       # Never rotated: the backups could not be read any more.
       backup_key: "{{ ('backup ' ~ __secrets_known.corosync_key) | hash('sha256') }}"
+      second_backup_key: "{{ ('second backup ' ~ __secrets_known.corosync_key) | hash('sha256') }}"
       pgpool_key: "{{ ('pgpool ' ~ __secrets_known.corosync_key) | hash('sha256') }}"
     __secrets_known: "{{ (__secrets_stored | default({})).pgha_secrets | default(__secrets_generated) }}"
   no_log: true

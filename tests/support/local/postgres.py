@@ -80,10 +80,10 @@ class LocalPostgres:
         assert process.returncode == 0, errors
         return output.strip()
 
-    def sql(self, *statements: str) -> str:
+    def sql(self, *statements: str, database: str = "postgres") -> str:
         """Run statements one by one."""
         words = [word for statement in statements for word in ("-c", statement)]
-        return self.must("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", *words)
+        return self.must("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", *words, PGDATABASE=database)
 
     def start(self, *settings: str) -> None:
         """Start it, with these lines added to postgresql.conf."""

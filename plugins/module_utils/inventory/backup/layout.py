@@ -13,7 +13,8 @@ from typing import Any
 
 from ...backup.config import CONFIG_DIRECTORY, STATE_DIRECTORY
 from ...common.text.sizes import size_in_bytes
-from .readers import NEVER
+from ...model.backups import SECOND
+from .readers import NEVER, repositories
 
 COMMON = {
     # With postgresql_archive_directory it is "always"; the archive command then skips pgBackRest on a standby.
@@ -49,6 +50,11 @@ def _repository(backup: Mapping[str, Any]) -> dict[str, Any]:
     return options
 
 
+def by_stanza(backup: Mapping[str, Any], cluster: str) -> dict[str, Mapping[str, Any]]:
+    """Return the settings of each repository."""
+    return dict(zip((cluster, cluster + SECOND), repositories(backup), strict=False))
+
+
 def backup_layout(
     backup: Mapping[str, Any],
     topology: Mapping[str, Any],
@@ -60,11 +66,13 @@ def backup_layout(
 ) -> dict[str, Any]:
     """Return the variables of the role pgbackrest for one host.
 
+    :param backup: the settings of one repository, whose stanza is ``cluster``.
     :param postgres: by node, its ``data_directory`` and ``port``.
     :param streaming: there are standbys to read from.
     """
     hosts = {one["name"]: one for one in topology["hosts"]}
-    keeper, port, is_node = topology["backup"], backup["port"], name in topology["database"]
+    port, is_node = backup["port"], name in topology["database"]
+    keeper = topology["backup"] if backup["repository"] == "host" else None
     options: dict[str, Any] = {**COMMON, "process-max": backup["processes"]}
     # In /tmp, the first user of pgBackRest would own the directory.
     options["lock-path"] = str(STATE_DIRECTORY / cluster / "lock")
@@ -79,6 +87,8 @@ def backup_layout(
     address = hosts[name]["address"]
     return {
         "options": options,
+        "archives": not cluster.endswith(SECOND),
+        "second": cluster + SECOND if "second" in backup else "",
         "address": address,
         "port": port,
         "clients": [keeper] if keeper and is_node else [one for one in topology["database"] if one != name],

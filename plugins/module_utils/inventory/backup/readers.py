@@ -29,6 +29,9 @@ DEFAULTS: Mapping[str, Any] = {
     "max_age_hours": 30,
     "max_verified_days": 8,
 }
+SECOND_DEFAULTS = {"full": "Sat 03:00", "incremental": "Mon..Fri,Sun 03:00", "verify": "Sat 07:00"}
+"""At other times than the first repository's jobs."""
+INHERITED = ("encrypt", "processes", "verify_directory", "archive_queue_max")
 PATHS = {"host": "/var/lib/pgbackrest", "s3": "/"}
 NEVER, AUTO = "never", "auto"
 
@@ -49,8 +52,7 @@ def _bucket(value: Any) -> Any:
     return re.sub("(?i)^s3://|/+$", "", value) if isinstance(value, str) else value
 
 
-def backup(value: Any) -> Any:
-    """Read the settings of the backups; an empty mapping if there are none."""
+def _repository(value: Any, defaults: Mapping[str, Any]) -> Any:
     if isinstance(switched := spellings.boolean(value), bool):
         value = {"repository": "host"} if switched else {}
     numbers = ("port", "retention_full", "processes", "max_age_hours", "max_verified_days")
@@ -69,10 +71,34 @@ def backup(value: Any) -> Any:
     if not found or not isinstance(found, Mapping):
         return found
     path = PATHS.get(str(found.get("repository")))
-    return {**DEFAULTS, **({"path": path} if path else {}), **found}
+    return {**defaults, **({"path": path} if path else {}), **found}
+
+
+def backup(value: Any) -> Any:
+    """Read the settings of the backups; an empty mapping if there are none."""
+    found = _repository(value, DEFAULTS)
+    if not isinstance(found, dict) or "second" not in found:
+        return found
+    port = {"port": found["port"] + 1} if isinstance(found["port"], int) else {}
+    defaults = {**DEFAULTS, **SECOND_DEFAULTS, **{key: found[key] for key in INHERITED}, **port}
+    second = _repository(found.pop("second"), defaults)
+    return found if second == {} else {**found, "second": second}
+
+
+def repositories(settings: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """Return the settings of each repository."""
+    return [one for one in (settings, settings.get("second")) if one and isinstance(one, Mapping)]
 
 
 def backup_type(value: Any) -> Any:
     """Read the type of a backup, also as pgBackRest abbreviates it."""
     word = spellings.keyword(value)
     return {"incr": "incremental", "diff": "differential"}.get(str(word), word)
+
+
+def names(value: Any) -> list[str]:
+    """Read names of tables or schemas, which are separated by commas. One in double quotes may contain a comma."""
+    # The flow style of YAML would remove those quotes.
+    items = [value.strip().strip("[]")] if isinstance(value, str) else spellings.sequence(value)
+    found = (name.strip().strip("'") for item in items for name in re.findall(r'(?:"[^"]*"|[^,])+', str(item)))
+    return [name for name in found if name]

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ...backup.target import LATEST, LSN, NAME, TIME, Target
+from ...backup.target import LATEST, LSN, NAME, TIME, XID, Target
 from ...common.errors import PghaError
 from ...postgres.model import Lsn
 from .times import moment
@@ -19,7 +19,7 @@ from .times import moment
 MAX_NAME_BYTES = 63
 
 
-def restore_target(to: Any, point: Any, timeline: Any) -> Target:
+def restore_target(to: Any, point: Any, timeline: Any, before: Any = "") -> Target:
     """Return the target.
 
     :raises PghaError: there is none, there are two, or it cannot be read.
@@ -27,11 +27,16 @@ def restore_target(to: Any, point: Any, timeline: Any) -> Target:
     if isinstance(timeline, bool) or not isinstance(timeline, int) or timeline < 0:
         raise PghaError(f"pgha_restore_timeline must be the number of a timeline, not {timeline!r}.")
     text, name = str(to).strip(), str(point)
-    if bool(text) == bool(name):
+    if [bool(text), bool(name), before != ""].count(True) != 1:
         raise PghaError(
             "A restore needs exactly one target. Nothing was changed.",
             next_step="add -e pgha_restore_to=<time, LSN or latest>, or -e pgha_restore_point=<name>",
         )
+    if before != "":
+        if not re.fullmatch("[0-9]+", str(before)):
+            raise PghaError(f"pgha_restore_before must be the ID of a transaction, not {before!r}.")
+        # pg_current_xact_id() includes the number of wraparounds.
+        return Target(XID, str(int(before) % 2**32), timeline)
     if name:
         if len(name.encode()) > MAX_NAME_BYTES or not name.isprintable():
             raise PghaError(f"pgha_restore_point must be one line of at most {MAX_NAME_BYTES} bytes.")

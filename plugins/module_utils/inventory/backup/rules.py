@@ -18,7 +18,7 @@ from ...model.inventory import PORTS, Inventory, Problem, is_number_in, mapping
 from ..network.node_service_rules import TAKEN
 from ..schema import VARIABLES
 from . import calendar_events
-from .readers import AUTO, NEVER
+from .readers import AUTO, NEVER, repositories
 
 OWNED_SETTINGS = ("archive_mode", "archive_command", "archive_library")
 REPOSITORIES = ("host", "directory", "s3")
@@ -79,8 +79,20 @@ def _keys(backup: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
             yield key, f"{backup[key]!r} is neither never nor a systemd calendar event in quotes, such as 'Sun 01:00'"
 
 
+def _second(backup: Mapping[str, Any]) -> Iterator[str]:
+    if not isinstance(second := backup.get("second", {}), Mapping):
+        yield "must be a mapping with at least the key repository"
+    elif "second" in second:
+        yield "cannot have a second repository of its own: there are at most two"
+    elif second.get("repository") == backup.get("repository") == "host":
+        yield "cannot be a host too: the group pgha_backup has one host"
+    elif second and second["archive_queue_max"] != backup["archive_queue_max"]:
+        yield "cannot have its own archive_queue_max: there is one queue"
+
+
 def _hosts(inventory: Inventory, backup: Mapping[str, Any]) -> Iterator[Problem]:
-    hosts, wanted = [one for one in inventory.hosts if one.get("backup")], backup.get("repository") == "host"
+    hosts = [one for one in inventory.hosts if one.get("backup")]
+    wanted = any(one.get("repository") == "host" for one in repositories(backup))
     if wanted and len(hosts) != 1:
         yield Problem("pgha_backup", f"the repository host needs one host in the group pgha_backup, not {len(hosts)}")
     if hosts and not wanted:
@@ -100,9 +112,13 @@ def backup_problems(inventory: Inventory) -> Iterator[Problem]:
         if inventory.values.get("rebuild") == "backup":
             yield Problem("pgha_rebuild", "backup needs a repository; set pgha_backup, or choose cheapest or clone")
         return
-    yield from (Problem(f"pgha_backup.{key}", what) for key, what in (*_keys(backup), *_s3(backup)))
-    if backup["port"] in (*TAKEN, inventory.values["health_port"]):
-        yield Problem("pgha_backup.port", f"{backup['port']} is used by another service of the cluster")
+    taken = [*TAKEN, inventory.values["health_port"]]
+    for where, one in zip(("pgha_backup", "pgha_backup.second"), repositories(backup), strict=False):
+        yield from (Problem(f"{where}.{key}", what) for key, what in (*_keys(one), *_s3(one)))
+        if one["port"] in taken:
+            yield Problem(f"{where}.port", f"{one['port']} is used by another service of the cluster")
+        taken.append(one["port"])
+    yield from (Problem("pgha_backup.second", what) for what in _second(backup))
     if inventory.values["service"]:
         yield Problem("pgha_backup", "backs up PostgreSQL, and pgha_service replaces that")
     for name in OWNED_SETTINGS:

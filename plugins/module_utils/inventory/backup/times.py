@@ -19,7 +19,7 @@ from typing import Any
 from ...common.errors import PghaError
 
 EXAMPLE = "a date, a time and a zone, such as 2026-01-31T11:59:00+01:00 or 2026-01-31 11:59 Europe/Berlin"
-QUOTING = """with spaces, quote it twice: -e "pgha_restore_to='2026-01-31 11:59 UTC'". Nothing was changed."""
+QUOTING = """with spaces, quote it twice: -e "{}='2026-01-31 11:59 UTC'". Nothing was changed."""
 ABBREVIATIONS = {
     **dict.fromkeys(("z", "utc", "gmt", "wet"), 0),
     **{"west": 1, "cet": 1, "cest": 2, "eet": 2, "eest": 3, "msk": 3, "jst": 9, "aest": 10, "aedt": 11},
@@ -34,10 +34,6 @@ _CLOCK = re.compile(
 )
 _OFFSET = re.compile(r"(?:utc|gmt)? ?([+-])(\d{1,2})(?::?([0-5]\d))?", re.IGNORECASE | re.ASCII)
 _WEEKDAY = re.compile(r"^(mon|tue|wed|thu|fri|sat|sun)[a-z]* ", re.IGNORECASE)
-
-
-def _refused(value: Any, why: str) -> PghaError:
-    return PghaError(f"{str(value)!r} {why}.", expected=EXAMPLE, next_step=QUOTING)
 
 
 def _zone(text: str) -> datetime.tzinfo | None:
@@ -64,26 +60,30 @@ def _local(date: str, clock: re.Match[str]) -> datetime.datetime | None:
     return None
 
 
-def moment(value: Any) -> datetime.datetime:
+def moment(value: Any, option: str = "pgha_restore_to") -> datetime.datetime:
     """Return a point in time in UTC.
 
     :raises PghaError: it is not one, or is ambiguous.
     """
+
+    def refused(why: str) -> PghaError:
+        return PghaError(f"{str(value)!r} {why}.", expected=EXAMPLE, next_step=QUOTING.format(option))
+
     text = " ".join(str(value).replace("\N{MINUS SIGN}", "-").strip().strip("'\"").split())
     clock = _CLOCK.search(text)
     if clock is None:
-        raise _refused(value, "has no time of day")
+        raise refused("has no time of day")
     date, zone = re.sub(r"(?i)(?<=\d)[t_]$| at $", "", text[: clock.start()]), text[clock.end() :].strip(" ,()")
     # As `date` prints it: the year comes last.
     if year := re.fullmatch(r"(?:(.*) )?(\d{4})", zone):
         date, zone = f"{date} {year[2]}", year[1] or ""
     local = _local(_WEEKDAY.sub("", " ".join(date.replace(",", " ").split())), clock)
     if local is None:
-        raise _refused(value, "is not a date and time that can be read in only one way")
+        raise refused("is not a date and time that can be read in only one way")
     if not zone:
-        raise _refused(value, "has no time zone")
+        raise refused("has no time zone")
     if (known := _zone(zone)) is None:
-        raise _refused(value, f"has the time zone {zone}, which is unknown or ambiguous")
+        raise refused(f"has the time zone {zone}, which is unknown or ambiguous")
     if local.replace(tzinfo=known).utcoffset() != local.replace(tzinfo=known, fold=1).utcoffset():
-        raise _refused(value, "falls into a change of daylight saving time; give the offset instead")
+        raise refused("falls into a change of daylight saving time; give the offset instead")
     return local.replace(tzinfo=known).astimezone(datetime.UTC)

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...node.config import EXPORTER_PORTS
+from ..backup.readers import repositories
 
 
 def _rule(name: str, ports: Sequence[int], sources: Sequence[str]) -> dict[str, Any]:
@@ -31,5 +32,5 @@ def firewall(
     members = [name for name in (*topology["database"], topology["backup"]) if name]
     if values["backup"] and host in members:
         addresses = [address for name in members for address in topology["addresses"][name]]
-        rules.append(_rule("pgbackrest", [values["backup"]["port"]], addresses))
+        rules.append(_rule("pgbackrest", [one["port"] for one in repositories(values["backup"])], addresses))
     return rules

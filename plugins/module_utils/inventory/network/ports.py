@@ -14,6 +14,7 @@ from typing import Any
 from ...model.ports import Port
 from ...node.config import EXPORTER_PORTS
 from ...patroni import settings as patroni
+from ..backup.readers import repositories
 
 COROSYNC, QNETD, AGENT, DRBD = 5405, 5403, 5480, 7788
 
@@ -60,8 +61,9 @@ def ports(config: Any, variables: Mapping[str, Any]) -> Iterator[Port]:
     ):
         for number in (patroni.ZOOKEEPER_PORT, *patroni.ENSEMBLE_PORTS):
             yield Port(name, "ZooKeeper", number, address=public[name])
-    for name in dict.fromkeys(filter(None, [*topology["database"], topology["backup"]])) if config["backup"] else ():
-        yield Port(name, "pgBackRest", config["backup"]["port"], address=public[name])
+    for one in repositories(config["backup"]):
+        for name in [*topology["database"], *[topology["backup"]] * (one["repository"] == "host")]:
+            yield Port(name, "pgBackRest", one["port"], address=public[name])
     for name, address in config["proxies"]["hosts"].items():
         for proxy in config["proxies"]["ports"]:
             if proxy["host"] == address:

@@ -12,12 +12,16 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ...backup.target import LATEST, Target
+from ...common.errors import PghaError
 from ...common.text import spellings
 from ...common.text.ip import address, comparable, network
+from ...model.backups import SECOND
 from ...model.inventory import Inventory, Problem, addresses_of, is_number_in
 from ...model.site import site_slot
 from ...site.config import CLUSTER, POSTGRESQL, REPOSITORY
 from ...stacks.base import Stack
+from ..backup.restore_target import restore_target
 
 VARIABLES = ("standby_of", "standby_cluster")
 KEYS = {
@@ -26,6 +30,7 @@ KEYS = {
     REPOSITORY: ("stanza", "pgbackrest", "apply_delay"),
 }
 REQUIRED = {CLUSTER: ("cluster", "hosts"), POSTGRESQL: ("hosts", "user", "password"), REPOSITORY: KEYS[REPOSITORY][:2]}
+COPY_KEYS = ("stanza", "pgbackrest", "restore_to", "restore_point")
 SSLMODES = ("verify-full", "verify-ca", "require")
 MAX_DELAY_SECONDS = (2**31 - 1) // 1000
 _HOST_NAME = re.compile(r"(?=.*[a-z])[a-z0-9]([a-z0-9.-]*[a-z0-9])?")
@@ -80,7 +85,7 @@ def _repository(where: str, given: Mapping[str, Any], inventory: Inventory) -> I
     stanza, options = given["stanza"], given["pgbackrest"]
     if not isinstance(stanza, str) or not re.fullmatch(r"\w[\w.-]*", stanza, re.ASCII):
         yield Problem(f"{where}.stanza", f"{stanza!r} is not the name of a stanza")
-    elif stanza.lower() == inventory.values["cluster_name"]:
+    elif stanza.lower().removesuffix(SECOND) == inventory.values["cluster_name"]:
         yield Problem(f"{where}.stanza", "is the stanza that this cluster archives into; change pgha_cluster_name")
     if not isinstance(options, Mapping):
         yield Problem(f"{where}.pgbackrest", "must be a mapping of options, such as repo1-path")
@@ -92,8 +97,31 @@ def _repository(where: str, given: Mapping[str, Any], inventory: Inventory) -> I
             yield Problem(f"{where}.pgbackrest.{name}", "must be one line of text")
 
 
+def copy_target(given: Mapping[str, Any]) -> Target:
+    """Return the target of ``pgha_copy_of``."""
+    point = given.get("restore_point", "")
+    return restore_target(given.get("restore_to", "" if point else LATEST), point, 0)
+
+
+def _copy(where: str, given: Any, inventory: Inventory, stack: Stack) -> Iterator[Problem]:
+    if not stack.capabilities.streaming or inventory.values["standby_of"]:
+        yield Problem(where, "is refused with pgha_standby_of, and on the stack drbd")
+    elif not isinstance(given, Mapping) or not given.get("stanza") or not given.get("pgbackrest"):
+        yield Problem(where, "must be a mapping with the keys stanza and pgbackrest")
+    else:
+        unknown = (key for key in given if key not in COPY_KEYS)
+        yield from (Problem(f"{where}.{key}", f"is unknown; valid keys are {', '.join(COPY_KEYS)}") for key in unknown)
+        yield from _repository(where, given, inventory)
+        try:
+            copy_target(given)
+        except PghaError as error:
+            yield Problem(where, f"needs one valid target: {error.message}")
+
+
 def site_problems(inventory: Inventory, stack: Stack) -> Iterator[Problem]:
-    """Check both variables."""
+    """Check both variables, and ``pgha_copy_of``."""
+    if (source := inventory.values["copy_of"]) != {}:
+        yield from _copy("pgha_copy_of", source, inventory, stack)
     chosen = {f"pgha_{name}": inventory.values[name] for name in VARIABLES if inventory.values[name] != {}}
     if len(chosen) > 1:
         yield Problem("pgha_standby_cluster", "cannot be combined with pgha_standby_of: a cluster has one peer")

@@ -45,6 +45,14 @@ def _options(value: Any) -> Any:
     return {str(name).removeprefix("--").replace("_", "-"): one for name, one in found.items()}
 
 
+def copy_of(value: Any) -> Any:
+    """Read the source of a copy; an empty mapping if there is none."""
+    if spellings.boolean(value) is False:
+        return {}
+    texts = dict.fromkeys(("stanza", "restore_to", "restore_point"), lambda one: str(spellings.text(one)))
+    return readers.fields(value, **texts, pgbackrest=_options)
+
+
 def peer(value: Any) -> Any:
     """Read the other site; an empty mapping if there is none."""
     if spellings.boolean(value) is False:

@@ -10,21 +10,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...backup import config as backup_config
 from ...backup import health
-from ...model.backups import BackupState
+from ...model.backups import OF_SECOND, BackupState
+from ...model.findings import Finding
 from .. import config
 from .events import Event, Kind
 
 
-def state_of(cluster: str) -> BackupState | None:
-    """Return the state on this node; None if the cluster has no backups."""
-    return health.read(backup_config.load(cluster)) if backup_config.is_configured(cluster) else None
-
-
 def local_state() -> BackupState | None:
-    """The same for the cluster of this node, which may not be deployed yet."""
-    return state_of(config.load().cluster) if config.PATH.exists() else None
+    """Return the state for the cluster of this node, which may not be deployed yet."""
+    return health.state_of(config.load().cluster) if config.PATH.exists() else None
+
+
+def _key(finding: Finding) -> str:
+    return finding.code.code + " second" * finding.message.startswith(OF_SECOND)
 
 
 def events(state: BackupState, reported: list[str], name: str, *, primary: bool) -> Iterator[Event]:
@@ -33,7 +32,7 @@ def events(state: BackupState, reported: list[str], name: str, *, primary: bool)
     :param reported: the codes that this node has reported; it is updated.
     """
     found = [*(state.problems() if primary else ()), *state.verification_problems()]
-    yield from (Event(Kind[one.code.name], name, one.message) for one in found if one.code.code not in reported)
+    yield from (Event(Kind[one.code.name], name, one.message) for one in found if _key(one) not in reported)
     if reported and not found and primary:
         yield Event(Kind.BACKUPS_HEALTHY, name, "backups and WAL archiving work again")
-    reported[:] = [one.code.code for one in found]
+    reported[:] = [_key(one) for one in found]

@@ -23,7 +23,13 @@ FRACTIONAL = ("pgha_commit_wait_seconds", "pgha_promotion_replay_seconds")
 
 
 def _backup(read: Callable[[BackupState], float | None]) -> Callable[[Snapshot], float | None]:
-    return lambda state: read(state.backup) if state.backup else None
+    """Of two repositories, the higher value counts."""
+
+    def highest(state: Snapshot) -> float | None:
+        values = map(read, state.backup.repositories if state.backup else ())
+        return max((value for value in values if value is not None), default=None)
+
+    return highest
 
 
 def _site(read: Callable[[SiteView], float | None]) -> Callable[[Snapshot], float | None]:
@@ -67,7 +73,10 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         "The WAL that this standby, or the slowest standby of this primary, has not replayed.",
         lambda state: state.lag_bytes,
     ),
-    "pgha_backup_age_seconds": ("The age of the latest backup.", _backup(lambda one: one.backup_age)),
+    "pgha_backup_age_seconds": (
+        "The age of the latest backup; with two repositories, the higher.",
+        _backup(lambda one: one.backup_age),
+    ),
     "pgha_backup_overdue": (
         "1 if there is no backup, or the latest is too old.",
         _backup(lambda one: one.has(Code.BACKUP_OVERDUE)),
@@ -80,7 +89,10 @@ GAUGES: Mapping[str, tuple[str, Callable[[Snapshot], float | None]]] = {
         "1 if this node's last verification failed.",
         _backup(lambda one: bool(one.verify_error)),
     ),
-    "pgha_backup_repository_up": ("1 if the node can read the repository.", _backup(lambda one: not one.error)),
+    "pgha_backup_repository_up": (
+        "1 if the node can read every repository.",
+        lambda state: not state.backup.has(Code.REPOSITORY_UNAVAILABLE) if state.backup else None,
+    ),
     "pgha_archive_lag_bytes": ("The WAL that waits to be archived.", _backup(lambda one: one.lag_bytes)),
     "pgha_archive_lagging": (
         "1 if WAL has waited for the archive for 5 minutes, or fills 25 % of its queue.",

@@ -19,6 +19,7 @@ import subprocess
 import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
+from typing import Any
 
 from .. import pgdata
 from ..session import options as session_options
@@ -72,6 +73,11 @@ def settings(own: Path, further: Mapping[str, str], data: Path) -> dict[str, str
 def options(own: Path, further: Mapping[str, str], data: Path) -> list[str]:
     """Return those settings as options of ``postgres``, which override ALTER SYSTEM too."""
     return [word for name, value in settings(own, further, data).items() for word in ("-c", f"{name}={value}")]
+
+
+def login(own: Path) -> dict[str, Any]:
+    """Return the superuser's connection to an instance."""
+    return {"host": str(own), "port": PORT, "user": "postgres"}
 
 
 def environment(socket_directory: Path | str, port: int, version: int) -> dict[str, str]:

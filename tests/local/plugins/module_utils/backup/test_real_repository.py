@@ -12,15 +12,13 @@ from dataclasses import replace
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup import (
     health,
-    job_state,
+    long_command,
     pgbackrest,
     restore,
     restore_points,
     scratch,
-    take,
     verify,
 )
-from ansible_collections.pgha.cluster.plugins.module_utils.backup.config import BackupConfig
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.pgbackrest import PgBackRest
 from ansible_collections.pgha.cluster.plugins.module_utils.backup.target import NAME, Target
 from ansible_collections.pgha.cluster.plugins.module_utils.common.errors import PghaError
@@ -29,34 +27,9 @@ from ansible_collections.pgha.cluster.plugins.module_utils.common.system.users i
 from ansible_collections.pgha.cluster.plugins.module_utils.model.codes import Code
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres import pgdata
 from ansible_collections.pgha.cluster.tests.support.local import busy_postgres as busy
+from ansible_collections.pgha.cluster.tests.support.local.backups import archiving, back_up, quiet
 from ansible_collections.pgha.cluster.tests.support.local.postgres import OWNER
 from ansible_collections.pgha.cluster.tests.support.local.publisher import REPORTED, STATE, publisher_of
-
-
-@contextlib.contextmanager
-def archiving(monkeypatch, *settings):
-    """Yield a primary with a repository that keeps one full backup, and the settings of pgha-backup."""
-    with busy.small_segments(*settings) as primary:
-        path = busy.archive_to_repository(primary)
-        path.write_text(path.read_text() + "repo1-retention-full=1\nrepo1-bundle=y\n")
-        monkeypatch.setenv("PGBACKREST_CONFIG", str(path))
-        primary.must("/bin/mkdir", "main", "conf.d")
-        (primary.directory / "conf.d/own.conf").write_text("\n".join([*settings, "fsync = off"]))
-        place = str(primary.directory)
-        yield (
-            primary,
-            BackupConfig("main", str(primary.data), str(primary.bin), place, state_directory=place, max_age=3600),
-        )
-
-
-def quiet(_text):
-    pass
-
-
-def back_up(config, kind="full"):
-    tool = PgBackRest("main")
-    with job_state.recording(config, quiet) as progress:
-        return take.take(config, tool, kind, progress), tool.warnings
 
 
 def state(config):
@@ -141,7 +114,9 @@ def test_nothing_in_a_database_fails_its_verification(monkeypatch):
             "ALTER EVENT TRIGGER no_ddl ENABLE ALWAYS",
             "ALTER DATABASE template1 SET session_preload_libraries = gone",
         )
+        primary.must("/bin/mkdir", leftover := pgdata.beside(primary.data, "verify"))
         as_owner(back_up, config)
+        assert not leftover.exists()
         monkeypatch.setattr(verify, "CHECK_SECONDS", 60)
         (line,) = as_owner(verify.verify, config, PgBackRest("main"), quiet)
         assert "checked" in line
@@ -214,7 +189,7 @@ def test_each_file_system_is_budgeted_and_watched(monkeypatch, tmp_path):
         scratch.refuse_without_space(large, space, {other: 30 * 2**30})
 
         as_owner(verify.verify, config, tool, quiet)
-        monkeypatch.setattr(pgbackrest, "spare_bytes", lambda _path: -1)
+        monkeypatch.setattr(long_command, "spare_bytes", lambda _path: -1)
         monkeypatch.setattr(pgbackrest, "WATCH_SECONDS", 0.001)
         with pytest.raises(PghaError, match="The copy was ended because the disk"):
             as_owner(verify.verify, config, tool, quiet)

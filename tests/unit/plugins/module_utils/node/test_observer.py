@@ -129,7 +129,7 @@ def test_a_promotion_is_published_before_the_backups_are_read(node, monkeypatch)
 
     node.manager.answer, node.service.answer = (STANDBY.manager, plan.Situation()), STANDBY.service
     node.after(30)
-    monkeypatch.setattr(observer.backup_watch, "state_of", state_of)
+    monkeypatch.setattr(observer.backup_health, "state_of", state_of)
     node.manager.answer, node.service.answer = (PRIMARY.manager, plan.Situation()), PRIMARY.service
     (node.directory / "data/standby.signal").touch()
     assert node.after(0.3).backup.checked
@@ -152,7 +152,7 @@ def test_a_promotion_is_published_before_the_backups_are_read(node, monkeypatch)
 def test_a_standby_that_does_not_stream_gets_wal_from_the_repository(
     node, monkeypatch, *, service, manager, backups, starts
 ):
-    monkeypatch.setattr(observer.backup_watch, "state_of", lambda _cluster: BackupState() if backups else None)
+    monkeypatch.setattr(observer.backup_health, "state_of", lambda _cluster: BackupState() if backups else None)
     node.manager.answer = (replace(STANDBY.manager, **{"primary": "n2", **manager}), plan.Situation())
     node.service.answer = replace(STANDBY.service, **service)
     node.after(28)

@@ -118,17 +118,17 @@ def test_encryption_changes_only_with_the_repository(hosts, key):
 @pytest.mark.parametrize(("files", "names"), [(node_files, (*PASSWORDS, *KEYS)), (repository_files, ["backup_key"])])
 def test_a_recovered_file_fits_and_trusts_only_the_clusters_authorities(hosts, files, names):
     found = hosts(blank={}, survivor=files(OURS))
-    secrets, taken = identity.recovered(found, OTHER, encrypt=True)
+    secrets, taken = identity.recovered(found, OTHER, backup_keys=["backup_key"])
     assert {name: secrets[name] for name in taken} == {name: OURS[name] for name in names}
     assert not refusal(found, secrets)
     third = new_secrets()
-    again, _taken = identity.recovered(found | hosts(deployed=files(secrets)), third, encrypt=True)
+    again, _taken = identity.recovered(found | hosts(deployed=files(secrets)), third, backup_keys=["backup_key"])
     assert again[CA] == third[CA] + OTHER[CA] + OURS[CA]
 
 
 def test_recovery_during_a_rotation_takes_neither_password(hosts):
     found = hosts(db1=node_files(OURS), db2=node_files(OURS | {"rewind_password": "newer"}))
-    secrets, _taken = identity.recovered(found, OTHER, encrypt=True)
+    secrets, _taken = identity.recovered(found, OTHER, backup_keys=["backup_key"])
     assert secrets["rewind_password"] == OTHER["rewind_password"]
     assert not refusal(found, secrets)
 
@@ -137,21 +137,21 @@ def test_recovery_during_a_rotation_takes_neither_password(hosts):
 def test_recovery_does_not_choose_between_keys(hosts, name):
     found = hosts(db1=node_files(OURS), db2=node_files(OURS | {name: OTHER[name]}))
     with pytest.raises(PghaError, match=f"disagree about {name}: db1:.* versus db2:"):
-        identity.recovered(found, new_secrets(), encrypt=True)
+        identity.recovered(found, new_secrets(), backup_keys=["backup_key"])
 
 
 @pytest.mark.parametrize("files", [{}, node_files(OURS | {"backup_key": ""})])
 def test_recovery_invents_no_backup_key(hosts, files):
     with pytest.raises(PghaError, match="No host has"):
-        identity.recovered(hosts(db1=files), OTHER, encrypt=True)
+        identity.recovered(hosts(db1=files), OTHER, backup_keys=["backup_key"])
 
 
 def test_one_file_is_recovered_from_two_sites_with_different_stacks(hosts):
     primary = hosts(a1=node_files(OURS | {"corosync_key": ""}))
     standby = hosts(b1=node_files(OURS | {"agent_key": "", "rewind_password": "older"}))
-    first, _taken = identity.recovered(primary, OTHER, encrypt=True)
+    first, _taken = identity.recovered(primary, OTHER, backup_keys=["backup_key"])
     assert "corosync_key" in refusal(standby, first)
-    both, _taken = identity.recovered(standby, first, encrypt=True, shared=True)
+    both, _taken = identity.recovered(standby, first, backup_keys=["backup_key"], shared=True)
     assert not refusal(primary | standby, both)
     with pytest.raises(PghaError, match="neither site"):
-        identity.recovered(standby, OTHER, encrypt=True, shared=True)
+        identity.recovered(standby, OTHER, backup_keys=["backup_key"], shared=True)

@@ -1,0 +1,59 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Runs `__pgha_operation`, which reads the backups of a running cluster.
+- name: Read the inventory
+  ansible.builtin.import_playbook: _resolve.yml
+
+- name: Read the cluster state
+  ansible.builtin.import_playbook: _discover.yml
+
+- name: Check the options, and choose the node
+  hosts: localhost
+  become: false
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [../vars/cluster.yml]
+  tasks:
+    - name: Check the preconditions
+      pgha.cluster.cluster_backup_check:
+        operation: "{{ __pgha_operation }}"
+        cluster: "{{ pgha_config.cluster_name }}"
+        repository: "{{ pgha_config.repository }}"
+        node: "{{ pgha_config.target }}"
+        restore_to: "{{ pgha_config.restore_to | string }}"
+        restore_point: "{{ pgha_config.restore_point | string }}"
+        restore_timeline: "{{ pgha_config.restore_timeline }}"
+        options: "{{ dict(__pgha_options | zip(__pgha_options | map('extract', pgha_config))) }}"
+        servers: "{{ hostvars | pgha.cluster.discovered(groups['pgha_database'], pgha_config.stack) }}"
+      register: __pgha_reading
+      vars:
+        __pgha_options: [restore_before, recover_database, recover_tables, recover_schemas, recover_into, recover_dump, search_from, search_to]
+
+- name: Read the backups
+  hosts: pgha_database
+  any_errors_fatal: true
+  gather_facts: false
+  vars_files: [../vars/cluster.yml]
+  environment: "{{ pgha_module_environment }}"
+  vars:
+    __pgha_order: "{{ hostvars['localhost']['__pgha_reading'] }}"
+    __pgha_job_stanza: "{{ __pgha_order.source }}"
+    __pgha_job: {host: "{{ __pgha_order.node }}", arguments: "{{ __pgha_order.arguments }}"}
+  tasks:
+    - name: Archive the current WAL file
+      ansible.builtin.command:
+        argv: [/usr/local/sbin/pgha-backup, "{{ __pgha_job_stanza }}", archive]
+      register: __pgha_archived
+      changed_when: false
+      check_mode: false
+      when: inventory_hostname == __pgha_order.primary
+
+    - name: Warn if that has failed
+      pgha.cluster.warn:
+        msg: "{{ __pgha_archived.stdout }}"
+      when: __pgha_archived.stdout | default('') | length > 0
+
+    - name: Run the job
+      ansible.builtin.include_tasks: ../tasks/backup_job.yml
+      vars:
+        __pgha_job_reads: true

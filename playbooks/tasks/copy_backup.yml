@@ -1,0 +1,38 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# On the first primary of a new cluster with pgha_copy_of, in place of initdb.
+- name: Install pgBackRest, to read the source's repository
+  ansible.builtin.include_role:
+    name: pgha.cluster.pgbackrest
+    tasks_from: install
+  vars:
+    pgbackrest_postgresql: {data_directory: "{{ postgresql_data_directory }}"}
+
+- name: Name the job
+  ansible.builtin.set_fact:
+    __pgha_job_token: "{{ now(utc=true).isoformat() }}"
+
+- name: Recover the source's backup
+  pgha.cluster._cluster_copy:
+    settings:
+      stanza: "{{ pgha_config.copy_of.stanza }}"
+      data_directory: "{{ postgresql_data_directory }}"
+      bin_directory: "{{ postgresql_bin_directory }}"
+      config_directory: "{{ postgresql_config_directory }}"
+      wal_directory: "{{ postgresql_wal_directory | default('', true) }}"
+      tablespaces: "{{ postgresql_tablespace_directories }}"
+    repository: "{{ pgha_config.copy_of.pgbackrest | to_json }}"
+    target: "{{ pgha_config.copy_target }}"
+    token: "{{ __pgha_job_token }}"
+  become: true
+  become_user: postgres
+  register: __pgha_copy
+  # A failure has no such key.
+  until: __pgha_copy.finished | default(true)
+  # Ten seconds each.
+  retries: 100000
+  delay: 0
+
+- name: Show how the copy was made
+  ansible.builtin.debug:
+    msg: "{{ __pgha_copy.lines }}"

@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs a program that copies data: with its output as progress, and never until a disk is full.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import subprocess
+import threading
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import IO
+
+from ..common.errors import PghaError
+from ..postgres.disk_space import spare_bytes
+
+WATCH_SECONDS = 0.2
+WITH_PARENT = ("setpriv", "--pdeathsig", "TERM")
+
+
+@contextlib.contextmanager
+def _watching(process: subprocess.Popen[str], directories: Sequence[Path]) -> Iterator[list[Path]]:
+    """Yield a list that gets the directory for whose lack of space the process was ended."""
+    full, ended = list[Path](), threading.Event()
+
+    def watch() -> None:
+        while not full and not ended.wait(WATCH_SECONDS):
+            full.extend(directory for directory in directories if spare_bytes(directory) < 0)
+        if full:
+            process.terminate()
+
+    thread = threading.Thread(target=watch, daemon=True)
+    thread.start()
+    try:
+        yield full
+    except BaseException:
+        process.terminate()
+        raise
+    finally:
+        ended.set()
+        thread.join()
+
+
+def follow(
+    argv: Sequence[str],
+    on_line: Callable[[str], None],
+    watched: Sequence[Path],
+    environment: Mapping[str, str] | None = None,
+    stdin: IO[bytes] | None = None,
+) -> int:
+    """Run it for as long as it takes, and return its exit status.
+
+    :param watched: it is ended before it fills the file system of one of these directories.
+    """
+    with (
+        subprocess.Popen(
+            [*WITH_PARENT, *argv],
+            stdin=stdin or subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            env={**os.environ, **(environment or {})},
+            text=True,
+            errors="replace",
+        ) as process,
+        _watching(process, watched) as full,
+    ):
+        for line in process.stdout or ():
+            on_line(line)
+    if full:
+        raise PghaError(f"The copy was ended because the disk of {full[0]} is nearly full. The live data is unchanged.")
+    return process.returncode
