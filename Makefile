@@ -241,6 +241,10 @@ bench-proxies: venv ## Measure outages and throughput through each proxy, beside
 bench-backups: venv ## Measure backup and restore beside bare pgBackRest, and the outage of a major upgrade (STACK=pacemaker|keepalived|vote)
 	PGHA_STACK=$(STACK) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.backups
 
+.PHONY: bench-recover-data
+bench-recover-data: venv programs ## Measure the recovery of a 0.1 GB database, alone and beside one of 10 GB
+	PYTHONPATH=$(COLLECTIONS) python -m tests.bench.recover_data
+
 .PHONY: bench-nodes
 bench-nodes: venv ## Measure deploy and status time with 2, 3 and 5 nodes
 	PGHA_RELEASE=$(RELEASE) PYTHONPATH=$(COLLECTIONS) python -m tests.bench.nodes
