@@ -7,7 +7,9 @@ minor_changes:
   - "``postgresql_ident`` sets user name maps, and ``postgresql_limits`` the open files and locked memory of PostgreSQL."
   - Status quotes the cause of a failure from the server log, estimates the replay time of a promotion, and warns before transaction IDs run out.
   - An ``ALTER SYSTEM`` of a replication setting is undone, with the event ``settings_repaired``.
+  - A host of a ZooKeeper ensemble can get a new address.
 bugfixes:
+  - On ``pacemaker`` with two nodes, a standby that wins the election and dies before its promotion gives way to the old primary.
   - The cluster's roles no longer depend on the privileges of ``PUBLIC``. A deploy removes their expiry dates and connection limits, and corrects the
     mode of the data directory.
   - A standby starts with the limits that its WAL needs. One with a lower ``max_connections`` than its primary could not be promoted.
