@@ -14,14 +14,17 @@ from __future__ import annotations
 import re
 import tempfile
 import time
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Iterator
 from pathlib import Path
 
+from ..common.files import file_lock
 from ..postgres import pgdata
 from ..postgres.model import History
 from ..postgres.wal.wal_files import segments_between, start_of
 from .catalog import BackupSet, Catalog, is_on
+from .config import BackupConfig
 from .pgbackrest import Archive, PgBackRest
+from .push import TURN
 
 QUIET_SECONDS = 5.0
 """After a switchover the old primary may still be archiving. Two writers of one file would corrupt it."""
@@ -49,33 +52,40 @@ def _lacking_files(tool: PgBackRest, catalog: Catalog, data: Path) -> list[Path]
     return [wal / name for name in names if name not in waiting and (wal / name).exists()]
 
 
-def repair(tool: PgBackRest, catalog: Catalog, data: Path, pause: Callable[[float], None] = time.sleep) -> list[str]:
+def _push(config: BackupConfig, tool: PgBackRest, file: Path) -> None:
+    with file_lock(config.state_file(TURN)):
+        tool.must("archive-push", str(file))
+
+
+def repair(
+    config: BackupConfig, tool: PgBackRest, catalog: Catalog, pause: Callable[[float], None] = time.sleep
+) -> list[str]:
     """Archive what is lacking; return the names of the files. Call it only on a primary."""
     if not catalog.backups:
         return []
+    data = config.data
     before, now = None, _lacking_files(tool, catalog, data)
     while now and (before is None or not set(before) <= set(now)):
         pause(QUIET_SECONDS)
         before, now = now, _lacking_files(tool, catalog, data)
     for path in now:
-        tool.must("archive-push", str(path))
+        _push(config, tool, path)
     return [path.name for path in now]
 
 
-def fill(tool: PgBackRest, catalog: Catalog, data: Path, other: PgBackRest) -> list[str]:
-    """Copy the segments of the first gap, and of later ones, from the other repository; return their names."""
+def fill(config: BackupConfig, tool: PgBackRest, catalog: Catalog, other: PgBackRest) -> Iterator[str]:
+    """Copy the segments of the first gap, and of later ones, from the other repository; yield their names."""
     backup, archive, deadline = catalog.backups[-1], Archive(tool, catalog), time.monotonic() + FILL_SECONDS
-    size, archived, copied = backup.segment_bytes, archive.segments(backup.start), []
+    size, archived = backup.segment_bytes, archive.segments(backup.start)
     last = max((start_of(name, size) for name in archived), default=backup.start)
     with tempfile.TemporaryDirectory(prefix="pgha-") as directory:
         for name in segments_between(archive.history(), backup.start, last, size):
-            if name in archived or (data / "pg_wal" / "archive_status" / f"{name}.ready").exists():
+            if name in archived or (config.data / "pg_wal" / "archive_status" / f"{name}.ready").exists():
                 continue
             if time.monotonic() > deadline or not other.fetch(
                 name, copy := Path(directory, name), "--no-archive-async"
             ):
                 break
-            tool.must("archive-push", str(copy))
+            _push(config, tool, copy)
             copy.unlink()
-            copied.append(name)
-    return copied
+            yield name

@@ -57,11 +57,11 @@ def _query(config: BackupConfig, tool: PgBackRest, other: PgBackRest | None) -> 
         found |= {"damaged_node": node, "damage": files[:5] or ["unknown files"]}
     if not is_primary(config.data):
         return found
-    repaired = repair(tool, catalog, config.data)
+    repaired = repair(config, tool, catalog)
     if (gap := Archive(tool, catalog).reach(latest).gap) and other:
         # If the other repository fails too, that is its own finding.
         with contextlib.suppress(PghaError):
-            repaired += fill(tool, catalog, config.data, other)
+            repaired.extend(fill(config, tool, catalog, other))
         gap = Archive(tool, catalog).reach(latest).gap
     return found | {"repaired": repaired, "gap": gap}
 

@@ -16,7 +16,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ..common.errors import PghaError, one_line
-from ..common.runner import Runner, run
+from ..common.runner import Completed, Runner, run
 from ..postgres import parse
 from ..postgres.model import History, Lsn
 from . import long_command
@@ -55,6 +55,11 @@ def _failure(argv: list[str], code: int, said: str) -> PgBackRestError:
     return error
 
 
+def _is_locked(done: Completed) -> bool:
+    """archive-push reports the lock of a repository host with another exit status."""
+    return done.rc == LOCKED or (done.rc != 0 and "unable to acquire lock" in done.stderr + done.stdout)
+
+
 def brief(error: BaseException) -> str:
     """Return an error as one short line, for the status and alerts."""
     return one_line(error, 400)
@@ -83,7 +88,7 @@ class PgBackRest:
     def must(self, command: str, *words: str) -> str:
         """Run a short command as soon as it gets its lock, and return its output."""
         argv, deadline = self.argv(command, *words), time.monotonic() + LOCK_SECONDS
-        while (done := self._run(argv, timeout=QUERY_SECONDS)).rc == LOCKED and time.monotonic() < deadline:
+        while _is_locked(done := self._run(argv, timeout=QUERY_SECONDS)) and time.monotonic() < deadline:
             time.sleep(WATCH_SECONDS)
         self._note(done.stderr if command == "repo-get" else done.stderr + done.stdout)
         if done.rc != 0:

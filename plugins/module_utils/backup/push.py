@@ -22,7 +22,8 @@ from pathlib import Path
 TIMEOUT_SECONDS, GRACE_SECONDS, SLOW_SECONDS, SKIP_SECONDS = 150.0, 10.0, 2.0, 60.0
 """After one repository has the file, the other gets a grace time. If it fails slowly, it is skipped for a while."""
 POLL_SECONDS, QUEUE_SHARE = 0.2, 0.25
-SKIPPED = "skipped"
+SKIPPED, TURN = "skipped", "push.lock"
+"""A repository host admits one writer, so this and the repair of a gap take turns."""
 
 
 def _is_skipped(state: Path) -> bool:
@@ -39,7 +40,7 @@ def _is_crowded(file: Path, limit: int) -> bool:
 
 def _start(state: Path, file: Path) -> subprocess.Popen[bytes]:
     words = [f"--stanza={state.name}", "--archive-async", f"--spool-path={state}/spool", "archive-push", str(file)]
-    return subprocess.Popen(["pgbackrest", *words], stdin=subprocess.DEVNULL)
+    return subprocess.Popen(["flock", "--close", str(state / TURN), "pgbackrest", *words], stdin=subprocess.DEVNULL)
 
 
 def _push(file: Path, limit: int, states: Sequence[Path]) -> bool:

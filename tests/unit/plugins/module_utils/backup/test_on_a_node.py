@@ -61,7 +61,7 @@ def test_a_new_primary_archives_only_what_recovery_reads_and_nobody_else_archive
     def old_primary_archives_one(_seconds):
         waits.append(repository.archived.add(segment(1, 3)))
 
-    pushed = archive_repair.repair(repository.tool, repository.tool.catalog(), node.data, old_primary_archives_one)
+    pushed = archive_repair.repair(node, repository.tool, repository.tool.catalog(), old_primary_archives_one)
     assert pushed == ["00000002.history", segment(1, 4)]
     assert len(waits) == 2
     assert [call[0] for call in repository.calls] == ["archive-push"] * 2
