@@ -118,7 +118,7 @@ NAMED = {
     "the socket closed to others": _alter(
         "unix_socket_permissions = '0700'", "unix_socket_permissions is 0700", 2, "agent"
     ),
-    "a log directory that nobody created": Change(
+    "a log directory that does not exist": Change(
         "mkdir -m 755 $CONF/audit; alter 'logging_collector = on'; alter \"log_directory = '$CONF/audit/log'\"",
         "audit/log is missing",
     ),

@@ -71,7 +71,7 @@ def must_name_and_repair(application: Application, batch: int) -> None:
 
 
 def must_repair_after_a_crash(application: Application) -> None:
-    """Nobody has acted on the alert. The standby is promoted anyway, and a deploy lets the old primary rejoin."""
+    """The alert was ignored. The standby is promoted anyway, and a deploy lets the old primary rejoin."""
     with application.step("crash with locked roles") as run:
         _make(run.cluster, (NAMED[name] for name in ("the replication role expires", "the agent's role locked")))
         with faults.killed(run.primary, "postgres"):

@@ -259,7 +259,9 @@ class Server:
         old = self.addresses[network]
         place = f"$(ip -o address show to {old} | cut -d' ' -f2)"
         script = (
-            f"device={place}; route=$(ip route show default); ip address delete {old}/24 dev $device;"
+            # As on a real Debian host. Otherwise a VIP that is removed can take the new address with it.
+            "sysctl net.ipv4.conf.all.promote_secondaries=1;"
+            f" device={place}; route=$(ip route show default); ip address delete {old}/24 dev $device;"
             f" ip address add {address}/24 dev $device; ip route replace $route"
         )
         later = "systemd-run --on-active=1 --timer-property=AccuracySec=1ms"
