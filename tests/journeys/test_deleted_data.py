@@ -10,9 +10,8 @@ import pytest
 from ansible_collections.pgha.cluster.tests.support.clients.application import must_deploy_and_start
 from ansible_collections.pgha.cluster.tests.support.failures import faults
 from ansible_collections.pgha.cluster.tests.support.operations import steps
-from ansible_collections.pgha.cluster.tests.support.operations.sites import second_site
 from ansible_collections.pgha.cluster.tests.support.servers import s3
-from ansible_collections.pgha.cluster.tests.support.servers.examples import Example
+from ansible_collections.pgha.cluster.tests.support.servers.examples import Example, on_a_lab
 from ansible_collections.pgha.cluster.tests.support.servers.lab import wait_until
 
 EXAMPLE = Example("pacemaker", "jdeleted", "10.212", "trixie", ("pgha_backup: {hosts: {vote1: }}",))
@@ -118,7 +117,7 @@ def test_a_new_cluster_starts_as_a_copy(cluster, bucket, application, mistake):
     stanza = f"{cluster.cluster_name}_second"
     lines = cluster.primary().must(f"grep ^repo1- /etc/pgbackrest/conf.d/pgha-{stanza}.conf").splitlines()
     source = {"stanza": stanza, "pgbackrest": dict(line.split("=", 1) for line in lines), "restore_to": mistake["time"]}
-    with second_site(cluster, STAGING) as staging:
+    with on_a_lab(STAGING) as staging:
         trust(staging, bucket[1])
         staging.declare(
             "copy", {**application.variables, "pgha_copy_of": source, "pgha_backup": {**bucket[0], "path": "/staging"}}
