@@ -113,10 +113,12 @@ class Vitals:
     def _wraparound(self, node: str) -> Iterator[Finding]:
         if (used := self.xid_age or 0) > XID_WARNING:
             left = XID_LIMIT - used
-            code = Code.TRANSACTION_IDS_LOW if left > XID_CRITICAL else Code.TRANSACTION_IDS_EXHAUSTED
             text = f"{node} has {left // 10**6} million transaction IDs left, and refuses writes at 3 million"
             held = f"; {self.xid_holder['what']} keeps VACUUM from freeing them" if self.xid_holder else ""
-            yield Finding(code, text + held)
+            if left > XID_CRITICAL:
+                yield Finding(Code.TRANSACTION_IDS_LOW, text + held)
+            else:
+                yield Finding(Code.TRANSACTION_IDS_EXHAUSTED, text + held)
 
     def problems(self, node: str) -> Iterator[Finding]:
         """Yield what is wrong on the node of that name."""

@@ -71,7 +71,7 @@ def test_the_longest_jobs_start_first_and_one_that_runs_alone_takes_both_lanes(m
         ("molecule/tests/backups/test_restore.py", {"backups/test_restore.py"}),
         ("molecule/watchdog/molecule.yml", {"watchdog", "watchdog-drbd"}),
         ("tests/journeys/test_drbd.py", {"journey-drbd"}),
-        ("tests/support/servers/s3.py", {"backups/test_shared_repositories.py"}),
+        ("tests/support/servers/s3.py", {"backups/test_shared_repositories.py", "journey-deleted_data"}),
         ("roles/keepalived/README.md", set()),
         ("tests/unit/roles/test_keepalived.py", set()),
     ],
