@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
+import itertools
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -159,6 +160,12 @@ class History:
             (Position(switch.timeline, switch.lsn) for switch in self.switches if switch.timeline == timeline), None
         )
 
+    @property
+    def ends(self) -> dict[int, Lsn]:
+        """Where each ancestor ends. After a recovery that stopped before an earlier switch, the later point is lower."""
+        lowest = [*itertools.accumulate((switch.lsn for switch in reversed(self.switches)), min)]
+        return {switch.timeline: lsn for switch, lsn in zip(self.switches, reversed(lowest), strict=True)}
+
     def after(self, timeline: int) -> int:
         """Return the successor of an ancestor timeline."""
         return min((switch.timeline for switch in self.switches if switch.timeline > timeline), default=self.timeline)
@@ -178,8 +185,5 @@ class History:
         """
         if position.timeline == self.timeline:
             return True
-        return any(
-            switch.timeline == position.timeline
-            and (position.lsn <= switch.lsn if position.is_end else position.lsn < switch.lsn)
-            for switch in self.switches
-        )
+        end = self.ends.get(position.timeline)
+        return end is not None and (position.lsn <= end if position.is_end else position.lsn < end)

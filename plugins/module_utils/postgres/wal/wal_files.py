@@ -35,7 +35,7 @@ def position_in(segment: str, segment_bytes: int) -> Position:
 def segment_on(history: History, position: Lsn, segment_bytes: int) -> str:
     """Return the segment that recovery reads at a position. At a timeline switch that is the new timeline's copy."""
     end = position.segment_start(segment_bytes).value + segment_bytes
-    timeline = next((one.timeline for one in history.switches if one.lsn.value >= end), history.timeline)
+    timeline = next((ancestor for ancestor, lsn in history.ends.items() if lsn.value >= end), history.timeline)
     return segment_name(timeline, position, segment_bytes)
 
 

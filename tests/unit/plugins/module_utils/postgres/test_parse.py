@@ -19,6 +19,7 @@ from ansible_collections.pgha.cluster.plugins.module_utils.postgres.model import
     State,
     TimelineSwitch,
 )
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.wal.wal_files import segment_on
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -192,3 +193,10 @@ def test_rewind_size_and_wal_start_are_parsed(version: str) -> None:
         parse.rewind_cost(text(version, "rewind-wal-recycled.txt"))
     with pytest.raises(ParseError, match="no WAL start location"):
         parse.label_start("")
+
+
+def test_a_recovery_to_before_a_failover_ends_both_ancestors() -> None:
+    history = parse.history(3, "1\t0/70000000\tno recovery target\n\n2\t0/62000100\tbefore 2026-01-01\n")
+    names = [segment_on(history, Lsn(number << 24), 1 << 24)[:8] for number in (0x61, 0x62, 0x65, 0x71)]
+    assert names == ["00000001", "00000003", "00000003", "00000003"]
+    assert not history.contains(Position(1, Lsn(0x65 << 24)))
