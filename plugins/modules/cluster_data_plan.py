@@ -17,9 +17,6 @@ description:
     would be mounted over, and another PostgreSQL instance on the port.
   - Refuses to start a cluster from a node if another node may have commits that it lacks, or if C(ALTER SYSTEM) has set
     something that the cluster sets.
-  - Refuses values of C(max_connections), C(max_worker_processes), C(max_wal_senders), C(max_prepared_transactions) and
-    C(max_locks_per_transaction) below those in the WAL, with which no standby would start. The stack C(drbd) has no
-    standby and accepts any value.
   - Refuses to start a cluster from a database with C(wal_level=logical) if another value is wanted.
   - Refuses limits that are too low for the replication slots, origins and prepared transactions in the data.
   - Refuses nodes that would run different versions of PostgreSQL, or a different version than their data.

@@ -9,6 +9,7 @@ This module util is private to the collection.
 from __future__ import annotations
 
 import enum
+import functools
 import itertools
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -160,9 +161,9 @@ class History:
             (Position(switch.timeline, switch.lsn) for switch in self.switches if switch.timeline == timeline), None
         )
 
-    @property
+    @functools.cached_property
     def ends(self) -> dict[int, Lsn]:
-        """Where each ancestor ends. After a recovery that stopped before an earlier switch, the later point is lower."""
+        """Where each ancestor ends. A recovery that stopped before an earlier switch has written a lower point."""
         lowest = [*itertools.accumulate((switch.lsn for switch in reversed(self.switches)), min)]
         return {switch.timeline: lsn for switch, lsn in zip(self.switches, reversed(lowest), strict=True)}
 

@@ -48,18 +48,15 @@ def test_foreign_data_is_refused_with_both_identifiers() -> None:
     assert "n2: 2" in result["msg"]
 
 
-@pytest.mark.parametrize("check_mode", [False, True])
-def test_a_setting_below_what_the_data_was_written_with_is_refused(check_mode: bool) -> None:
+def test_a_setting_below_what_the_data_was_written_with_is_accepted() -> None:
     def planned(wanted: object, role: str = "primary") -> dict[str, Any]:
         postgres = {"role": role, "system_identifier": "1", "control": {"settings": {"max_connections": 200}}}
         known = {"postgres": postgres, "attributes": {"pgha-data": "ready"}, "settings": {"max_connections": wanted}}
         servers = [{"name": name, **known} for name in ("n1", "n2")]
-        return run_module("cluster_data_plan", {"primary": "n1", "servers": servers}, check_mode=check_mode)
+        return run_module("cluster_data_plan", {"primary": "n1", "servers": servers})
 
     assert planned("200")["actions"] == {"n1": "keep", "n2": "keep"}
-    assert "max_connections = 150 on n1 and n2, but the WAL of n1 was written with 200" in planned(150)["msg"]
-    # The cluster starts every stopped node as a standby, even the former primary.
-    assert planned(150, "stopped")["failed"] is True
+    assert planned(150)["actions"] == planned(150, "stopped")["actions"] == {"n1": "keep", "n2": "keep"}
 
 
 def test_a_node_with_another_version_of_postgresql_is_refused() -> None:

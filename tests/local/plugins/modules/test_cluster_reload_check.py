@@ -35,10 +35,10 @@ def test_an_unreachable_node_is_refused_with_the_next_step() -> None:
     assert "status playbook" in result["msg"]
 
 
-def test_a_setting_with_which_no_standby_would_start_is_refused() -> None:
+def test_a_setting_with_which_a_standby_of_an_earlier_release_would_not_start_is_refused() -> None:
     control = {"settings": {"max_connections": 200}}
     n2 = {"postgres": {"role": "standby", "running": True, "control": control}}
     assert check(**n2, settings={"max_connections": 200})["waiting"] == {}
     result = check(**n2, settings={"max_connections": 150})
     assert result["failed"] is True
-    assert "max_connections = 150 on n2" in result["msg"]
+    assert "n2 has an earlier release of pgha.cluster, which cannot lower max_connections" in result["msg"]

@@ -88,4 +88,4 @@ def test_each_fault_fires_exactly_its_alerts(tmp_path):
 def test_every_rule_has_a_case_and_links_to_a_runbook():
     assert {name for _primary, _standby, alerts in CASES for name in alerts.split()} == RULES.keys()
     for rule in RULES.values():
-        assert (PROJECT / re.search(r"docs/runbooks/.*", rule["annotations"]["runbook_url"])[0]).is_file()
+        assert (PROJECT / re.search(r"docs/runbooks/[^#]*", rule["annotations"]["runbook_url"])[0]).is_file()
