@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Upgrades PostgreSQL in place to the major version in postgresql_version, with pg_upgrade --link. Clients are disconnected for a time
-# that grows with the number of relations. A failure before the new version first starts rolls back. After an interruption, run it again.
+# Upgrades PostgreSQL in place to the major version in postgresql_version, with pg_upgrade --link. Clients are disconnected, or held by PgBouncer,
+# for a time that grows with the number of relations. A failure before the new version first starts rolls back. After an interruption, run it again.
 # It installs the new packages before it asks for the cluster's name. With --check it installs nothing and only shows the plan.
 #
 #   ansible-playbook -i <inventory> playbooks/upgrade.yml [-e pgha_confirm=<cluster>] [-e pgha_accept=slot_left_behind,collation_mismatch,subscription_reset]
@@ -129,6 +129,19 @@
     - name: "Point of no return: start the new version"
       pgha.cluster.pg_upgrade:
         state: switched
+
+    - name: Let the pooled clients in
+      when: __pgha_upgrade_role == 'primary'
+      block:
+        # pg_upgrade does not carry the function over.
+        - name: Let PgBouncer look up passwords
+          ansible.builtin.import_tasks: tasks/pooler_logins.yml
+      always:
+        - name: Resume PgBouncer
+          pgha.cluster.pooler_pause:
+            state: resumed
+            poolers: "{{ pgha_config.all_poolers }}"
+          when: __pgha_pauses
 
     - name: Collect rough statistics
       pgha.cluster.pg_upgrade:

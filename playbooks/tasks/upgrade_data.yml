@@ -38,6 +38,12 @@
         fail_msg: "{{ inventory_hostname }} cannot be reached."
         quiet: true
 
+    - name: Pause PgBouncer
+      pgha.cluster.pooler_pause:
+        state: paused
+        poolers: "{{ pgha_config.all_poolers }}"
+      when: __pgha_pauses
+
     - name: Stop the primary and run pg_upgrade
       pgha.cluster.pg_upgrade:
         state: linked
@@ -78,6 +84,12 @@
       pgha.cluster.pg_upgrade:
         state: rolled_back
       register: __pgha_rolled_back
+
+    - name: Resume PgBouncer
+      pgha.cluster.pooler_pause:
+        state: resumed
+        poolers: "{{ pgha_config.all_poolers }}"
+      when: __pgha_pauses
 
     - name: Resume failover
       pgha.cluster.maintenance_mode:

@@ -4,3 +4,4 @@
 __pgha_upgrade: "{{ hostvars['localhost']['pgha_upgrade_order'] }}"
 __pgha_upgrade_role: "{{ __pgha_upgrade.orders[inventory_hostname].role }}"
 __pgha_upgrade_primary: "{{ __pgha_upgrade.orders | dict2items | selectattr('value.role', 'eq', 'primary') | map(attribute='key') | first }}"
+__pgha_pauses: "{{ pgha_config.all_poolers | length > 0 and __pgha_upgrade_role == 'primary' }}"

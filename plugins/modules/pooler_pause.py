@@ -27,6 +27,11 @@ options:
     description: The program that switches over, with its arguments.
     type: list
     elements: str
+  state:
+    description: Only pause the pools, or only resume them once they lead to the primary, as around an upgrade.
+    type: str
+    choices: [paused, resumed]
+    version_added: 0.4.0
   port:
     description: The port of PostgreSQL.
     type: int
@@ -68,6 +73,9 @@ from ..module_utils.postgres.gateway import Session
 from ..module_utils.postgres.local.link import SqlSession
 from ..module_utils.postgres.pooler import OPTIONS, Poolers, checkpoints
 
+RESTART_SECONDS = 30.0
+"""HAProxy finds a restarted primary only once the health service has started too."""
+
 
 def switch_over(
     poolers: Poolers, login: dict[str, Any], runner: Runner, command: Sequence[str], timeout: int
@@ -105,11 +113,15 @@ def _work(params: dict[str, Any], *, check_mode: bool) -> dict[str, Any]:
 
     if check_mode:
         poolers.checked()
+    elif params["state"] == "paused":
+        poolers.checked().pause()
+    elif params["state"] == "resumed":
+        poolers.resume(RESTART_SECONDS)
     elif params["command"]:
         lines = switch_over(poolers, login, run, params["command"], params["timeout"])
     else:
         resume_when_promoted(poolers, connect, params["timeout"])
-    return {"changed": bool(params["command"]), "stdout_lines": lines}
+    return {"changed": bool(params["command"] or params["state"]), "stdout_lines": lines}
 
 
 def main() -> None:
@@ -117,6 +129,7 @@ def main() -> None:
     arguments = {
         "poolers": {"type": "list", "elements": "dict", "default": [], "options": OPTIONS},
         "command": {"type": "list", "elements": "str"},
+        "state": {"type": "str", "choices": ["paused", "resumed"]},
         "port": {"type": "int", "default": 5432},
         "timeout": {"type": "int", "default": 900},
     }

@@ -24,6 +24,7 @@ def test_deploy(cluster, application):
     for server in cluster.servers():
         server.must(OLD_PACKAGES, timeout=300)
     cluster.declare("version", {"postgresql_version": 15})
+    cluster.declare("pooler", {"pgha_pgbouncer": True})
     must_deploy_and_start(application)
 
 
@@ -40,7 +41,7 @@ def test_a_setting_that_17_lacks_is_refused_on_the_node_that_has_it(cluster, app
 def test_upgrade(cluster, application):
     drop_in = "/etc/systemd/system/postgresql@15-main.service.d/slow.conf"
     assert cluster.primary().ssh(f"cat > {drop_in} && systemctl daemon-reload", stdin=SLOW_STOP).rc == 0
-    with application.step("upgrade") as run:
+    with application.step("upgrade") as run, steps.without_pooled_errors(application, run.standby):
         output = cluster.playbooks.must("upgrade", pgha_confirm=cluster.cluster_name).output
         run.primary_is(run.primary)
     assert application.ask("SHOW server_version_num").startswith("17")

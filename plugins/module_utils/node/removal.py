@@ -45,7 +45,7 @@ ON_NODES = (
     "pgha-health", "pgha-watch", "pgha-guard", "corosync-qdevice", "corosync", "sbd", "pgha-boot-delay",
     "pgha-disk-watch", "prometheus-hacluster-exporter", "pgha-control.socket",
 )  # fmt: skip
-PROXIES = ("pgha-pgpool", "pgha-pgbouncer", "pgha-haproxy")
+PROXIES = ("pgha-pgpool", "pgha-pgbouncer-expiry", "pgha-pgbouncer", "pgha-haproxy")
 MANAGER_STATE = (
     "/var/lib/pgha-agent", "/var/lib/pacemaker/cib", "/var/lib/pgha/patroni", "/var/lib/pgha-node",
     "/var/lib/pgha-guard", "/etc/pgha/node.json", "/var/lib/pgha-site",

@@ -5,7 +5,7 @@
 
 PAUSE waits for running transactions, closes the server connections and queues clients until RESUME (PgBouncer
 documentation, "Admin console"). The risk is a pool that is never resumed, so both nodes send RESUME, whatever the
-outcome of the switchover.
+outcome of the switchover. On its own host, ``proxy.pause_expiry`` ends any pause of our PgBouncer.
 
 This module util is private to the collection.
 """
@@ -125,9 +125,9 @@ class Poolers:
         finally:
             self.resume()
 
-    def resume(self) -> None:
+    def resume(self, seconds: float = UPSTREAM_SECONDS) -> None:
         """Resume all pools. Errors are ignored: such a pool was not paused, or is down and has no clients."""
-        deadline = time.monotonic() + UPSTREAM_SECONDS
+        deadline = time.monotonic() + seconds
         for login in self.logins:
             # After one failed connection to the server, PgBouncer disconnects its clients instead of queueing them.
             if login.get("upstream_port"):

@@ -65,3 +65,15 @@
           - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_unit }}"], port: "{{ pgbouncer_port }}"}
           - {name: "{{ __pgbouncer_unit | basename }}", files: ["{{ __pgbouncer_directory }}"], on_change: reloaded}
       throttle: 1
+
+    - name: Let every pause expire
+      pgha.cluster.place:
+        programs: {/usr/local/sbin/pgha-pgbouncer-expiry: proxy.pause_expiry}
+        files:
+          - path: "{{ __pgbouncer_expiry_unit }}"
+            mode: "0644"
+            content: "{{ lookup('ansible.builtin.template', '../common_proxy/templates/proxy.service.j2') }}"
+        services:
+          - {name: "{{ __pgbouncer_expiry_unit | basename }}", files: ["{{ __pgbouncer_expiry_unit }}", /usr/lib/pgha/current]}
+      vars:
+        __common_proxy_service: "{{ __pgbouncer_expiry_service }}"

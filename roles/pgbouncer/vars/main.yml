@@ -11,6 +11,11 @@ __pgbouncer_service:
     - ExecReload=/bin/kill -HUP $MAINPID
     # Lets running transactions finish.
     - KillSignal=SIGINT
+__pgbouncer_expiry_unit: /etc/systemd/system/pgha-pgbouncer-expiry.service
+__pgbouncer_expiry_service:
+  description: Resume a PgBouncer that stays paused
+  lines:
+    - "ExecStart=/usr/local/sbin/pgha-pgbouncer-expiry {{ pgbouncer_port }} {{ __pgbouncer_directory }}/userlist.txt"
 __pgbouncer_pooling: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__pgbouncer_found.proxies', 'defined')
   | map(attribute='__pgbouncer_found.proxies.pgbouncer') | pgha.cluster.pooling(pgbouncer_settings) }}

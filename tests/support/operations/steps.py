@@ -53,6 +53,21 @@ def switch_over_on(server: Server) -> float:
     return started - entered
 
 
+@contextlib.contextmanager
+def without_pooled_errors(application: Application, pooler: Server) -> Iterator[None]:
+    """Meanwhile a client of that host's PgBouncer may wait, and must see no error."""
+    cluster = application.cluster
+    pooled, entry = cluster.traffic("pgbouncer"), (pooler.address, PORTS["pgbouncer"])
+    pooled.place = Endpoints({}, "", "", "", cluster.password, entry=entry, database=SHOP, user=SHOP)
+    pooled.answer_seconds = 100.0
+    with pooled:
+        began = time.monotonic()
+        yield
+        pooled.wait_writes(time.monotonic(), OUTAGE_SECONDS, "clients commit through PgBouncer")
+        failed = [one for one in pooled.ledger() if one.started > began and one.outcome is not Outcome.ACKNOWLEDGED]
+        assert not failed, failed[:3]
+
+
 def must_switch_over_from_a_node(application: Application, pooler: Server | None = None) -> None:
     """Use pgha why and pgha switchover on the standby. A client of the PgBouncer on ``pooler`` must see no error."""
     cluster = application.cluster
@@ -76,17 +91,9 @@ def must_switch_over_from_a_node(application: Application, pooler: Server | None
             mode += " && systemctl reload pgha-pgbouncer"
             pooler.must(mode.format("transaction"))
             stack.callback(pooler.must, mode.format("session"))
-            pooled, entry = cluster.traffic("pgbouncer"), (pooler.address, PORTS["pgbouncer"])
-            pooled.place = Endpoints({}, "", "", "", cluster.password, entry=entry, database=SHOP, user=SHOP)
-            pooled.answer_seconds = 100.0
-            stack.enter_context(pooled)
-        began = time.monotonic()
+            stack.enter_context(without_pooled_errors(application, pooler))
         application.notes.append(f"pgha switchover: {switch_over_on(standby):.2f} s from Enter to the start")
         assert cluster.primary().name != primary.name
-        if pooler:
-            pooled.wait_writes(time.monotonic(), OUTAGE_SECONDS, "clients commit through PgBouncer")
-            outcomes = {attempt.outcome for attempt in pooled.ledger() if attempt.started > began}
-            assert outcomes == {Outcome.ACKNOWLEDGED}, outcomes
 
 
 def must_survive_crash(application: Application) -> None:

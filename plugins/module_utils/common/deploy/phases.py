@@ -52,6 +52,7 @@ STATE: Mapping[str, tuple[str, ...]] = {
     "/etc/pgbackrest/*": ("backups",),
     "/etc/pgha/backup/*": ("backups",),
     "pgha-backup-*": ("backups",),
+    "pgha-pgbouncer-expiry.service": ("pgbouncer",),
     "prometheus-*-exporter.service": ("monitoring",),
     **{pattern: (proxy,) for proxy in PROXIES for pattern in (f"/etc/pgha-{proxy}/*", f"pgha-{proxy}.service")},
 }

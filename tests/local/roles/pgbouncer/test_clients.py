@@ -12,7 +12,9 @@ import asyncpg
 import psycopg
 import pytest
 from ansible_collections.pgha.cluster.plugins.module_utils.drill.client import Login
+from ansible_collections.pgha.cluster.plugins.module_utils.postgres.gateway import PoolerConsole
 from ansible_collections.pgha.cluster.plugins.module_utils.postgres.pooler import Poolers
+from ansible_collections.pgha.cluster.plugins.module_utils.proxy import pause_expiry
 from ansible_collections.pgha.cluster.tests.support.clients import drivers
 from ansible_collections.pgha.cluster.tests.support.local.proxies import (
     CLIENT,
@@ -102,6 +104,19 @@ def test_a_switchover_pauses_only_a_pool_that_is_not_in_session_mode(proxies):
     }
     in_session_mode = "pool_mode = session" in (proxies.directory / "pgha-pgbouncer/pgbouncer.ini").read_text()
     assert Poolers([login]).checked().logins == ([] if in_session_mode else [login])
+
+
+def test_a_pause_that_nothing_ends_expires(proxies):
+    login = {"port": PORTS["pgbouncer"], "user": "pgha_proxy", "password": PASSWORD}
+    with PoolerConsole(host="127.0.0.1", dbname="pgbouncer", **login) as console, ThreadPoolExecutor() as pool:
+        watching = pool.submit(pause_expiry.watch, console, 2.0, 0.05)
+        wait_until(lambda: proxies.admits(PORTS["pgbouncer"]), 30, "a client is served")
+        with pytest.raises(TimeoutError):
+            watching.result(2.5)
+        Poolers([{"host": CONSOLE, **login}]).pause()
+        began = time.monotonic()
+        assert proxies.admits(PORTS["pgbouncer"]) and time.monotonic() - began > 1.5
+        watching.result(30)
 
 
 def test_a_rejected_client_is_rejected_after_a_reload(proxies):

@@ -1,0 +1,12 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# On the primary.
+- name: Let PgBouncer look up passwords
+  ansible.builtin.include_tasks: proxies.yml
+  vars:
+    __pgha_entry: database
+    __pgha_proxies: [pgbouncer]
+    pgbouncer_postgresql_port: "{{ postgresql_port }}"
+    pgbouncer_postgresql_version: "{{ postgresql_version }}"
+    pgbouncer_hidden_roles: ["{{ postgresql_rewind_user }}", "{{ postgresql_monitor_user }}"]
+  when: pgha_config.proxies.pgbouncer | length > 0

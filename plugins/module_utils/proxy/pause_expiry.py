@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, pgha.cluster contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The service pgha-pgbouncer-expiry: resumes a PgBouncer whose pause has outlived whatever asked for it.
+
+This module util is private to the collection.
+"""
+
+from __future__ import annotations
+
+import logging
+import re
+import time
+from collections.abc import Callable, Sequence
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+from ..common.errors import PghaError
+from ..postgres.gateway import PoolerConsole
+from ..postgres.local.link import SqlSession
+from ..postgres.pooler import CONSOLE
+from ..runtime.journal import configure_logging
+
+LOG = logging.getLogger("pgha-pgbouncer-expiry")
+POLL_SECONDS = 5.0
+PAUSE_SECONDS = 100.0
+"""Less than the default of query_wait_timeout, after which a waiting client gets an error."""
+SHOWS_STATE_SINCE = (1, 19)
+
+
+def _paused(console: SqlSession) -> Callable[[], bool]:
+    """An older version does not say so, but then its clients wait although it has no server connection."""
+    if tuple(map(int, re.findall(r"\d+", console.ask("SHOW VERSION")[0][0]))) >= SHOWS_STATE_SINCE:
+        return lambda: dict(console.ask("SHOW STATE"))["paused"] == "yes"
+    return lambda: not console.ask("SHOW SERVERS") and any("waiting" in row[3] for row in console.ask("SHOW CLIENTS"))
+
+
+def watch(console: SqlSession, limit: float = PAUSE_SECONDS, interval: float = POLL_SECONDS) -> None:
+    """Return after resuming it."""
+    is_paused, running_at = _paused(console), time.monotonic()
+    while time.monotonic() - running_at < limit:
+        time.sleep(interval)
+        if not is_paused():
+            running_at = time.monotonic()
+    console.ask("RESUME")
+    LOG.warning("PgBouncer was paused for %g s, and has been resumed", limit)
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Run until killed. The arguments are the port and the file with the console's login."""
+    configure_logging()
+    while True:
+        user, password = Path(arguments[1]).read_text(encoding="utf-8").split('"')[1:4:2]
+        login: dict[str, Any] = {
+            "host": "127.0.0.1",
+            "port": arguments[0],
+            "user": user,
+            "password": password,
+            "dbname": CONSOLE,
+        }
+        try:
+            with closing(PoolerConsole(**login, sslmode="require")) as console:
+                watch(console)
+        except PghaError as error:
+            LOG.warning("%s %s", error, error.said)
+            time.sleep(POLL_SECONDS)
